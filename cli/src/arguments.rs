@@ -25,6 +25,8 @@ use netsplit_core::link::Link;
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::products;
 use netsplit_core::run_export;
+use netsplit_core::scenario::changed;
+use netsplit_core::time::Span;
 
 use crate::{REFUSED, embedded, output, source};
 pub(crate) use check::Check;
@@ -394,17 +396,36 @@ pub(crate) struct Digest {
 }
 
 impl Selection {
-    /// Reads the scenario and applies the changes.
+    /// Reads the scenario, and applies the step of a link and then `--set`.
     ///
     /// # Errors
     /// Everything that is wrong with the scenario or with a setting.
     pub(crate) fn load(&self) -> Result<Link, Issues> {
         let mut link = source::open(&self.source)?;
+        apply_step(&mut link)?;
         products::apply_settings(&mut link.document, &self.set)?;
         link.seed = self.seed.unwrap_or(link.seed);
         embedded::with(|streams| streams.captured.selected = Some(link.clone()));
         Ok(link)
     }
+}
+
+/// As on the page, a link's `step` supplies its settings, time and figure.
+fn apply_step(link: &mut Link) -> Result<(), Issues> {
+    let number = link.shown("step").and_then(|own| own.parse::<usize>().ok());
+    let Some(index) = number.and_then(|number| number.checked_sub(1)) else {
+        return Ok(());
+    };
+    let scenario = link.document.scenario()?;
+    if let Some(step) = scenario.story.tries.0.get(index) {
+        if !step.set.is_empty() {
+            link.document = changed(&link.original, &step.set)?.with_limits(run_limits());
+        }
+        link.at = link.at.or(step.at.map(Span::as_secs));
+        link.view
+            .extend(step.figure.clone().map(|id| ("figure".to_owned(), id)));
+    }
+    Ok(())
 }
 
 fn setting(text: &str) -> Result<(String, String), String> {

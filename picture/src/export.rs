@@ -33,7 +33,7 @@ pub struct Renderer<'a> {
 
 impl<'a> Renderer<'a> {
     /// Creates a renderer whose figures and charts are `width` by `height` pixels. The architecture diagram keeps its
-    /// natural size, in the orientation that fits best.
+    /// natural size, in the orientation that fits best. Given both lengths, it has compact nodes if detailed ones would be illegible.
     ///
     /// # Errors
     /// If the run was truncated.
@@ -58,10 +58,10 @@ impl<'a> Renderer<'a> {
         Ok(Self {
             run,
             replay: Replay::new(Arc::clone(&run.plan), Arc::clone(&run.recording)),
-            layout: if scale(&down) > scale(&across) {
-                down
-            } else {
-                across
+            layout: match width.zip(height) {
+                Some(size) => crate::layout::fitted(&run.summary.topology, &positions, size).0,
+                None if scale(&down) > scale(&across) => down,
+                None => across,
             },
             size: (width.unwrap_or(SIZE.0), height.unwrap_or(SIZE.1)),
         })

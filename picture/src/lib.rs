@@ -39,6 +39,8 @@ pub mod excerpt;
 pub mod export;
 pub mod figure;
 pub mod geometry;
+#[doc(hidden)]
+pub mod internal;
 pub mod layout;
 pub mod lettering;
 pub mod number;

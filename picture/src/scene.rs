@@ -10,6 +10,9 @@ use crate::geometry::{Point, Rect};
 use crate::lettering::Face;
 use crate::number::print;
 
+/// The prefix of a text's last class, if that gives its font size in pixels in place of its face's: `f-size-17`.
+pub(crate) const SIZE_CLASS: &str = "f-size-";
+
 /// A picture: a list of shapes and the canvas size.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Scene {
@@ -268,7 +271,19 @@ impl Element {
         let mut all = vec![("class", self.classes())];
         all.retain(|(_, value)| !value.is_empty());
         all.append(&mut self.shape.attributes());
+        if let Some((_, size)) = self.sized_class()
+            && let Some(own) = all.iter_mut().find(|(name, _)| *name == "font-size")
+        {
+            size.clone_into(&mut own.1);
+        }
         all
+    }
+
+    /// The classes of a text that has a size of its own, and that size.
+    fn sized_class(&self) -> Option<(&str, &str)> {
+        self.text()?;
+        let (classes, last) = self.class.rsplit_once(' ')?;
+        Some((classes, last.strip_prefix(SIZE_CLASS)?))
     }
 
     /// The text of a text element.
@@ -290,7 +305,10 @@ impl Element {
     fn classes(&self) -> String {
         match &self.shape {
             Shape::Text { face, .. } if self.class.is_empty() => face.class().to_owned(),
-            Shape::Text { face, .. } => format!("{} {}", face.class(), self.class),
+            Shape::Text { face, .. } => {
+                let own = self.sized_class().map_or(&*self.class, |own| own.0);
+                [face.class(), " ", own].concat()
+            }
             _ => self.class.clone().into_owned(),
         }
     }

@@ -1,4 +1,4 @@
-//! The rows of a waterfall, for the request figure and the latency breakdown.
+//! The rows of a waterfall, for the latency breakdown.
 
 use netsplit_base::panel::Tone;
 use netsplit_model::figures::request::{Lane, Spent};
@@ -10,8 +10,6 @@ use crate::time_axis::{RIGHT, TimeAxis};
 
 /// The least height of a row.
 pub(crate) const ROW: f64 = 14.0;
-/// The least height of a row whose text stands above its bar.
-const STACKED_ROW: f64 = 20.0;
 /// Indentation of a nested row.
 const INDENT: f64 = 6.0;
 /// Width of the narrowest bar.
@@ -58,10 +56,6 @@ impl Rows {
         }
         (before - width >= self.axis.left.min(self.left + label_width(lane)))
             .then_some((before, Anchor::End))
-    }
-
-    pub(crate) fn min_height(&self, lane: &Lane) -> f64 {
-        self.beside(lane).map_or(STACKED_ROW, |_| ROW)
     }
 
     pub(crate) fn draw(&self, lane: &Lane, top: f64, height: f64) -> Vec<Element> {

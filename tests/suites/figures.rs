@@ -1,5 +1,6 @@
 //! Every lab opens with a figure and tiles that exist, answers its questions, and draws each of its figures within the sheet.
 
+mod drawings;
 mod request;
 mod texts;
 
@@ -31,7 +32,10 @@ fn texts(elements: &[Element]) -> Vec<(&str, Rect)> {
         } = &element.shape
             && !content.is_empty()
         {
-            let (width, height) = (face.width(content), face.size());
+            let mut attributes = element.attributes().into_iter();
+            let size = attributes.find(|(name, _)| *name == "font-size");
+            let height = size.map_or(face.size(), |(_, size)| size.parse().unwrap());
+            let width = face.width(content) * height / face.size();
             let left = match anchor {
                 Anchor::Start => at.x,
                 Anchor::Middle => at.x - width / 2.0,
@@ -70,6 +74,9 @@ fn drawing_problems(shown: &Figure) -> Vec<String> {
         for (text, rect) in texts {
             let inside =
                 rect.x >= 0.0 && rect.y >= 0.0 && rect.right() <= width && rect.bottom() <= height;
+            if rect.height < if width < 480.0 { 11.0 } else { 13.0 } {
+                report(&format!("{text:?} is only {} pixels high", rect.height));
+            }
             if !inside {
                 report(&format!("{text:?} leaves the sheet: {rect:?}"));
             }

@@ -3,10 +3,6 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use netsplit_core::link::Link;
-use netsplit_core::params::Issues;
-use netsplit_core::products;
-use netsplit_core::scenario::changed;
 use netsplit_core::time::Span;
 
 use super::Selection;
@@ -67,28 +63,6 @@ pub(crate) struct Render {
     /// Writes to a file instead of standard output.
     #[arg(long, short, value_name = "FILE")]
     pub(crate) output: Option<PathBuf>,
-}
-
-impl Render {
-    /// Reads the scenario. A link's `step` supplies its settings, time and figure, and `--set` applies on top.
-    ///
-    /// # Errors
-    /// Everything that is wrong with the scenario or with a setting.
-    pub(crate) fn load(&self) -> Result<Link, Issues> {
-        let mut link = self.selection.load()?;
-        let scenario = link.document.scenario()?;
-        let index = link
-            .shown("step")
-            .and_then(|step| step.parse::<usize>().ok()?.checked_sub(1));
-        if let Some(step) = index.and_then(|index| scenario.story.tries.0.get(index)) {
-            link.document = changed(&link.original, &step.set)?.with_limits(super::run_limits());
-            products::apply_settings(&mut link.document, &self.selection.set)?;
-            link.at = link.at.or(step.at.map(Span::as_secs));
-            link.view
-                .extend(step.figure.clone().map(|id| ("figure".to_owned(), id)));
-        }
-        Ok(link)
-    }
 }
 
 fn pixels<const MIN: u32>(text: &str) -> Result<f64, String> {

@@ -2,6 +2,7 @@
 
 use netsplit_core::experiment::Run;
 use netsplit_core::figures::{self, DIAGRAM};
+use netsplit_core::internal::opening_figure;
 use netsplit_core::link::{DEFAULT_SEED, Link};
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::replay::narration;
@@ -44,7 +45,7 @@ pub(super) fn render(asked: &Render) -> Result<Holds, Issues> {
         .as_deref()
         .filter(|path| path.as_os_str() != "-");
     files::check(&asked.selection.source, &[("--output", file)])?;
-    let link = asked.load()?;
+    let link = asked.selection.load()?;
     let times = times(asked, &link)?;
     let run = super::run::with_progress(&link)?;
     if run.summary.truncated.is_some() {
@@ -99,7 +100,7 @@ fn draw(asked: &Render, link: &Link, run: &Run, times: &Times) -> Result<String,
     let footer = if asked.animate { FOOTER_HEIGHT } else { 0.0 };
     let height = asked.height.map(|height| height - footer);
     let renderer = Renderer::new(&link.document, run, asked.width, height)?;
-    let subject = subject(asked, link, &scenario, run);
+    let subject = subject(asked, link, run);
     let scene = |at: Option<f64>| match subject {
         Subject::Figure(id) => renderer.figure(id, at.unwrap_or(times.still)),
         Subject::Chart(id) => renderer.chart(id, at),
@@ -136,13 +137,8 @@ fn draw(asked: &Render, link: &Link, run: &Run, times: &Times) -> Result<String,
 }
 
 /// The flags decide, then the link, then the story. As on the page, the diagram replaces a story's figure that the design lacks.
-fn subject<'a>(
-    asked: &'a Render,
-    link: &'a Link,
-    scenario: &'a Scenario,
-    run: &'a Run,
-) -> Subject<'a> {
-    let (view, story) = (link.shown("view"), &scenario.story.figure);
+fn subject<'a>(asked: &'a Render, link: &'a Link, run: &'a Run) -> Subject<'a> {
+    let (view, story) = (link.shown("view"), opening_figure(&link.document));
     let first_chart = run
         .summary
         .charts

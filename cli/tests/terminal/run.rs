@@ -330,3 +330,15 @@ fn a_run_is_printed_for_other_tools_and_judged_by_them_as_here() {
     let refused = netsplit(&["record", "quorum", "--as", "pdf"]);
     assert_eq!(refused.code, 2);
 }
+
+#[test]
+fn the_step_of_a_link_applies_its_settings() {
+    let out = |arguments: &[&str]| netsplit(&[&["run"], arguments].concat()).out;
+    let stepped = out(&["?lab=timeouts-and-deadlines&step=3"]);
+    let setting = "timeouts=shorter, with a fallback";
+    assert_eq!(stepped, out(&["timeouts-and-deadlines", "--set", setting]));
+    assert!(
+        stepped.contains("Fallbacks count as successes"),
+        "{stepped}"
+    );
+}

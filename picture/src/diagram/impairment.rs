@@ -8,6 +8,7 @@ use netsplit_base::frame::{Impairment, Kind};
 
 use super::{View, message, words};
 use crate::geometry::{Point, Rect};
+use crate::layout::Form;
 use crate::lettering::Face;
 use crate::number::print;
 use crate::scene::{Anchor, Element};
@@ -64,20 +65,17 @@ pub(super) fn legend(view: &View<'_>) -> Vec<Element> {
     let taken = message::thinning(view).map_or(10.0, |_| 200.0);
     let room = view.layout.width - taken;
     let mut all = Vec::new();
-    for (words, sample) in entries(view) {
-        let wide = SIDE + 4.0 + Face::Detail.width(words);
+    let entries = entries(view)
+        .into_iter()
+        .map(|(words, sample)| (words.to_owned(), sample));
+    for (words, sample) in entries.chain(marked_cell(view)) {
+        let wide = SIDE + 4.0 + Face::Detail.width(&words);
         if at.x + wide > room {
             break;
         }
         all.extend(sample(at.shifted(SIDE / 2.0, -4.0)));
         let start = at.shifted(SIDE + 4.0, 0.0);
-        let words = Element::words(
-            "p-faint",
-            Face::Detail,
-            start,
-            Anchor::Start,
-            words.to_owned(),
-        );
+        let words = Element::words("p-faint", Face::Detail, start, Anchor::Start, words);
         all.push(words);
         at.x += wide + SPACE;
     }
@@ -85,6 +83,25 @@ pub(super) fn legend(view: &View<'_>) -> Vec<Element> {
 }
 
 type Sample = Box<dyn Fn(Point) -> Vec<Element>>;
+
+/// The word of the first cell that has a mark.
+fn marked_cell(view: &View<'_>) -> Option<(String, Sample)> {
+    let crowds = view
+        .layout
+        .boxes
+        .iter()
+        .filter(|node| node.crowd.form == Form::Cells);
+    let mut seats = crowds.flat_map(|node| &node.crowd.seats);
+    let mark = seats.find_map(|seat| {
+        view.frame
+            .processes
+            .get(seat.process as usize)?
+            .mark
+            .as_ref()
+    })?;
+    let sample = |at| vec![Element::rect("p-marked", Rect::around(at, 11.0, 11.0), 2.0)];
+    Some((super::sign::word(mark), Box::new(sample)))
+}
 
 fn entries(view: &View<'_>) -> Vec<(&'static str, Sample)> {
     let mut all: Vec<(&'static str, Sample)> = Vec::new();

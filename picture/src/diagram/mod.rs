@@ -14,7 +14,6 @@ mod zone;
 
 pub use icon::outline;
 pub use key::key;
-pub(crate) use message::retry_shape;
 
 use netsplit_base::frame::Frame;
 use netsplit_base::topology::Topology;

@@ -16,6 +16,9 @@ use crate::scene::{Anchor, Element};
 /// Space between the left side of a box and its text.
 const INDENT: f64 = 12.0;
 
+/// The classes of a compact node's name, which is 13 pixels high.
+const COMPACT_NAME: &str = "p-live f-size-13";
+
 /// The box of each node.
 pub(super) fn all(view: &View<'_>) -> Vec<Element> {
     let nodes = view.topology.nodes.iter().zip(&view.layout.boxes);
@@ -65,7 +68,7 @@ fn compact(view: &View<'_>, shape: &NodeShape, node: &NodeBox, load: &Load) -> V
     let mut elements = vec![
         Element::rect("p-box", node.rect, 6.0),
         Element::words(
-            "p-live",
+            COMPACT_NAME,
             Face::Detail,
             at,
             Anchor::Middle,

@@ -7,6 +7,7 @@
 use std::f64::consts::TAU;
 
 use netsplit_base::frame::ProcessFrame;
+use netsplit_base::panel::Tone;
 
 use super::icon::icon;
 use super::{Part, View, impairment, sign, words};
@@ -71,7 +72,7 @@ fn lone(view: &View<'_>, seat: &Seat, state: &ProcessFrame) -> Vec<Element> {
     let sign = glyph(state, seat.center, 4.8).or_else(|| icon(kind, seat.center));
     all.push(sign.unwrap_or_else(|| number(seat, 4.0)));
     all.extend(badge(seat.center, state));
-    all.extend(mark(seat.center, state));
+    all.extend(mark(seat, state));
     all.extend(impaired(seat.center, state));
     all
 }
@@ -104,16 +105,23 @@ fn circle(seat: &Seat, state: &ProcessFrame) -> Vec<Element> {
         None => all.push(number(seat, 4.0)),
     }
     all.extend(badge(center, state));
-    all.extend(mark(center, state));
+    all.extend(mark(seat, state));
     all.extend(impaired(center, state));
     all
 }
 
-/// The mark of the process, at the upper left of a circle.
-fn mark(center: Point, state: &ProcessFrame) -> Vec<Element> {
-    let at = center.shifted(3.0 - RADIUS, 3.0 - RADIUS);
-    let mark = state.mark.as_ref();
-    mark.map_or_else(Vec::new, |mark| sign::sign(mark, at))
+/// The mark of the process, at the foot of its circle. Neighbours take turns with the head if their words are long.
+fn mark(seat: &Seat, state: &ProcessFrame) -> Vec<Element> {
+    let Some(mark) = &state.mark else {
+        return Vec::new();
+    };
+    let is_above = seat.number.is_multiple_of(2)
+        && mark.tone == Tone::Plain
+        && sign::width(mark) > 2.0 * RADIUS + 8.0;
+    let dy = if is_above { -RADIUS } else { RADIUS };
+    // A long word grows to the right of the first process, which stands near the edge of its box.
+    let dx = f64::from(seat.number == 1) * (sign::width(mark) / 2.0 - RADIUS - 12.0).max(0.0);
+    sign::sign(mark, seat.center.shifted(dx, dy))
 }
 
 /// A process without a number, for the key.
@@ -219,19 +227,14 @@ fn cell(seat: &Seat, state: &ProcessFrame) -> Vec<Element> {
         all.push(Element::rect("p-fill", fill, 3.0));
     }
     let glyph = glyph(state, seat.center, 4.0);
-    // A cell has no room for a sign beside its number, so the letter takes its place.
-    let letter = state.mark.as_ref().map(|mark| {
-        let at = seat.center.shifted(0.0, 4.2);
-        let letter = sign::letter(mark);
-        Element::words(
-            "p-number p-lettered",
-            Face::Digit,
-            at,
-            Anchor::Middle,
-            letter,
-        )
-    });
-    all.push(glyph.or(letter).unwrap_or_else(|| number(seat, 4.2)));
+    all.push(glyph.unwrap_or_else(|| number(seat, 4.2)));
+    // A cell has no room for a word, so the legend has it.
+    all.extend(
+        state
+            .mark
+            .as_ref()
+            .map(|_| Element::rect("p-marked", rect, 3.0)),
+    );
     if state.queued > 0 {
         let corner = Point::new(rect.right() - 1.5, rect.y + 1.5);
         all.push(Element::circle("p-badge", corner, 3.0));

@@ -39,7 +39,15 @@ fn trouble_tags(view: &View<'_>) -> Vec<Element> {
     let sheet = Rect::new(0.0, 0.0, view.layout.width, view.layout.height);
     let mut taken: Vec<_> = view.layout.boxes.iter().map(|node| node.rect).collect();
     let tagged = known(view).filter_map(|(shape, state, wire)| {
-        let line = trouble(&state)?;
+        let breaker = state.mark.as_ref().filter(|mark| mark.letter != "R");
+        let breaker = breaker.map(|mark| {
+            (
+                format!("breaker {}", sign::word(mark)),
+                "p-bad",
+                Face::Notice,
+            )
+        });
+        let line = breaker.or_else(|| trouble(&state))?;
         let width = line.2.width(&line.0) + 4.0;
         let mut spots = [0.0, -12.0, 12.0, -24.0, 24.0].into_iter().flat_map(|dy| {
             [0.5, 0.35, 0.65, 0.2, 0.8]
@@ -95,8 +103,9 @@ fn part(view: &View<'_>, shape: &RouteShape, state: &RouteFrame, wire: &Wire) ->
         children.extend(cut_mark(wire));
     }
     children.extend(impairment::sign(&state.impairments, wire.at(0.42)));
-    if let Some(mark) = &state.mark {
-        children.extend(sign::sign(mark, near_caller(wire)));
+    // A compact layout has no room for a badge, so its tag says the same.
+    if let Some(mark) = state.mark.as_ref().filter(|_| !view.layout.is_compact()) {
+        children.extend(sign::sign(mark, near_caller(wire, sign::width(mark))));
     }
     if view.marks.interactive {
         children.push(Element::path("p-hit", data));
@@ -105,8 +114,9 @@ fn part(view: &View<'_>, shape: &RouteShape, state: &RouteFrame, wire: &Wire) ->
 }
 
 /// The position of the caller's status badge, near the start of the curve.
-fn near_caller(wire: &Wire) -> Point {
-    let off = (2.0 * sign::REACH + 2.0) / wire.curve.length().max(1.0);
+fn near_caller(wire: &Wire, width: f64) -> Point {
+    let off = (12.0 + (width / 2.0 - 8.0) * wire.curve.direction(0.0).x.abs())
+        / wire.curve.length().max(1.0);
     wire.at(off.min(0.4))
 }
 

@@ -10,7 +10,7 @@ use crate::number::{percent, plural, trimmed};
 /// Aggregate status and load of a node's processes.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Load {
-    /// Number of processes in the frame, excluding absent replicas.
+    /// Number of replicas in the frame. Absent ones, monitors, coordinators and spares do not count.
     pub(super) all: usize,
     /// Replicas that do not exist at the moment.
     pub(super) absent: usize,
@@ -35,18 +35,19 @@ pub(super) fn load(frame: &Frame, node: &NodeShape, rate: f64) -> Load {
     let first = (node.first as usize).min(frame.processes.len());
     let last = (first + node.replicas as usize).min(frame.processes.len());
     let processes = &frame.processes[first..last];
-    let up = processes.iter().filter(|process| process.status == "up");
+    let replicas = &processes[..processes.len().min(node.members() as usize)];
+    let up = replicas.iter().filter(|process| process.status == "up");
     let busy: f64 = up.clone().map(|process| share(process.utilisation)).sum();
-    let absent = processes.iter().filter(|p| p.status == "absent").count();
+    let absent = replicas.iter().filter(|p| p.status == "absent").count();
     Load {
-        all: processes.len() - absent,
+        all: replicas.len() - absent,
         absent,
         up: up.clone().count(),
         impaired: processes
             .iter()
             .filter(|p| !p.impairments.is_empty())
             .count(),
-        paused: processes.iter().filter(|p| p.status == "paused").count(),
+        paused: replicas.iter().filter(|p| p.status == "paused").count(),
         busy: busy / (up.count().max(1) as f64),
         working: processes.iter().map(|p| u64::from(p.busy)).sum(),
         waiting: processes.iter().map(|p| u64::from(p.queued)).sum(),

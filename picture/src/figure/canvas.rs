@@ -2,249 +2,220 @@
 
 use std::f64::consts::TAU;
 
-use netsplit_base::panel::Tone;
+use netsplit_model::internal::drawing::Ink;
 
 use super::targets::Targets;
 use crate::geometry::{Point, Rect};
-use crate::lettering::{self, Face};
-use crate::number::print;
-use crate::scene::{Anchor, Element, Scene};
+use crate::number::append;
+use crate::scene::{Element, Group, Scene};
 
-/// Characters of a label that are considered; its width limits it further.
-const LABEL_LIMIT: usize = 120;
+/// A narrower box is laid out from top to bottom, and has smaller text.
+const NARROW: f64 = 480.0;
 
-/// A colour, chosen by meaning.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Color {
-    /// Idle or neutral.
-    Plain,
-    /// Ordinary work and traffic.
-    Accent,
-    /// Committed, successful, healthy.
-    Good,
-    /// Pending, waiting, uncertain.
-    Busy,
-    /// Failed, stale, lost.
-    Bad,
-    /// An identity without a meaning, such as a shard, a term or a consumer. Never red or green.
-    Series(u32),
-}
-
-impl From<Tone> for Color {
-    fn from(tone: Tone) -> Self {
-        match tone {
-            Tone::Plain => Self::Plain,
-            Tone::Good => Self::Good,
-            Tone::Busy => Self::Busy,
-            Tone::Bad => Self::Bad,
-        }
-    }
-}
-
-impl Color {
-    fn class(self) -> &'static str {
-        const SERIES: [&str; 5] = ["f-1", "f-2", "f-3", "f-4", "f-5"];
-        match self {
-            Self::Plain => "f-plain",
-            Self::Accent => "f-accent",
-            Self::Good => "f-good",
-            Self::Busy => "f-busy",
-            Self::Bad => "f-bad",
-            Self::Series(index) => SERIES[index as usize % SERIES.len()],
-        }
-    }
-}
-
-/// How a shape is painted in its colour.
+/// How a shape is painted.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Paint {
     /// A light fill with an outline. Text can stand on it.
-    Tint(Color),
-    /// A full fill. No text stands on it.
-    Solid(Color),
-    /// A thin stroke.
-    Line(Color),
-    /// A thick stroke.
-    Thick(Color),
-    /// A thin dashed stroke.
-    Dashed(Color),
-    /// An idle connection.
-    Wire,
-    /// The background of a gauge or lane.
-    Track,
-    /// The page's background: hides what lies below.
-    Ground,
+    Tint(Ink),
+    Solid(Ink),
+    Line(Ink),
+    Dashed(Ink),
+    /// A class of the style sheet.
+    Class(&'static str),
 }
 
 impl Paint {
     fn class(self) -> String {
-        let (style, color) = match self {
-            Self::Tint(color) => ("f-tint", color),
-            Self::Solid(color) => ("f-solid", color),
-            Self::Line(color) => ("f-line", color),
-            Self::Thick(color) => ("f-line f-thick", color),
-            Self::Dashed(color) => ("f-line f-dashed", color),
-            Self::Wire => return "f-wire".to_owned(),
-            Self::Track => return "p-track".to_owned(),
-            Self::Ground => return "p-ground".to_owned(),
+        const INKS: [&str; 8] = [
+            "plain", "accent", "good", "busy", "bad", "repeat", "idle", "network",
+        ];
+        let (style, ink) = match self {
+            Self::Tint(ink) => ("f-tint", ink),
+            Self::Solid(ink) => ("f-solid", ink),
+            Self::Line(ink) => ("f-line", ink),
+            Self::Dashed(ink) => ("f-line f-dashed", ink),
+            Self::Class(class) => return class.to_owned(),
         };
-        format!("{style} {}", color.class())
+        [style, " f-", INKS[ink as usize]].concat()
     }
 }
 
-/// The style of a label.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Text {
-    face: Face,
-    anchor: Anchor,
-    color: Option<Color>,
-}
-
-impl Text {
-    /// The name of a process or a section.
-    pub(super) const NAME: Self = Self::of(Face::Name);
-    /// A value in a cell.
-    pub(super) const VALUE: Self = Self::of(Face::Digit);
-    /// An ordinary label.
-    pub(super) const LABEL: Self = Self::of(Face::Detail);
-    /// A note or legend.
-    pub(super) const SMALL: Self = Self::of(Face::Small);
-
-    const fn of(face: Face) -> Self {
-        Self {
-            face,
-            anchor: Anchor::Start,
-            color: None,
-        }
-    }
-
-    pub(super) const fn centered(mut self) -> Self {
-        self.anchor = Anchor::Middle;
-        self
-    }
-
-    pub(super) const fn right(mut self) -> Self {
-        self.anchor = Anchor::End;
-        self
-    }
-
-    /// Only colours with a meaning have enough contrast for text; the others are ignored.
-    pub(super) const fn colored(mut self, color: Color) -> Self {
-        self.color = Some(color);
-        self
-    }
-
-    pub(super) fn width(self, content: &str) -> f64 {
-        self.face.width(content)
-    }
+/// From back to front. What moves has layers of its own, so that the others stay the same from frame to frame.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Layer {
+    Wires,
+    Shapes,
+    Text,
+    Tokens,
+    Labels,
+    Callout,
 }
 
 /// A scene that is being drawn.
-pub(super) struct Canvas(Scene, Targets);
+pub(super) struct Canvas {
+    pub sheet: Rect,
+    /// The size of ordinary text, in pixels. All other lengths derive from it.
+    pub em: f64,
+    pub layer: Layer,
+    pub targets: Targets,
+    /// The places that a label must not cover.
+    pub taken: Vec<Rect>,
+    /// The number of words so far.
+    pub words: usize,
+    layers: [Vec<Element>; 6],
+}
 
 impl Canvas {
     pub(super) fn new(width: f64, height: f64) -> Self {
-        Self(Scene::new("p-figure", width, height), Targets::default())
+        let em = if width < NARROW {
+            11.0
+        } else {
+            (width / 76.0).min(height / 21.0).clamp(13.0, 22.0).floor()
+        };
+        Self {
+            sheet: Rect::new(0.0, 0.0, width, height),
+            em,
+            layer: Layer::Shapes,
+            targets: Targets::default(),
+            taken: Vec::new(),
+            words: 0,
+            layers: Default::default(),
+        }
     }
 
-    pub(super) fn finish(mut self, label: String) -> (Scene, Targets) {
-        self.0.label = label;
-        (self.0, self.1)
+    pub(super) fn finish(self, label: String) -> (Scene, Targets) {
+        const CLASSES: [&str; 6] = [
+            "f-wires",
+            "f-shapes",
+            "f-words",
+            "f-tokens",
+            "f-labels",
+            "f-callout",
+        ];
+        let mut scene = Scene::new("p-figure", self.sheet.width, self.sheet.height);
+        for (class, layer) in CLASSES.into_iter().zip(self.layers) {
+            scene.push(Element::group(class, Group::of(layer)));
+        }
+        scene.label = label;
+        (scene, self.targets)
     }
 
-    /// The parts that the user can act on.
-    pub(super) fn targets(&mut self) -> &mut Targets {
-        &mut self.1
+    pub(super) fn is_narrow(&self) -> bool {
+        self.sheet.width < NARROW
     }
 
-    /// Adds an element that other pictures share.
+    /// The radius of a request.
+    pub(super) fn radius(&self) -> f64 {
+        (self.em * 0.97).round()
+    }
+
     pub(super) fn push(&mut self, element: Element) {
-        self.0.push(element);
+        self.layers[self.layer as usize].push(element);
     }
 
-    /// The area to draw in.
-    pub(super) fn area(&self) -> Rect {
-        Rect::new(0.0, 0.0, self.0.width, self.0.height).grown(-8.0)
+    /// Adds a text above the shapes of the current layer.
+    pub(super) fn push_text(&mut self, element: Element) {
+        self.layers[(self.layer as usize).max(Layer::Text as usize)].push(element);
     }
 
     pub(super) fn rect(&mut self, paint: Paint, rect: Rect, radius: f64) {
-        self.0.push(Element::rect(paint.class(), rect, radius));
+        let [x, y, width, height] = [rect.x, rect.y, rect.width, rect.height].map(snap);
+        self.push(Element::rect(
+            paint.class(),
+            Rect::new(x, y, width, height),
+            snap(radius),
+        ));
     }
 
     pub(super) fn circle(&mut self, paint: Paint, center: Point, radius: f64) {
-        self.0.push(Element::circle(paint.class(), center, radius));
+        let center = Point::new(snap(center.x), snap(center.y));
+        self.push(Element::circle(paint.class(), center, snap(radius)));
     }
 
-    pub(super) fn line(&mut self, paint: Paint, from: Point, to: Point) {
-        self.0.push(Element::line(paint.class(), from, to));
+    /// Fills a path, or strokes it with the width of its class.
+    pub(super) fn path(&mut self, paint: Paint, path: Path) {
+        if !path.0.is_empty() {
+            self.push(Element::path(paint.class(), path.0));
+        }
     }
 
-    /// Draws SVG path data.
-    pub(super) fn path(&mut self, paint: Paint, data: String) {
-        self.0.push(Element::path(paint.class(), data));
+    pub(super) fn stroke(&mut self, paint: Paint, path: Path, width: f64) {
+        if !path.0.is_empty() {
+            self.push(Element::stroke(paint.class(), path.0, snap(width)));
+        }
     }
+}
 
-    /// Draws one line of text, vertically centred on `at` and cut to `width`.
-    pub(super) fn text(&mut self, style: Text, at: Point, width: f64, content: &str) {
-        let content = lettering::shown(content, LABEL_LIMIT);
-        let content = style.face.fit(&content, width);
-        let class = match style.color {
-            Some(Color::Good) => "f-text-good",
-            Some(Color::Busy) => "f-text-busy",
-            Some(Color::Bad) => "f-text-bad",
-            Some(Color::Accent) => "f-text-accent",
-            _ => "f-text",
-        };
-        let at = at.shifted(0.0, style.face.size() * 0.35);
-        let words = Element::words(class, style.face, at, style.anchor, content);
-        self.0.push(words);
-    }
+/// Half pixels are exact enough, and keep an animation small.
+pub(super) fn snap(value: f64) -> f64 {
+    (value * 2.0).round() / 2.0
+}
 
-    /// Draws a tinted box with centred text.
-    pub(super) fn cell(&mut self, color: Color, rect: Rect, style: Text, content: &str) {
-        self.rect(Paint::Tint(color), rect, 4.0);
-        self.text(style.centered(), rect.center(), rect.width - 2.0, content);
-    }
+/// SVG path data. One path draws many shapes of a kind, which keeps the number of elements low.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Path(pub String);
 
-    /// Draws a horizontal gauge that is filled to `level`, from 0 to 1.
-    pub(super) fn gauge(&mut self, color: Color, rect: Rect, level: f64) {
-        self.rect(Paint::Track, rect, 2.0);
-        let width = rect.width * level.clamp(0.0, 1.0);
-        self.rect(Paint::Solid(color), Rect { width, ..rect }, 2.0);
-    }
-
-    /// Draws a line with an arrowhead at `to`.
-    pub(super) fn arrow(&mut self, color: Color, from: Point, to: Point) {
-        let length = from.distance(to).max(1.0);
-        let base = to.towards(from, 7.0 / length);
-        let (dx, dy) = ((to.y - base.y) / 2.0, (base.x - to.x) / 2.0);
-        self.line(Paint::Line(color), from, base);
-        let [tip, left, right] = [to, base.shifted(dx, dy), base.shifted(-dx, -dy)].map(pair);
-        self.path(Paint::Solid(color), format!("M{tip}L{left}L{right}Z"));
-    }
-
-    /// Draws a clockwise arc; `from` and `to` are in turns from the top.
-    pub(super) fn arc(&mut self, paint: Paint, center: Point, radius: f64, from: f64, to: f64) {
-        let to = to.min(from + 0.999);
-        let [start, end] = [from, to].map(|turn| pair(on_circle(center, radius, turn)));
-        let (large, radius) = (u8::from(to - from > 0.5), print(radius));
-        self.path(
-            paint,
-            format!("M{start}A{radius} {radius} 0 {large} 1 {end}"),
-        );
-    }
-
-    /// Draws a legend from `at` to the right. Entries that do not fit into `width` are left out.
-    pub(super) fn legend(&mut self, at: Point, width: f64, entries: &[(Paint, &str)]) {
-        let mut x = 0.0;
-        for (paint, label) in entries {
-            let end = x + 14.0 + Text::SMALL.width(label);
-            if end > width {
-                break;
+impl Path {
+    /// Adds a command with its points.
+    pub(super) fn add(&mut self, command: char, points: &[Point]) {
+        self.0.push(command);
+        for (index, value) in points
+            .iter()
+            .flat_map(|point| [point.x, point.y])
+            .enumerate()
+        {
+            if index > 0 {
+                self.0.push(' ');
             }
-            self.rect(*paint, Rect::new(at.x + x, at.y - 5.0, 10.0, 10.0), 2.0);
-            self.text(Text::SMALL, at.shifted(x + 14.0, 0.0), width, label);
-            x = end + 8.0;
+            append(&mut self.0, snap(value));
+        }
+    }
+
+    /// Adds straight lines through points.
+    pub(super) fn lines(&mut self, points: &[Point]) {
+        self.add('M', points);
+    }
+
+    pub(super) fn through(points: &[Point]) -> Self {
+        let mut path = Self::default();
+        path.lines(points);
+        path
+    }
+
+    /// Adds a dot as wide as the stroke.
+    pub(super) fn dot(&mut self, center: Point) {
+        self.add('M', &[center]);
+        self.0.push_str("h0");
+    }
+
+    pub(super) fn rect(&mut self, rect: Rect) {
+        let (left, right) = (Point::new(rect.x, rect.y), Point::new(rect.right(), rect.y));
+        self.lines(&[
+            left,
+            right,
+            right.shifted(0.0, rect.height),
+            left.shifted(0.0, rect.height),
+        ]);
+        self.0.push('Z');
+    }
+
+    pub(super) fn cross(&mut self, center: Point, radius: f64) {
+        for dy in [radius, -radius] {
+            self.lines(&[center.shifted(-radius, -dy), center.shifted(radius, dy)]);
+        }
+    }
+
+    /// Adds a clockwise arc; `from` and `to` are in turns from the top.
+    pub(super) fn arc(&mut self, center: Point, radius: f64, from: f64, to: f64) {
+        self.add('M', &[on_circle(center, radius, from)]);
+        // Rounded ends would bend an arc of more than a third of a turn.
+        for third in [1.0, 2.0, 3.0] {
+            self.add('A', &[Point::new(radius, radius)]);
+            self.0.push_str(" 0 0 1");
+            self.add(
+                ' ',
+                &[on_circle(center, radius, from + (to - from) * third / 3.0)],
+            );
         }
     }
 }
@@ -253,8 +224,4 @@ impl Canvas {
 pub(super) fn on_circle(center: Point, radius: f64, turn: f64) -> Point {
     let (sin, cos) = libm::sincos(turn * TAU);
     center.shifted(radius * sin, -radius * cos)
-}
-
-fn pair(point: Point) -> String {
-    format!("{} {}", print(point.x), print(point.y))
 }

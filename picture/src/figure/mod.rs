@@ -1,24 +1,30 @@
-//! Draws the mechanism figures. Each is laid out for the size that it is given, so its text is never scaled.
+//! Draws the mechanism figures. Each is laid out for the size that it is given, and its text grows with that size.
+//!
+//! Every family describes itself in one visual language: cards, wires and tokens (`flow`, `cluster`), or lanes on a time axis (`lanes`).
 
 mod canvas;
-mod consensus;
-mod labels;
-mod log;
-mod log_grid;
-mod queue;
-mod replicas;
-mod request;
-mod ring;
+mod card;
+mod cluster;
+mod columns;
+mod flow;
+mod keys;
+mod lanes;
+mod rows;
+mod symbols;
 mod targets;
-mod transaction;
+mod text;
 
 use netsplit_model::figures::{Body, Figure};
+use netsplit_model::internal::drawing::{self, Ink};
 
 use crate::scene::Scene;
 use canvas::Canvas;
 
 /// The smallest width and height, in pixels, for which figures are laid out.
 pub const SMALLEST: (f64, f64) = (320.0, 220.0);
+
+/// Width beside the callout that the page uses for stepping to other requests.
+const STEPPER: f64 = 100.0;
 
 /// Draws a figure into a box of this size, or of [`SMALLEST`] if that is larger.
 pub fn draw(figure: &Figure, width: f64, height: f64) -> Scene {
@@ -35,23 +41,44 @@ pub fn draw_interactive(figure: &Figure, width: f64, height: f64) -> Scene {
 }
 
 fn paint(figure: &Figure, width: f64, height: f64) -> (Scene, targets::Targets) {
+    let drawing = drawing::of(figure);
     let mut canvas = Canvas::new(width.max(SMALLEST.0), height.max(SMALLEST.1));
-    match &figure.body {
-        Body::Consensus(state) => consensus::draw(&mut canvas, state),
-        Body::Replicas(state) => replicas::draw(&mut canvas, state),
-        Body::Ring(state) => ring::draw(&mut canvas, state),
-        Body::Log(state) => log::draw(&mut canvas, state, &figure.name),
-        Body::Transaction(state) => transaction::draw(&mut canvas, state),
-        Body::Queue(state) => queue::draw(&mut canvas, state),
-        Body::Request(state) => request::draw(&mut canvas, state),
-        _ => {}
-    }
+    let area = canvas.leave_room_for(&drawing.callout);
     let (title, description) = (&figure.name.title, &figure.description);
-    canvas.finish(match &figure.body {
+    let (mut label, mut margin) = (format!("{title}. {description}"), 0.0);
+    let mut ring = None;
+    match &figure.body {
         Body::Request(trace) => {
             let (headline, reason) = (&trace.caption.headline, &trace.caption.reason);
-            format!("{title}. {headline}. {reason} {description}")
+            (label, margin) = (
+                format!("{title}. {headline}. {reason} {description}"),
+                STEPPER,
+            );
         }
-        _ => format!("{title}. {description}"),
-    })
+        Body::Ring(state) => ring = Some(state),
+        _ => {}
+    }
+    let mut subject = None;
+    if drawing.is_cluster {
+        cluster::draw(&mut canvas, drawing, area);
+    } else if drawing.cards.is_empty() {
+        lanes::draw(&mut canvas, drawing, area);
+    } else {
+        subject = flow::draw(&mut canvas, drawing, ring, area);
+    }
+    canvas.callout(&drawing.callout, subject, margin);
+    canvas.finish(label)
+}
+
+/// The names in a figure that have a colour, each with its CSS class, such as `("App 2", "f-text-bad")`. Longer names come first.
+pub(crate) fn colored_names(figure: &Figure) -> Vec<(String, &'static str)> {
+    let drawing = drawing::of(figure);
+    let cards = drawing.cards.iter().map(|card| card.name.clone());
+    let names = cards.chain(drawing.lanes.iter().map(lanes::name));
+    let colored = names.filter(|name| name.ink != Ink::Plain && !name.text.is_empty());
+    let mut all: Vec<_> = colored
+        .map(|name| (name.text, text::class(name.ink)))
+        .collect();
+    netsplit_base::sort::by_key(&mut all, |(name, _)| !name.len());
+    all
 }

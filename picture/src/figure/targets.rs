@@ -1,11 +1,7 @@
 //! Invisible buttons over the processes and connections of a figure.
 
-use crate::geometry::{Point, Rect};
-use crate::number::print;
+use crate::geometry::Rect;
 use crate::scene::{Element, Group};
-
-/// A larger cluster has too many connections to point at one.
-const MAX_MESH: usize = 9;
 
 /// A node or process: its name in the scenario, and its label.
 pub(super) type Part<'a> = (&'a str, &'a str);
@@ -79,16 +75,4 @@ fn add(targets: &mut Vec<Target>, id: String, label: String, shape: Element) {
         let shapes = vec![shape];
         targets.push(Target { id, label, shapes });
     }
-}
-
-/// Every pair of a cluster's members, if it is small enough to draw them.
-pub(super) fn mesh(members: usize) -> impl Iterator<Item = (usize, usize)> {
-    let members = if members > MAX_MESH { 0 } else { members };
-    (0..members).flat_map(|to| (0..to).map(move |from| (from, to)))
-}
-
-/// Path data of a straight line.
-pub(super) fn segment(from: Point, to: Point) -> String {
-    let [x0, y0, x1, y1] = [from.x, from.y, to.x, to.y].map(print);
-    format!("M{x0} {y0}L{x1} {y1}")
 }

@@ -9,7 +9,7 @@ use super::{
 };
 
 /// Larger systems get compact nodes.
-const MAX_DETAILED_NODES: usize = 14;
+pub(super) const MAX_DETAILED_NODES: usize = 14;
 
 /// A more folded or split layout must be drawn this much larger to be preferred.
 const MIN_GAIN: f64 = 1.08;
@@ -32,6 +32,16 @@ impl Layout {
     ) -> Self {
         // The boxes do not depend on `size`, so positions suit every screen.
         let is_compact = topology.nodes.len() > MAX_DETAILED_NODES;
+        Self::with_nodes(topology, (direction, is_compact), size, positions)
+    }
+
+    /// Like [`Self::for_canvas`], with compact or detailed nodes as asked.
+    pub(super) fn with_nodes(
+        topology: &Topology,
+        (direction, is_compact): (Direction, bool),
+        size: (f64, f64),
+        positions: &[(String, [f64; 2])],
+    ) -> Self {
         let mut boxes = if is_compact {
             compact::boxes(topology)
         } else {

@@ -1,4 +1,4 @@
-//! Compact boxes for large systems: a short name above a thin load bar.
+//! Compact boxes for large systems and small boxes: a short name above a thin load bar.
 
 use netsplit_base::internal::SortedMap;
 use netsplit_base::topology::Topology;
@@ -11,13 +11,17 @@ const HEIGHT: f64 = 28.0;
 const PADDING: f64 = 6.0;
 const MIN_TEXT_WIDTH: f64 = 40.0;
 const MAX_TEXT_WIDTH: f64 = 130.0;
+/// The size of a name relative to its face.
+const NAME_SCALE: f64 = 13.0 / 12.0;
 const SEPARATORS: [char; 4] = ['-', '_', '.', ' '];
 
 /// The box of each node, at the origin.
 pub(super) fn boxes(topology: &Topology) -> Vec<NodeBox> {
     let labels: Vec<_> = topology.nodes.iter().map(measure::node_label).collect();
     let boxed = |label: String| {
-        let text_width = Face::Detail.width(&label).ceil().max(MIN_TEXT_WIDTH);
+        let text_width = (Face::Detail.width(&label) * NAME_SCALE)
+            .ceil()
+            .max(MIN_TEXT_WIDTH);
         NodeBox {
             rect: Rect::new(0.0, 0.0, text_width + 2.0 * PADDING, HEIGHT),
             label,

@@ -4,11 +4,17 @@
 //! `family:subject`, where the subject is a node or a call: `consensus:db`, `queue:users->app`.
 
 pub mod consensus;
+pub(crate) mod drawing;
+mod history;
 pub mod log;
+pub(crate) mod opening;
 pub mod queue;
 pub mod replicas;
 pub mod request;
 pub mod ring;
+mod schedule;
+mod system;
+mod timeline;
 pub mod transaction;
 
 use std::fmt;
@@ -19,6 +25,8 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 pub use netsplit_scenario::internal::DIAGRAM;
 use serde::{Deserialize, Serialize};
+
+use drawing::Drawing;
 
 /// The data for drawing one mechanism, such as a Raft cluster or a request queue, at one instant of a run.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -32,6 +40,8 @@ pub struct Figure {
     pub description: String,
     /// The state to draw.
     pub body: Body,
+    #[serde(default)]
+    drawing: Drawing,
 }
 
 /// The id and title of a figure (a visualisation of one mechanism) that is available for a scenario.
@@ -66,6 +76,10 @@ pub enum Body {
     Queue(queue::Queue),
     /// The trace waterfall of one request, or of two racing requests.
     Request(request::RequestTrace),
+    /// Requests on their way through all nodes. It can only be drawn.
+    System,
+    /// Retries or replicas over time. It can only be drawn.
+    Timeline,
 }
 
 /// A node or call of which a family can draw a figure.
@@ -80,8 +94,11 @@ struct Subject {
 
 /// An index of one recording that yields a figure at any instant.
 trait Source: fmt::Debug + Send + Sync {
-    /// The state and its text alternative.
+    /// The state and its text alternative. Without a text, the drawing is described.
     fn at(&self, moment: &Moment<'_>) -> (Body, String);
+
+    /// The picture of that state.
+    fn draw(&self, moment: &Moment<'_>, body: &Body) -> Drawing;
 }
 
 #[derive(Debug)]
@@ -92,7 +109,7 @@ struct Family {
 }
 
 /// The most specific family comes first.
-static FAMILIES: [Family; 7] = [
+static FAMILIES: [Family; 9] = [
     consensus::FAMILY,
     transaction::FAMILY,
     log::FAMILY,
@@ -100,6 +117,8 @@ static FAMILIES: [Family; 7] = [
     replicas::FAMILY,
     queue::FAMILY,
     request::FAMILY,
+    system::FAMILY,
+    timeline::FAMILY,
 ];
 
 /// The figures of one run. Each is indexed on first use.
@@ -143,12 +162,20 @@ impl Figures {
             moment.recording.seed()?;
         }
         let prepare = || (one.family.prepare)(moment.plan, moment.recording, &one.subject);
-        let (body, description) = one.source.get_or_init(prepare).at(moment);
+        let source = one.source.get_or_init(prepare);
+        let (body, mut description) = source.at(moment);
+        let drawing = source.draw(moment, &body);
+        // Lanes show the example of a slot, which need not be the state at the cursor.
+        if description.is_empty() || !(drawing.lanes.is_empty() || matches!(body, Body::Request(_)))
+        {
+            description = drawing.describe();
+        }
         Some(Figure {
             name: one.name.clone(),
             at: moment.at.as_secs(),
             description,
             body,
+            drawing,
         })
     }
 }
@@ -169,4 +196,15 @@ fn process_id(moment: &Moment<'_>, process: u32) -> String {
 /// The figures (visualisations of mechanisms) that are available for `plan`, the most specific first.
 pub fn names(plan: &Plan) -> Vec<FigureName> {
     Figures::of(plan).names()
+}
+
+fn has_clients(plan: &Plan) -> bool {
+    plan.shape.client_routes.iter().any(Option::is_some)
+}
+
+/// A moment at the start of its fifth of a beat. A value that changes many times a beat is read there, so that it does not flicker.
+fn steady<'a>(moment: &Moment<'a>) -> Moment<'a> {
+    let step = schedule::beat(moment.plan).0 / 5 + 1;
+    let at = netsplit_base::time::Instant(moment.at.0 / step * step);
+    Moment { at, ..*moment }
 }

@@ -8,6 +8,7 @@ mod log;
 #[doc(hidden)]
 pub mod narration;
 pub(crate) mod retries;
+pub(crate) mod spares;
 
 use std::cell::OnceCell;
 use std::sync::{Arc, OnceLock};
@@ -283,7 +284,7 @@ fn process_frame(moment: &Moment<'_>, process: u32) -> ProcessFrame {
     let rows = evaluation::all().flat_map(|observer| observer.rows);
     let marks = evaluation::all().flat_map(|observer| observer.marks);
     ProcessFrame {
-        status: state.status.word().to_owned(),
+        status: spares::shown_status(moment, process).word().to_owned(),
         busy: state.busy,
         queued: state.queued,
         utilisation: utilisation(moment, process),

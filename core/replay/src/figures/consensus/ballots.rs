@@ -9,7 +9,10 @@ use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{BallotId, DecreeChange, Observed};
 
 use super::{Caption, Consensus, Event, Member, Timeline, elapsed, fraction};
+use crate::figures::drawing::{Drawing, Ink, Lane};
+use crate::figures::schedule::{Axis, Schedule};
 use crate::figures::{Body, Source};
+use netsplit_engine::plan::Plan;
 use netsplit_scenario::internal::Decrees;
 
 /// The number of ballots on the timeline.
@@ -21,6 +24,7 @@ pub(super) struct Ballots {
     acceptors: u32,
     decrees: Decrees,
     slots: Vec<Slot>,
+    schedule: Schedule,
 }
 
 /// A log slot, in which one value is chosen.
@@ -41,7 +45,12 @@ struct Step {
 }
 
 impl Ballots {
-    pub(super) fn new(recording: &Recording, processes: Range<u32>, acceptors: u32) -> Self {
+    pub(super) fn new(
+        plan: &Plan,
+        recording: &Recording,
+        processes: Range<u32>,
+        acceptors: u32,
+    ) -> Self {
         let mut decrees = Decrees::new(processes.start, acceptors);
         let mut slots: Vec<Slot> = Vec::new();
         for seen in &recording.observations {
@@ -76,6 +85,7 @@ impl Ballots {
             acceptors,
             decrees,
             slots,
+            schedule: Schedule::of(plan),
         }
     }
 
@@ -186,5 +196,128 @@ impl Source for Ballots {
             };
         }
         figure.finish(moment, &self.processes)
+    }
+
+    /// The last ballots at the end of a slot of the schedule. A log slot whose first ballots are still open gives way to the one before.
+    fn draw(&self, moment: &Moment<'_>, _: &Body) -> Drawing {
+        let at = self.schedule.complete(self.schedule.slot(moment.at));
+        let mut drawing = Drawing {
+            callout: Ink::Plain.says("No proposal yet"),
+            now: self.schedule.progress(moment.at),
+            ..Drawing::default()
+        };
+        for (process, rank) in self.processes.clone().zip(0..) {
+            let role = rank + 1 - self.acceptors * u32::from(rank >= self.acceptors);
+            let name = format!(
+                "{} {role}",
+                if rank < self.acceptors {
+                    "Acceptor"
+                } else {
+                    "Proposer"
+                }
+            );
+            drawing.lanes.push(Lane::new(
+                &crate::figures::process_id(moment, process),
+                &name,
+            ));
+        }
+        let mut number = self.slots.partition_point(|slot| slot.started <= at);
+        if number > 1 && self.slots[number - 1].ballots.len() <= SHOWN {
+            number -= 1;
+        }
+        if let Some(slot) = self.slots[..number].last() {
+            let count = slot
+                .ballots
+                .partition_point(|step| slot.steps[*step].at <= at);
+            let end = slot.ballots.get(count).copied().unwrap_or(slot.steps.len());
+            let start = slot.ballots[count.saturating_sub(SHOWN + 2)..]
+                .first()
+                .copied()
+                .unwrap_or(0);
+            let until = slot.steps[..end].last().map_or(at, |step| step.at);
+            let chosen = self.decrees.chosen_by(number as u32, until);
+            self.add_ballots(&mut drawing, &slot.steps[start..end], chosen);
+            drawing.callout = match chosen {
+                Some(_) => Ink::Good.says(format!(
+                    "A value is chosen after {}",
+                    netsplit_base::params::counted(count, "ballot")
+                )),
+                None if count > SHOWN => {
+                    Ink::Bad.says(format!("Livelock: {count} ballots, no value chosen"))
+                }
+                None => Ink::Waiting.says("No value is chosen yet"),
+            };
+        }
+        drawing
+    }
+}
+
+impl Ballots {
+    fn add_ballots(&self, drawing: &mut Drawing, steps: &[Step], chosen: Option<BallotId>) {
+        let steps: Vec<_> = steps
+            .iter()
+            .filter(|step| !matches!(step.change, DecreeChange::Learned(_)))
+            .collect();
+        let axis = Axis::new(steps.iter().map(|step| step.at).collect(), (0.01, 0.08));
+        for (position, step) in steps.iter().enumerate() {
+            let (from, later, name) = (
+                axis.x(step.at),
+                &steps[position + 1..],
+                self.ballot(step.ballot),
+            );
+            let next = later
+                .iter()
+                .find(|other| other.member == step.member)
+                .map_or(1.0, |next| axis.x(next.at));
+            let bars = &mut drawing.lanes[step.member as usize].bars;
+            if step.change != DecreeChange::Begun {
+                let ink = if step.change == DecreeChange::Promised {
+                    Ink::Plain
+                } else {
+                    Ink::Good
+                };
+                let verb = if ink == Ink::Good {
+                    "accepted"
+                } else {
+                    "promised"
+                };
+                bars.push(ink.says(format!("{verb} {name}")).during(from, next));
+                if let Some(start) = steps
+                    .iter()
+                    .find(|own| own.change == DecreeChange::Begun && own.ballot == step.ballot)
+                    && step.change == DecreeChange::Promised
+                {
+                    let bar = Ink::Network.says("").during(axis.x(start.at), from);
+                    drawing.arrows.push(bar.between(start.member, step.member));
+                }
+                continue;
+            }
+            // A ballot is preempted once no majority is left that could accept it.
+            let mut higher = 0_u32;
+            let preempted = steps.iter().find(|other| {
+                higher |=
+                    u32::from(other.change == DecreeChange::Promised && other.ballot > step.ballot)
+                        << other.member;
+                higher.count_ones() * 2 >= self.acceptors
+            });
+            let accepted = later.iter().rfind(|other| other.ballot == step.ballot);
+            let (end, mark) = match (accepted, preempted) {
+                (Some(last), _) if chosen == Some(step.ballot) => {
+                    (axis.x(last.at), Some(Ink::Good.says("chosen")))
+                }
+                (_, Some(by)) => (
+                    axis.x(by.at).clamp(from, next),
+                    Some(Ink::Bad.says("preempted")),
+                ),
+                _ => (next, None),
+            };
+            bars.push(
+                Ink::Active
+                    .says(format!("ballot {name}"))
+                    .during(from, end.max(from + 1e-3)),
+            );
+            bars.extend(mark.map(|mark| mark.at(end)));
+        }
+        drawing.ticks = axis.ticks();
     }
 }

@@ -13,7 +13,10 @@ use netsplit_machines::consensus::{multi_paxos, raft};
 
 use super::elections::{Election, Elections};
 use super::{Caption, Consensus, Event, Member, Timeline, elapsed, ends, fraction, joined, outage};
-use crate::figures::{Body, Source};
+use crate::figures::drawing::{Drawing, Ink};
+use crate::figures::history::History;
+use crate::figures::system::board;
+use crate::figures::{Body, Source, steady};
 use netsplit_scenario::internal::ReplicaGroup;
 
 /// An election or an installed snapshot stays the main subject for this long.
@@ -32,6 +35,9 @@ pub(super) struct Leaders {
     is_traced: bool,
     elections: Elections,
     logs: ReplicaGroup,
+    history: History,
+    /// The replicas, with each side of the first network partition together.
+    order: Vec<u32>,
     /// Installed snapshots, in order of time.
     snapshots: Vec<InstalledSnapshot>,
 }
@@ -74,7 +80,16 @@ impl Leaders {
                 }
                 _ => None,
             });
+        let mut order: Vec<_> = (0..processes.len() as u32).collect();
+        if let Some(conditions) = board::first_partition(plan, recording) {
+            let sides = board::sides(plan, &conditions);
+            netsplit_base::sort::by_key(&mut order, |replica| {
+                sides[(processes.start + replica) as usize]
+            });
+        }
         Self {
+            order,
+            history: History::of(plan, recording),
             snapshots: snapshots.collect(),
             quorums: paxos.map(|own| (own.election_quorum, own.commit_quorum)),
             max_timeout: paxos.map_or(max_timeout.unwrap_or(Span::ZERO), |own| own.election_max),
@@ -93,12 +108,7 @@ impl Source for Leaders {
         figure
             .members
             .extend(view.all().map(|one| view.member(one)));
-        let logs = self.logs.visible(moment);
-        (figure.first_index, figure.focus_index) = (logs.first, logs.focus);
-        for (member, log) in figure.members.iter_mut().zip(logs.replicas) {
-            (member.log, member.last_index, member.commit_index) =
-                (log.entries, log.last, log.applied);
-        }
+        self.add_logs(moment, &mut figure);
         let election = self.elections.last(moment.at);
         if let Some(election) = election {
             figure.timeline = view.timeline(election);
@@ -119,6 +129,75 @@ impl Source for Leaders {
             _ => view.rivals(leaders),
         };
         figure.finish(moment, &self.processes)
+    }
+
+    fn draw(&self, moment: &Moment<'_>, body: &Body) -> Drawing {
+        let Body::Consensus(state) = body else {
+            return Drawing::default();
+        };
+        let (view, mut state) = (View::new(self, moment), state.clone());
+        self.add_logs(&steady(moment), &mut state);
+        let election = self
+            .elections
+            .last(moment.at)
+            .filter(|_| view.with_role(ReplicaRole::Candidate) != 0);
+        let votes: Vec<_> = view
+            .all()
+            .map(|one| election?.choice(one, moment.at))
+            .collect();
+        let mut drawing = super::cluster::draw(
+            moment,
+            &state,
+            (self.processes.start, &self.order, &self.history),
+            &votes,
+        );
+        let committed = state
+            .members
+            .iter()
+            .map(|one| one.commit_index)
+            .max()
+            .unwrap_or(0);
+        for (card, &replica) in drawing.cards.iter_mut().zip(&self.order) {
+            let (member, needed) = (&state.members[replica as usize], view.quorums(replica).0);
+            let lag = committed.saturating_sub(member.last_index);
+            let votes = votes.iter().filter(|vote| **vote == Some(replica)).count() as u32;
+            let note = match member.tone {
+                Tone::Good => match view.blocker(replica, &state.members) {
+                    Ok(()) => Ink::Good.says("commits"),
+                    Err(None) => Ink::Bad.says("no majority"),
+                    Err(Some(follower)) => {
+                        drawing.callout = Ink::Bad.says(format!(
+                            "Commits wait for {} to catch up",
+                            view.name(follower)
+                        ));
+                        Ink::Bad.says("cannot commit")
+                    }
+                },
+                Tone::Busy if votes > 0 => {
+                    Ink::Waiting.says(format!("{} of {needed} votes", votes.min(needed)))
+                }
+                _ => Ink::Plain.says(""),
+            };
+            let has = |tone| member.log.iter().any(|entry| entry.1 == tone);
+            let log = match lag {
+                _ if has(Tone::Bad) => Ink::Bad.says("conflict"),
+                8.. => Ink::Waiting.says(format!("{lag} entries behind")),
+                _ => Ink::Plain.says(""),
+            };
+            card.notes = vec![note, log];
+        }
+        drawing
+    }
+}
+
+impl Leaders {
+    fn add_logs(&self, moment: &Moment<'_>, figure: &mut Consensus) {
+        let logs = self.logs.visible(moment);
+        (figure.first_index, figure.focus_index) = (logs.first, logs.focus);
+        for (member, log) in figure.members.iter_mut().zip(logs.replicas) {
+            (member.log, member.last_index, member.commit_index) =
+                (log.entries, log.last, log.applied);
+        }
     }
 }
 
@@ -365,28 +444,36 @@ impl<'a> View<'a> {
             self.name(leader),
             self.term(leader)
         );
-        let (reach, needed) = (self.reach[leader as usize], self.quorums(leader).1);
-        let committed = members[leader as usize].commit_index;
-        let lag = |one: u32| committed.saturating_sub(members[one as usize].last_index);
-        let behind = reach & self.set(|one| lag(one) > MAX_LAG);
-        let (tone, reason) = if !self.commits(leader, reach) {
-            (Tone::Bad, self.quorum_of(leader))
-        } else if self.commits(leader, reach & !behind) {
-            let reason = format!(
-                "A log entry commits when {needed} of {} replicas have stored it. The leader's messages reset the followers' election timers.",
-                self.members(leader).members.count_ones()
-            );
-            (Tone::Good, reason)
-        } else {
-            let follower = behind.trailing_zeros();
-            let reason = format!(
-                "No new log entry can commit until {} catches up: this follower is needed for a quorum but is missing {} committed entries.",
-                self.name(follower),
-                lag(follower)
-            );
-            (Tone::Bad, reason)
+        let (tone, reason) = match self.blocker(leader, members) {
+            Err(None) => (Tone::Bad, self.quorum_of(leader)),
+            Ok(()) => {
+                let reason = format!(
+                    "A log entry commits when {} of {} replicas have stored it. The leader's messages reset the followers' election timers.",
+                    self.quorums(leader).1,
+                    self.members(leader).members.count_ones()
+                );
+                (Tone::Good, reason)
+            }
+            Err(Some(follower)) => {
+                let reason = format!(
+                    "No new log entry can commit until {} catches up: this follower is needed for a quorum but is missing {} committed entries.",
+                    self.name(follower),
+                    lag(members, leader, follower)
+                );
+                (Tone::Bad, reason)
+            }
         };
         Caption::new(tone, headline, reason)
+    }
+
+    /// An error if a leader cannot commit, with the follower that must catch up first if that is the reason.
+    fn blocker(&self, leader: u32, members: &[Member]) -> Result<(), Option<u32>> {
+        let reach = self.reach[leader as usize];
+        let behind = reach & self.set(|one| lag(members, leader, one) > MAX_LAG);
+        if self.commits(leader, reach & !behind) {
+            return Ok(());
+        }
+        Err(self.commits(leader, reach).then(|| behind.trailing_zeros()))
     }
 
     fn rivals(&self, leaders: u16) -> Caption {
@@ -423,4 +510,10 @@ impl<'a> View<'a> {
             self.name(leader)
         )
     }
+}
+
+/// The entries that a leader has committed and a follower lacks.
+fn lag(members: &[Member], leader: u32, follower: u32) -> u32 {
+    let committed = members[leader as usize].commit_index;
+    committed.saturating_sub(members[follower as usize].last_index)
 }

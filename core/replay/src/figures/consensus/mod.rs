@@ -1,6 +1,7 @@
 //! The consensus figure: the replicas of a Raft, Multi-Paxos or Paxos store, their messages, the last election and their logs.
 
 mod ballots;
+mod cluster;
 mod elections;
 mod leaders;
 
@@ -209,7 +210,12 @@ fn prepare(plan: &Plan, recording: &Recording, subject: &Subject) -> Box<dyn Sou
     let node = subject.index as usize;
     let processes = plan.shape.topology.nodes[node].processes();
     match plan.settings[0].nodes[node].machine_as::<paxos::Parameters>() {
-        Some(own) => Box::new(ballots::Ballots::new(recording, processes, own.acceptors)),
+        Some(own) => Box::new(ballots::Ballots::new(
+            plan,
+            recording,
+            processes,
+            own.acceptors,
+        )),
         None => Box::new(leaders::Leaders::new(plan, recording, node)),
     }
 }

@@ -1,5 +1,6 @@
 //! The log figure: the partitions of a broker or an event store, their consumers, and the cause of any consumer lag.
 
+mod drawing;
 mod status;
 
 use netsplit_base::panel::Tone;
@@ -10,6 +11,8 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use serde::{Deserialize, Serialize};
 
+use super::drawing::Drawing;
+use super::system::System;
 use super::{Body, Family, Source, Subject};
 use netsplit_base::params::counted;
 use netsplit_scenario::internal::log_history::{
@@ -168,24 +171,35 @@ fn prepare(plan: &Plan, recording: &Recording, subject: &Subject) -> Box<dyn Sou
     let mut log = LogHistory::new(&plan.shape.topology.nodes[node]);
     index_broker(&facts, node, &mut log);
     index_event_store(&facts, node, &mut log);
-    Box::new(log)
+    let system = System::new(plan, recording, Some(node), &[]);
+    Box::new(Index { log, system })
 }
 
-impl Source for LogHistory {
+#[derive(Debug)]
+struct Index {
+    log: LogHistory,
+    system: System,
+}
+
+impl Source for Index {
     fn at(&self, moment: &Moment<'_>) -> (Body, String) {
-        let all = self.subscriptions.iter();
+        let all = self.log.subscriptions.iter();
         let (subscriptions, sentences): (Vec<_>, Vec<_>) =
-            all.map(|one| subscription(self, one, moment)).unzip();
+            all.map(|one| subscription(&self.log, one, moment)).unzip();
         let ranks = subscriptions.iter().map(Subscription::severity);
         let told = highest(ranks.collect(), 2).into_iter();
         let told: Vec<_> = told.map(|index| sentences[index].as_str()).collect();
         let mut log = Log {
-            total: subscriptions.len() as u32 + self.omitted,
+            total: subscriptions.len() as u32 + self.log.omitted,
             subscriptions,
-            scale: self.scale(moment.at),
+            scale: self.log.scale(moment.at),
         };
         log.subscriptions = log.most_serious(MAX_ROWS).into_iter().cloned().collect();
         (Body::Log(log), told.join(" "))
+    }
+
+    fn draw(&self, moment: &Moment<'_>, _: &Body) -> Drawing {
+        drawing::of(self, moment)
     }
 }
 

@@ -14,8 +14,9 @@ use super::latest::{Key, Latest};
 
 /// One attempt of a call. An event that did not happen is at [`Instant::NEVER`].
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Attempt {
+pub(in crate::figures) struct Attempt {
     pub route: u16,
+    pub link: u32,
     pub request: u32,
     /// Its number within its call, from 1.
     pub number: u16,
@@ -36,17 +37,19 @@ pub(super) struct Attempt {
     /// The previous attempt with the same link, request and number: upstream retries repeat them.
     twin: Option<usize>,
     is_lost: bool,
+    /// True if one of its transmissions was lost.
+    pub was_lost: bool,
 }
 
 impl Attempt {
-    pub(super) fn is_handshake(&self) -> bool {
+    pub(in crate::figures) fn is_handshake(&self) -> bool {
         self.kind == MessageKind::Connect
     }
 }
 
 /// The attempts of a run.
 #[derive(Debug, Default)]
-pub(super) struct Attempts {
+pub(in crate::figures) struct Attempts {
     pub all: Vec<Attempt>,
     /// By process: the attempts that it sent, in order.
     pub sent: Vec<Vec<usize>>,
@@ -87,7 +90,7 @@ const TWINS: usize = 32;
 const NEVER: Instant = Instant::NEVER;
 
 /// The settings in effect at an instant.
-pub(super) fn settings_at(plan: &Plan, at: Instant) -> &Settings {
+pub(in crate::figures) fn settings_at(plan: &Plan, at: Instant) -> &Settings {
     let mut before = plan.changes.iter().rev().filter(|(when, _)| *when <= at);
     let latest = before.find_map(|(_, change)| match change {
         Change::Settings(_, index) => Some(*index),
@@ -97,7 +100,7 @@ pub(super) fn settings_at(plan: &Plan, at: Instant) -> &Settings {
 }
 
 impl Attempts {
-    pub(super) fn of(plan: &Plan, recording: &Recording) -> Self {
+    pub(in crate::figures) fn of(plan: &Plan, recording: &Recording) -> Self {
         let processes = plan.shape.processes.len();
         let sends =
             |entry: &&Entry| matches!(entry.what, What::Sent { kind, .. } if is_request(kind));
@@ -135,14 +138,22 @@ impl Attempts {
     }
 
     /// The attempts that a process has sent up to an instant, newest first.
-    pub(super) fn sent_by(&self, process: u32, at: Instant) -> impl Iterator<Item = &Attempt> {
+    pub(in crate::figures) fn sent_by(
+        &self,
+        process: u32,
+        at: Instant,
+    ) -> impl Iterator<Item = &Attempt> {
         let own = &self.sent[process as usize];
         let end = own.partition_point(|index| self.all[*index].sent <= at);
         own[..end].iter().rev().map(|index| &self.all[*index])
     }
 
     /// The attempts for which a process is waiting.
-    pub(super) fn in_flight(&self, process: u32, at: Instant) -> impl Iterator<Item = &Attempt> {
+    pub(in crate::figures) fn in_flight(
+        &self,
+        process: u32,
+        at: Instant,
+    ) -> impl Iterator<Item = &Attempt> {
         let longest = self.longest[process as usize];
         self.sent_by(process, at)
             .take_while(move |own| at - own.sent <= longest)
@@ -150,7 +161,7 @@ impl Attempts {
     }
 
     /// The attempts that a process has received up to an instant, newest first, each with its position.
-    pub(super) fn received_by(
+    pub(in crate::figures) fn received_by(
         &self,
         process: u32,
         at: Instant,
@@ -191,7 +202,8 @@ impl Fold<'_> {
             } => {
                 if let Some(index) = self.find((link, request, attempt), |own| own.arrived == NEVER)
                 {
-                    self.attempts.all[index].is_lost = true;
+                    let own = &mut self.attempts.all[index];
+                    (own.is_lost, own.was_lost) = (true, true);
                     self.any_lost = true;
                 }
             }
@@ -246,6 +258,7 @@ impl Fold<'_> {
             self.attempts.sent[link.from as usize].push(index);
             self.attempts.all.push(Attempt {
                 route: link.route as u16,
+                link: key.0,
                 request: key.1,
                 number: key.2,
                 kind,
@@ -259,6 +272,7 @@ impl Fold<'_> {
                 succeeded: None,
                 twin: self.latest.insert(key, index),
                 is_lost: false,
+                was_lost: false,
             });
         }
     }

@@ -29,8 +29,8 @@ enum Change {
 }
 
 #[derive(Debug)]
-pub(super) struct CacheIndex {
-    node: usize,
+pub(in crate::figures) struct CacheIndex {
+    pub node: usize,
     /// The hottest keys, each with its changes in order.
     keys: Vec<(u32, Vec<(Instant, Change)>)>,
     /// Every lookup, with the number of hits up to it.
@@ -135,7 +135,7 @@ fn histories(all: &[(Instant, u32, Change)], capacity: u32) -> Vec<(u32, Vec<(In
 }
 
 impl CacheIndex {
-    pub(super) fn new(
+    pub(in crate::figures) fn new(
         plan: &Plan,
         recording: &Recording,
         attempts: &Attempts,
@@ -177,7 +177,7 @@ impl CacheIndex {
         (end > first).then(|| f64::from(hits(end) - hits(first)) / (end - first) as f64)
     }
 
-    pub(super) fn at(&self, moment: &Moment<'_>, settings: &Settings) -> Option<Gate> {
+    pub(in crate::figures) fn at(&self, moment: &Moment<'_>, settings: &Settings) -> Option<Gate> {
         let (at, cache) = (moment.at, cache_of(&settings.nodes[self.node])?);
         let node = &moment.plan.shape.topology.nodes[self.node];
         let entry = |(key, changes): &(u32, Vec<(Instant, Change)>)| {

@@ -17,10 +17,10 @@ use netsplit_scenario::internal::{ResolvedBulkhead, ResolvedLimit, ResolvedPool}
 
 /// The changes of all circuit breakers: instant, process, route and new state.
 #[derive(Debug)]
-pub(super) struct Gates(Vec<(Instant, u32, u16, BreakerState)>);
+pub(in crate::figures) struct Gates(Vec<(Instant, u32, u16, BreakerState)>);
 
 /// The name of the gate that a call's figure shows. Of several gates, it is the first in the order below.
-pub(super) fn name(route: &RouteSettings) -> Option<&'static str> {
+pub(in crate::figures) fn name(route: &RouteSettings) -> Option<&'static str> {
     if route.gate_as::<BreakerSettings>().is_some() {
         return Some("Circuit breaker");
     } else if route.has_pool {
@@ -68,7 +68,7 @@ fn unknown() -> (GateState, String) {
 }
 
 impl Gates {
-    pub(super) fn new(recording: &Recording) -> Self {
+    pub(in crate::figures) fn new(recording: &Recording) -> Self {
         let all = recording.observations.iter();
         let changes = all.filter_map(|seen| match seen.what {
             Observed::Breaker { route, to, .. } => Some((seen.at, seen.process, route, to)),
@@ -78,7 +78,7 @@ impl Gates {
     }
 
     /// The gate of a route. Each calling process has its own: the figure shows the first one, or one whose breaker has tripped.
-    pub(super) fn at(
+    pub(in crate::figures) fn at(
         &self,
         moment: &Moment<'_>,
         settings: &Settings,
@@ -234,7 +234,7 @@ fn pools(moment: &Moment<'_>, settings: &Settings, route: usize, used: u32, size
 }
 
 /// The gate of a limiter node. With per-key limits it shows the first key, which is the hottest.
-pub(super) fn limiter(
+pub(in crate::figures) fn limiter(
     moment: &Moment<'_>,
     settings: &Settings,
     attempts: &Attempts,
@@ -268,7 +268,7 @@ pub(super) fn limiter(
 }
 
 /// The level of a rate limit, given the times at which it passed requests, newest first.
-pub(super) fn level(
+pub(in crate::figures) fn level(
     limit: &RateSettings,
     at: Instant,
     passed: &mut dyn Iterator<Item = Instant>,

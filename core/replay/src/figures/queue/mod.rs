@@ -8,12 +8,12 @@
 //! The figure of a call shows the callee behind that call's gate. The figure of a cache or a limiter shows it as the gate of the
 //! node that it protects.
 
-mod attempts;
-mod cache;
-mod gate;
+pub(super) mod attempts;
+pub(super) mod cache;
+pub(super) mod gate;
 #[doc(hidden)]
 pub(crate) mod latest;
-mod source;
+pub(super) mod source;
 mod text;
 mod traffic;
 

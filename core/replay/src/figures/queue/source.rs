@@ -1,10 +1,10 @@
 //! Chooses the nodes of a figure, and reads their state at an instant.
 
+use crate::replay::spares::is_unstarted;
 use netsplit_base::panel::Tone;
 use netsplit_base::sort;
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::unit::Unit;
-use netsplit_engine::kernel::Effect;
 use netsplit_engine::observer::{Course, Moment};
 use netsplit_engine::plan::{Op, Plan, Settings};
 use netsplit_engine::recording::{Recording, RouteSeries};
@@ -13,10 +13,11 @@ use netsplit_machines::traffic::Order;
 
 use super::super::{Body, Source, Subject};
 use super::attempts::{Attempts, settings_at};
-use super::cache::CacheIndex;
-use super::gate::{self, Gates};
+use super::gate;
 use super::traffic::Traffic;
 use super::{DEPENDENCIES, Message, Queue, Replica, Stage, text};
+use crate::figures::drawing::Drawing;
+use crate::figures::system::System;
 use netsplit_scenario::internal::NOT_STARTED;
 
 /// The maximum number of replicas whose requests are shown one by one.
@@ -24,6 +25,9 @@ const DETAILED: u32 = 8;
 
 /// The maximum number of ages per queue, and messages per replica.
 const SAMPLES: usize = 120;
+
+/// The most recent arrivals that are searched for the requests inside a process.
+const MAX_INSIDE: usize = 20_000;
 
 /// A message is visible for this fraction of the run.
 const TRAVEL: f64 = 1.0 / 40.0;
@@ -33,8 +37,7 @@ const VISIBLE: f64 = 4.0;
 
 #[derive(Debug)]
 pub(super) struct Index {
-    attempts: Attempts,
-    gates: Gates,
+    system: System,
     traffic: Option<Traffic>,
     /// The node that is shown in detail.
     node: usize,
@@ -46,7 +49,6 @@ pub(super) struct Index {
     path: Vec<u16>,
     /// The subject, if it is a cache or a limiter.
     front: Option<usize>,
-    cache: Option<CacheIndex>,
     has_queue: bool,
 }
 
@@ -76,7 +78,7 @@ fn protected(plan: &Plan, node: usize, incoming: Option<u16>) -> Option<u16> {
 }
 
 /// The rate of a route's events just before an instant, per second.
-pub(super) fn rate(moment: &Moment<'_>, counts: &[u32]) -> f64 {
+pub(in crate::figures) fn rate(moment: &Moment<'_>, counts: &[u32]) -> f64 {
     let course = Course::of(moment.recording);
     let place = course.before(moment.at);
     let sum = course.sum(place, |bin| counts.get(bin).map_or(0, |n| u64::from(*n)));
@@ -108,12 +110,13 @@ impl Index {
         let calls = calls.filter(|route| !shape.is_between_peers(*route));
         let processes = shape.topology.nodes[node].processes();
         let mut bins = processes.flat_map(|own| &recording.processes[own as usize].bins);
-        let attempts = Attempts::of(plan, recording);
+        let mut system = System::new(plan, recording, Some(node), front.as_slice());
+        if let Some(route) = route.filter(|_| !is_node) {
+            system.gated[usize::from(route)] = true;
+        }
         Self {
-            cache: front.and_then(|node| CacheIndex::new(plan, recording, &attempts, node)),
-            gates: Gates::new(recording),
-            traffic: route.map(|route| Traffic::new(plan, recording, &attempts, route)),
-            attempts,
+            traffic: route.map(|route| Traffic::new(plan, recording, &system.attempts, route)),
+            system,
             has_queue: bins.any(|bin| bin.queue_max > 0),
             node,
             route,
@@ -127,12 +130,15 @@ impl Index {
     fn stage(&self, moment: &Moment<'_>, settings: &Settings, node: usize, calls: &[u16]) -> Stage {
         let shape = &moment.plan.shape.topology.nodes[node];
         let pool = settings.nodes[node].pool;
-        let is_traced = moment.plan.tracing.share >= 1.0;
         let replica = |process| {
             let mut own = replica(moment, process);
-            if is_traced && pool.order != Order::Shares {
-                self.requests(moment.at, process, calls, &mut own);
-            }
+            requests(
+                moment,
+                &self.system.attempts,
+                (moment.at, process),
+                calls,
+                &mut own,
+            );
             if node == self.node && shape.members() <= DETAILED {
                 own.messages = self.messages(moment, process);
             } else {
@@ -140,7 +146,9 @@ impl Index {
             }
             own
         };
-        let exists = |process: &u32| moment.status(*process) != Status::Absent;
+        let exists = |process: &u32| {
+            moment.status(*process) != Status::Absent && self.system.history.exists(*process)
+        };
         let mut processes: Vec<_> = shape.member_processes().filter(exists).collect();
         if processes.is_empty() {
             processes.push(shape.first);
@@ -154,54 +162,15 @@ impl Index {
         }
     }
 
-    /// Adds the requests inside a process.
-    fn requests(&self, at: Instant, process: u32, calls: &[u16], replica: &mut Replica) {
-        if replica.busy + replica.queued == 0 {
-            return;
-        }
-        let blocking = self.attempts.in_flight(process, at).filter_map(|own| {
-            Some((
-                own.request,
-                calls.iter().position(|call| *call == own.route)?,
-            ))
-        });
-        let mut blocking: Vec<_> = blocking.collect();
-        sort::by_key(&mut blocking, |(request, _)| *request);
-        let (mut busy, mut ages) = (0, Vec::new());
-        let inside = self.attempts.received_by(process, at);
-        for (_, own) in inside.filter(|(_, own)| own.left > at) {
-            let is_expired = own.expires <= at;
-            if own.started > at && ages.len() < replica.queued as usize {
-                ages.push(((at - own.arrived).as_secs(), is_expired));
-                replica.expired += u32::from(is_expired);
-            } else if own.started <= at && busy < replica.busy {
-                busy += 1;
-                match blocking.binary_search_by_key(&own.request, |(request, _)| *request) {
-                    Ok(found) => replica.blocked[blocking[found].1] += 1,
-                    Err(_) => replica.wasted += u32::from(is_expired),
-                }
-            }
-            if busy == replica.busy && ages.len() == replica.queued as usize {
-                break;
-            }
-        }
-        if ages.len() == replica.queued as usize {
-            let (all, shown) = (ages.len(), ages.len().min(SAMPLES));
-            replica.ages = (0..shown)
-                .map(|n| ages[all - 1 - n * all / shown])
-                .collect();
-        }
-    }
-
     fn messages(&self, moment: &Moment<'_>, process: u32) -> Vec<(Message, f64)> {
         let (at, travel) = (moment.at, moment.plan.duration.scaled(TRAVEL));
         let processes = moment.plan.shape.topology.nodes[self.node].member_processes();
-        let received = processes.map(|own| self.attempts.received[own as usize].len());
+        let received = processes.map(|own| self.system.attempts.received[own as usize].len());
         let stride = (received.max().unwrap_or(0) as f64 * TRAVEL / VISIBLE) as usize + 1;
         // Retries often alternate with first attempts, and an even stride would show only one kind.
         let stride = stride | 1;
         let part = |span: Span| span.as_secs() / travel.as_secs();
-        let sample = self.attempts.received_by(process, at + travel);
+        let sample = self.system.attempts.received_by(process, at + travel);
         let sample = sample.filter(|(position, _)| position % stride == 0);
         let visible = sample.filter_map(|(_, own)| {
             if own.arrived > at {
@@ -224,16 +193,57 @@ impl Index {
     }
 }
 
-/// True while a crash at time zero keeps a process from starting.
-fn is_unstarted(moment: &Moment<'_>, process: u32) -> bool {
-    let faults = moment.plan.faults.iter().zip(&moment.state.active);
-    let mut active = faults.filter(|(fault, active)| **active && fault.from == Instant::ZERO);
-    active.any(|(fault, _)| {
-        matches!(fault.effect, Some(Effect::Crash)) && fault.processes.contains(&process)
-    })
+/// Adds the requests inside a process at an instant, and returns those that hold a thread and those that are queued.
+pub(in crate::figures) fn requests(
+    moment: &Moment<'_>,
+    attempts: &Attempts,
+    (at, process): (Instant, u32),
+    calls: &[u16],
+    replica: &mut Replica,
+) -> (Vec<u32>, Vec<u32>) {
+    let node = usize::from(moment.plan.shape.processes[process as usize].node);
+    let is_known = moment.plan.tracing.share >= 1.0
+        && settings_at(moment.plan, at).nodes[node].pool.order != Order::Shares;
+    if !is_known || replica.busy + replica.queued == 0 {
+        return Default::default();
+    }
+    let blocking = attempts.in_flight(process, at).filter_map(|own| {
+        Some((
+            own.request,
+            calls.iter().position(|call| *call == own.route)?,
+        ))
+    });
+    let mut blocking: Vec<_> = blocking.collect();
+    sort::by_key(&mut blocking, |(request, _)| *request);
+    let (mut busy, mut queued, mut ages) = (Vec::new(), Vec::new(), Vec::new());
+    let inside = attempts.received_by(process, at).take(MAX_INSIDE);
+    for (_, own) in inside.filter(|(_, own)| own.left > at) {
+        let is_expired = own.expires <= at;
+        if own.started > at && ages.len() < replica.queued as usize {
+            ages.push(((at - own.arrived).as_secs(), is_expired));
+            queued.push(own.request);
+            replica.expired += u32::from(is_expired);
+        } else if own.started <= at && busy.len() < replica.busy as usize {
+            busy.push(own.request);
+            match blocking.binary_search_by_key(&own.request, |(request, _)| *request) {
+                Ok(found) => replica.blocked[blocking[found].1] += 1,
+                Err(_) => replica.wasted += u32::from(is_expired),
+            }
+        }
+        if busy.len() == replica.busy as usize && ages.len() == replica.queued as usize {
+            break;
+        }
+    }
+    if ages.len() == replica.queued as usize {
+        let (all, shown) = (ages.len(), ages.len().min(SAMPLES));
+        replica.ages = (0..shown)
+            .map(|n| ages[all - 1 - n * all / shown])
+            .collect();
+    }
+    (busy, queued)
 }
 
-fn replica(moment: &Moment<'_>, process: u32) -> Replica {
+pub(in crate::figures) fn replica(moment: &Moment<'_>, process: u32) -> Replica {
     let state = &moment.state.processes[process as usize];
     let condition = moment.condition(process);
     let links = moment.conditions.links.iter();
@@ -278,15 +288,24 @@ impl Source for Index {
     fn at(&self, moment: &Moment<'_>) -> (Body, String) {
         let settings = settings_at(moment.plan, moment.at);
         let ends = |route: u16| moment.plan.shape.routes[usize::from(route)];
-        let gate_of = |route| self.gates.at(moment, settings, &self.attempts, route);
+        let gate_of = |route| {
+            self.system
+                .gates
+                .at(moment, settings, &self.system.attempts, route)
+        };
         let dependency = |route: &u16| Stage {
             note: gate_of(*route).map_or(String::new(), |own| text::gate(&own)),
             ..self.stage(moment, settings, usize::from(ends(*route).to), &[])
         };
         let caller = |route| self.stage(moment, settings, usize::from(ends(route).from), &[]);
-        let gate = match (&self.cache, self.front) {
+        let cache = self
+            .system
+            .caches
+            .iter()
+            .find(|cache| Some(cache.node) == self.front);
+        let gate = match (cache, self.front) {
             (Some(cache), _) => cache.at(moment, settings),
-            (None, Some(node)) => gate::limiter(moment, settings, &self.attempts, node),
+            (None, Some(node)) => gate::limiter(moment, settings, &self.system.attempts, node),
             (None, None) => self.route.and_then(gate_of),
         };
         let timeout_of = |route: u16| settings.routes[usize::from(route)].timeout;
@@ -312,5 +331,9 @@ impl Source for Index {
         }
         let description = text::describe(&queue);
         (Body::Queue(queue), description)
+    }
+
+    fn draw(&self, moment: &Moment<'_>, _: &Body) -> Drawing {
+        self.system.drawing(moment)
     }
 }

@@ -11,7 +11,13 @@ use netsplit_machines::replication::leader_follower::{Acknowledge, LeaderFollowe
 
 use super::operations::{self, Read, Versions};
 use super::{Body, Log, Replica, Replicas, Source, Store, lag_state, seconds, settings_at};
+use crate::figures::drawing::{Content, Drawing, Ink, Label, Row};
+use crate::figures::system::System;
 use netsplit_scenario::internal::counted;
+
+/// The log entries that are drawn, and how many of them a failover may have dropped.
+const ENTRIES: u32 = 12;
+const DROPPED: u32 = 4;
 
 /// Consecutive entries of one term. Logs are linked lists of segments; segment 0 is the empty log.
 #[derive(Clone, Copy, Default, Debug)]
@@ -42,6 +48,7 @@ pub(super) struct Index {
     leaders: Vec<(Instant, u32)>,
     versions: Versions,
     stale_reads: Vec<Read>,
+    system: System,
 }
 
 impl Index {
@@ -53,6 +60,7 @@ impl Index {
             leaders: Vec::new(),
             versions: Versions::new(recording, store),
             stale_reads: Vec::new(),
+            system: System::new(plan, recording, Some(store.node as usize), &[]),
         };
         for seen in store.observations(recording) {
             index.observe(seen.at, seen.process - store.first, seen.what);
@@ -241,5 +249,68 @@ impl Source for Index {
         }
         (figure.caption, figure.tone) = self.caption(moment, leaders, &figure.logs);
         self.store.finish(moment, figure)
+    }
+
+    fn draw(&self, moment: &Moment<'_>, _: &Body) -> Drawing {
+        let (mut drawing, at) = (
+            self.system.drawing(moment),
+            crate::figures::steady(moment).at,
+        );
+        let leader = self
+            .leaders
+            .iter()
+            .rfind(|own| own.0 <= at)
+            .map_or(0, |last| last.1);
+        let all: Vec<_> = (0..self.store.count)
+            .map(|replica| self.replica(replica, leader, at))
+            .collect();
+        let diverged = all
+            .iter()
+            .map(|own| &own.1)
+            .find(|log| log.length > log.matched);
+        let end = diverged.map_or(all[leader as usize].1.length, |log| {
+            log.length.min(log.matched + DROPPED)
+        });
+        for ((replica, log), process) in all.iter().zip(self.store.first..) {
+            let seat = self.system.board.seat_of(process);
+            let Some(card) = self
+                .system
+                .card(&mut drawing, process)
+                .filter(|card| card.id == crate::figures::process_id(moment, process))
+            else {
+                continue;
+            };
+            let chip = |index: u32| match index {
+                _ if index <= log.matched => Ink::Active.says(index.to_string()),
+                _ if index <= log.length => Ink::Bad.says(index.to_string()),
+                _ => Label::default(),
+            };
+            let chips = (end.saturating_sub(ENTRIES) + 1..=end).map(chip).collect();
+            card.rows.retain(|row| row.queue_scale > 0);
+            card.rows.insert(
+                0,
+                Row {
+                    content: Content::Log,
+                    chips,
+                    ..Row::default()
+                },
+            );
+            let role = &replica.values[0].0;
+            card.tag = if role == "leader" {
+                Ink::Good
+            } else {
+                Ink::Plain
+            }
+            .says(role);
+            if log.length > log.matched {
+                let lost = counted(log.length - log.matched, "write", "writes");
+                card.notes = vec![Ink::Bad.says(format!("{lost} lost"))];
+                (drawing.callout, drawing.subject) =
+                    (Ink::Bad.says(format!("The new leader lacks {lost}")), seat);
+            } else if replica.tone == Tone::Busy {
+                card.notes.push(Ink::Waiting.says(&replica.state));
+            }
+        }
+        drawing
     }
 }

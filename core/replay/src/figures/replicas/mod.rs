@@ -2,6 +2,7 @@
 //!
 //! Operations last milliseconds, so each mode picks examples from the run and keeps each one visible for a while.
 
+mod conflict;
 mod leader_follower;
 mod multi_leader;
 mod operations;
@@ -10,15 +11,18 @@ mod quorum;
 use netsplit_base::panel::Tone;
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::observer::Moment;
-use netsplit_engine::plan::{Change, Plan};
+use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Observation, Recording};
 use netsplit_engine::vocabulary::{MessageKind, Status};
 use netsplit_machines::replication::leader_follower::LeaderFollowerSettings;
-use netsplit_machines::replication::multi_leader::MultiLeaderSettings;
+use netsplit_machines::replication::multi_leader::{Data, MultiLeaderSettings};
 use netsplit_machines::replication::quorum::QuorumSettings;
 use serde::{Deserialize, Serialize};
 
+use super::drawing::{self, Bar, Ink};
+use super::schedule::Axis;
 use super::{Body, Family, Source, Subject};
+use netsplit_engine::kernel::Effect;
 
 /// Messages in flight that are drawn.
 const MAX_MESSAGES: usize = 40;
@@ -103,12 +107,7 @@ pub struct Log {
 
 /// The settings of a node at an instant, if they are of this type.
 pub(super) fn settings_at<M: 'static>(plan: &Plan, node: u32, at: Instant) -> Option<&M> {
-    let past = &plan.changes[..plan.changes.partition_point(|(from, _)| *from <= at)];
-    let index = past.iter().rev().find_map(|(_, change)| match change {
-        Change::Settings(_, index) => Some(*index as usize),
-        _ => None,
-    });
-    plan.settings[index.unwrap_or(0)].nodes[node as usize].machine_as()
+    super::queue::attempts::settings_at(plan, at).nodes[node as usize].machine_as()
 }
 
 fn subjects(plan: &Plan) -> Vec<Subject> {
@@ -140,10 +139,56 @@ fn prepare(plan: &Plan, recording: &Recording, subject: &Subject) -> Box<dyn Sou
     if quorums.is_some() {
         Box::new(quorum::Index::new(plan, recording, store))
     } else if let Some(settings) = own.machine_as() {
-        Box::new(multi_leader::Index::new(recording, store, *settings))
+        Box::new(multi_leader::Index::new(plan, recording, store, *settings))
     } else {
         Box::new(leader_follower::Index::new(plan, recording, store))
     }
+}
+
+/// A successful read of a replicated store.
+#[derive(Debug)]
+pub(super) struct VersionRead {
+    pub request: u32,
+    pub at: Instant,
+    /// The process that served it.
+    pub process: u32,
+    pub key: u32,
+    /// From 1; 0 if the key had no value.
+    pub version: u32,
+    pub is_stale: bool,
+}
+
+/// The traced reads of all replicated stores, in the order of their requests.
+pub(super) fn versions_read(plan: &Plan, recording: &Recording) -> Vec<VersionRead> {
+    let mut all = Vec::new();
+    for (index, node) in plan.shape.topology.nodes.iter().enumerate() {
+        let merges = plan.settings[0].nodes[index].machine_as::<MultiLeaderSettings>();
+        let has_versions = merges.is_none_or(|own| own.data == Data::Register);
+        if plan.shape.traits[index].is_store && node.members() > 1 && has_versions {
+            let store = Store {
+                node: index as u32,
+                first: node.first,
+                count: node.members(),
+                hold: Span::ZERO,
+            };
+            let versions = operations::Versions::new(recording, store);
+            for read in operations::reads(plan, recording, store, &versions) {
+                let call = read.attempt.call;
+                if read.attempt.succeeded {
+                    all.push(VersionRead {
+                        request: call.request,
+                        at: read.attempt.replied,
+                        process: read.attempt.process,
+                        key: call.key,
+                        version: versions.number(call.key, call.value),
+                        is_stale: read.is_stale,
+                    });
+                }
+            }
+        }
+    }
+    netsplit_base::sort::by_key(&mut all, |read| read.request);
+    all
 }
 
 /// The processes of a store that hold data.
@@ -161,6 +206,31 @@ impl Store {
     fn replica(self, process: u32) -> Option<u32> {
         let replica = process.wrapping_sub(self.first);
         (replica < self.count).then_some(replica)
+    }
+
+    fn lane(self, plan: &Plan, replica: u32) -> drawing::Lane {
+        let process = &plan.shape.topology.processes[(self.first + replica) as usize];
+        drawing::Lane::new(&process.name, &process.label)
+    }
+
+    /// The network partitions between the replicas in a time range.
+    fn partitions(self, plan: &Plan, axis: &Axis, (from, to): (Instant, Instant)) -> Vec<Bar> {
+        let is_inside = |link: &u32| {
+            let link = &plan.shape.topology.links[*link as usize];
+            self.replica(link.from).and(self.replica(link.to)).is_some()
+        };
+        let cuts = plan.faults.iter().filter(|fault| {
+            matches!(fault.effect, Some(Effect::Cut))
+                && fault.from < to
+                && from < fault.to
+                && fault.links.iter().any(is_inside)
+        });
+        cuts.map(|fault| {
+            Ink::Idle
+                .says("network partition")
+                .during(axis.x(fault.from), axis.x(fault.to))
+        })
+        .collect()
     }
 
     /// The observations of the replicas, in order.

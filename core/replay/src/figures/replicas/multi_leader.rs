@@ -12,6 +12,9 @@ use netsplit_machines::replication::multi_leader::{
 
 use super::operations::Versions;
 use super::{Body, Lane, Replica, Replicas, Source, Store, lag_state, seconds};
+use crate::figures::drawing::{Drawing, Ink};
+use crate::figures::schedule::{Schedule, latest};
+use netsplit_engine::plan::Plan;
 use netsplit_scenario::internal::counted;
 
 /// Siblings that are spelled out.
@@ -20,17 +23,18 @@ const MAX_SIBLINGS: usize = 3;
 const MAX_KEYS: usize = 4;
 
 #[derive(Clone, Copy, Debug)]
-struct Write {
-    key: u32,
-    value: u32,
-    replica: u32,
+pub(super) struct Write {
+    pub at: Instant,
+    pub key: u32,
+    pub value: u32,
+    pub replica: u32,
     /// Counts the writes of this key, by replica, that the writer had seen, this one included.
-    clock: Vector,
-    update: Option<Update>,
+    pub clock: Vector,
+    pub update: Option<Update>,
 }
 
 impl Write {
-    fn dot(&self) -> Dot {
+    pub(super) fn dot(&self) -> Dot {
         let (replica, number) = (self.replica, self.clock.of(self.replica));
         Dot { replica, number }
     }
@@ -38,14 +42,14 @@ impl Write {
 
 /// A key at one replica, from an instant on.
 #[derive(Clone, Default, Debug)]
-struct State {
-    at: Instant,
-    clock: Vector,
+pub(super) struct State {
+    pub at: Instant,
+    pub clock: Vector,
     /// The latest writes that are values of the key, and the number of all of them.
-    siblings: Vec<u32>,
-    count: usize,
+    pub siblings: Vec<u32>,
+    pub count: usize,
     /// A counter, or a bit for each item of a set.
-    content: u32,
+    pub content: u32,
 }
 
 impl State {
@@ -59,20 +63,28 @@ impl State {
 
 #[derive(Debug)]
 pub(super) struct Index {
-    store: Store,
-    settings: MultiLeaderSettings,
-    versions: Versions,
-    writes: Vec<Write>,
+    pub store: Store,
+    pub settings: MultiLeaderSettings,
+    pub versions: Versions,
+    pub writes: Vec<Write>,
     /// The history of each key at each replica, by key.
-    keys: Vec<(u32, Vec<Vec<State>>)>,
+    pub keys: Vec<(u32, Vec<Vec<State>>)>,
     /// Pairs of concurrent writes, each with the instant from which it is shown.
-    conflicts: Vec<(Instant, u32, u32)>,
+    pub conflicts: Vec<(Instant, u32, u32)>,
+    schedule: Schedule,
+    /// By slot: the conflict to draw.
+    examples: Vec<Option<(u64, [u32; 2])>>,
     /// For each replica, the times at which it applied its own writes, and at which it applied any write.
-    applied: Vec<[Vec<Instant>; 2]>,
+    pub applied: Vec<[Vec<Instant>; 2]>,
 }
 
 impl Index {
-    pub(super) fn new(recording: &Recording, store: Store, settings: MultiLeaderSettings) -> Self {
+    pub(super) fn new(
+        plan: &Plan,
+        recording: &Recording,
+        store: Store,
+        settings: MultiLeaderSettings,
+    ) -> Self {
         let mut index = Self {
             store,
             settings,
@@ -80,6 +92,8 @@ impl Index {
             writes: Vec::new(),
             keys: Vec::new(),
             conflicts: Vec::new(),
+            schedule: Schedule::of(plan),
+            examples: Vec::new(),
             applied: vec![Default::default(); store.count as usize],
         };
         let observations = store.observations(recording);
@@ -108,6 +122,7 @@ impl Index {
             index.add_key(of_key[0].0, &own);
         }
         sort::ascending(&mut index.conflicts);
+        index.examples = index.feature(&index.schedule);
         index
             .conflicts
             .dedup_by(|next, last| next.0 - last.0 < store.hold);
@@ -138,6 +153,7 @@ impl Index {
                     let (mut clock, number) = (state.clock, own.len() as u32);
                     clock.add(Dot { replica, number });
                     self.writes.push(Write {
+                        at,
                         key,
                         value,
                         replica,
@@ -214,26 +230,31 @@ impl Index {
             .collect()
     }
 
-    fn clock(&self, clock: &Vector) -> String {
+    pub(super) fn clock(&self, clock: &Vector) -> String {
         let counts = (0..self.store.count).map(|replica| clock.of(replica).to_string());
         format!("[{}]", counts.collect::<Vec<_>>().join(","))
     }
 
-    fn name(&self, write: &Write) -> String {
+    pub(super) fn name(&self, write: &Write) -> String {
         match write.update {
             Some(Update::Increment) => "+1".to_owned(),
-            Some(Update::Add(item)) => format!("add {}", letter(item)),
-            Some(Update::Remove(item)) => format!("remove {}", letter(item)),
+            Some(Update::Add(own)) => format!("add {}", item(own.into())),
+            Some(Update::Remove(own)) => format!("remove {}", item(own.into())),
             None => self.versions.name(write.key, write.value),
         }
     }
 
-    fn values(&self, state: &State) -> Vec<(String, String)> {
+    pub(super) fn values(&self, state: &State) -> Vec<(String, String)> {
         let content = match self.settings.data {
             Data::Counter => state.content.to_string(),
             Data::Set => {
                 let items = (0..ITEMS).filter(|item| state.content & 1 << item != 0);
-                format!("{{{}}}", items.map(letter).collect::<String>())
+                let items: Vec<_> = items.map(|own| item(own.into())).collect();
+                if items.is_empty() {
+                    "empty".to_owned()
+                } else {
+                    items.join(", ")
+                }
             }
             Data::Register if state.count == 0 => "no value".to_owned(),
             Data::Register => {
@@ -310,8 +331,11 @@ impl Index {
     }
 }
 
-fn letter(item: u8) -> char {
-    char::from(b'A' + item)
+/// The name of an item of a set, or of a version of a register.
+pub(super) fn item(number: u32) -> &'static str {
+    const NAMES: [&str; ITEMS as usize] =
+        ["milk", "salt", "tea", "jam", "rice", "soap", "ham", "oil"];
+    NAMES[number as usize % NAMES.len()]
 }
 
 impl Source for Index {
@@ -371,5 +395,21 @@ impl Source for Index {
             .lanes
             .extend(others.map(|own| self.key_lane(own.0, at)));
         self.store.finish(moment, figure)
+    }
+
+    fn draw(&self, moment: &Moment<'_>, _: &Body) -> Drawing {
+        let example = latest(&self.examples, self.schedule.slot(moment.at));
+        let mut drawing = example.map_or_else(
+            || Drawing {
+                callout: Ink::Good.says("No concurrent writes so far"),
+                lanes: (0..self.store.count)
+                    .map(|replica| self.store.lane(moment.plan, replica))
+                    .collect(),
+                ..Drawing::default()
+            },
+            |pair| self.conflict((moment.plan, moment.recording), *pair),
+        );
+        drawing.now = self.schedule.progress(moment.at);
+        drawing
     }
 }

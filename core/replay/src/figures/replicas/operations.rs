@@ -53,7 +53,12 @@ impl Versions {
         if value == 0 {
             return "no value".to_owned();
         }
-        format!("v{}", self.position(key, value) - self.position(key, 0) + 1)
+        format!("v{}", self.number(key, value))
+    }
+
+    /// 3 for the value of the third write, and 0 for no value.
+    pub(super) fn number(&self, key: u32, value: u32) -> u32 {
+        (self.position(key, value) - self.position(key, 0)) as u32 + u32::from(value > 0)
     }
 
     /// True if the value that a read returned was acknowledged before this write began.

@@ -15,6 +15,8 @@ use netsplit_machines::replication::quorum::QuorumSettings;
 
 use super::operations::{self, Attempt, Read, Versions};
 use super::{Body, Lane, Replica, Replicas, Source, Store, lag_state, seconds, settings_at};
+use crate::figures::drawing::{self, Drawing, Ink};
+use crate::figures::schedule::{Axis, Schedule, latest, offer};
 use netsplit_scenario::internal::counted;
 use netsplit_scenario::internal::stored_version;
 
@@ -28,11 +30,11 @@ struct Stored {
     value: u32,
 }
 
-/// A read with its quorum (replica, value), and the quorum of its write.
+/// A read with its quorum (replica, value, time of its response), and the quorum of its write.
 #[derive(Debug)]
 struct Example {
     read: Read,
-    readers: Vec<(u32, u32)>,
+    readers: Vec<(u32, u32, Instant)>,
     writers: Vec<u32>,
 }
 
@@ -99,6 +101,9 @@ pub(super) struct Index {
     /// Timestamps ascend for each key and replica.
     stored: Vec<Stored>,
     examples: Vec<Example>,
+    schedule: Schedule,
+    /// By slot: the position of the example to draw.
+    featured: Vec<Option<(u64, usize)>>,
 }
 
 impl Index {
@@ -124,6 +129,8 @@ impl Index {
             versions: Versions::new(recording, store),
             stored,
             examples: Vec::new(),
+            schedule: Schedule::of(plan),
+            featured: Vec::new(),
         };
         let traffic = Traffic::new(plan, recording, store);
         // A stale or failed read replaces an ordinary one at once.
@@ -137,7 +144,127 @@ impl Index {
                 index.examples.push(example);
             }
         }
+        index.featured = vec![None; index.schedule.len()];
+        for (position, Example { read, .. }) in index.examples.iter().enumerate() {
+            // A read soon after its write is the closest call.
+            let gap =
+                read.attempt.received - read.write.map_or(Instant::ZERO, |write| write.replied);
+            let score =
+                u64::from(read.is_stale) << 62 | u64::from(is_notable(read)) << 61 | !gap.0 >> 4;
+            offer(
+                &mut index.featured[index.schedule.slot(read.attempt.replied)],
+                score,
+                position,
+            );
+        }
         index
+    }
+
+    /// A write and a later read, with the versions of each replica between them.
+    fn sequence(&self, plan: &Plan, example: &Example, drawing: &mut Drawing) {
+        let (read, write) = (
+            example.read.attempt,
+            example.read.write.unwrap_or(example.read.attempt),
+        );
+        let (key, range) = (read.call.key, write.received..=read.replied);
+        let during = |replica| {
+            self.history(key, replica)
+                .iter()
+                .filter(|own| range.contains(&own.at))
+                .take(4)
+        };
+        let mut times = vec![write.received, write.replied, read.received, read.replied];
+        times.extend((0..self.store.count).flat_map(during).map(|own| own.at));
+        let axis = Axis::new(times, (0.08, 0.12));
+        let name = |value| self.versions.name(key, value);
+        let newest = self.versions.number(key, write.call.value);
+        for replica in 0..self.store.count {
+            let versions: Vec<_> = self
+                .held(key, replica, write.received)
+                .into_iter()
+                .chain(during(replica))
+                .collect();
+            for (position, own) in versions.iter().enumerate() {
+                let ink = if self.versions.number(key, own.value) < newest {
+                    Ink::Idle
+                } else {
+                    Ink::Good
+                };
+                let (from, to) = (
+                    axis.x(own.at),
+                    versions
+                        .get(position + 1)
+                        .map_or(1.0, |next| axis.x(next.at)),
+                );
+                drawing.lanes[replica as usize + 1]
+                    .bars
+                    .push(ink.says(name(own.value)).during(from, to));
+                if own.value == write.call.value && example.writers.contains(&replica) {
+                    drawing.arrows.push(
+                        Ink::Active
+                            .says("")
+                            .during(axis.x(write.received), from)
+                            .between(0, replica + 1),
+                    );
+                }
+            }
+        }
+        let text = format!(
+            "{} to {} replicas",
+            name(write.call.value),
+            example.writers.len()
+        );
+        let acknowledged = axis.x(write.replied);
+        drawing.lanes[0].bars = vec![
+            Ink::Active
+                .says(text)
+                .during(axis.x(write.received), acknowledged),
+            Ink::Good.says("acknowledged").at(acknowledged),
+        ];
+        self.add_read(example, &axis, drawing);
+        drawing.bands = self
+            .store
+            .partitions(plan, &axis, (write.received, read.replied));
+        drawing.ticks = axis.ticks();
+    }
+
+    /// Fills the last lane with the read, and says whether it has seen the write.
+    fn add_read(&self, example: &Example, axis: &Axis, drawing: &mut Drawing) {
+        let read = example.read.attempt;
+        let write = example.read.write.unwrap_or(read);
+        let name = |value| self.versions.name(read.call.key, value);
+        let last = self.store.count + 1;
+        let (returned, replied) = (name(read.call.value), axis.x(read.replied));
+        let (mark, callout) = match (read.succeeded, example.read.is_stale) {
+            (false, _) => (
+                Ink::Bad.says("no quorum"),
+                "The read reaches too few replicas".to_owned(),
+            ),
+            (true, true) => (
+                Ink::Bad.says(format!("stale {returned}")),
+                format!("Stale read: it misses {}", name(write.call.value)),
+            ),
+            (true, false) => (
+                Ink::Good.says(returned),
+                "The read sees the write".to_owned(),
+            ),
+        };
+        for &(replica, _, sent) in &example.readers {
+            drawing.arrows.push(
+                Ink::Active
+                    .says("")
+                    .during(axis.x(sent), replied)
+                    .between(replica + 1, last),
+            );
+        }
+        drawing.callout = mark.ink.says(callout);
+        let text = format!("from {}", example.readers.len());
+        drawing.lanes[last as usize].bars = vec![
+            Ink::Active
+                .says(text)
+                .during(axis.x(read.received), replied),
+            mark.at(replied),
+        ];
     }
 
     fn history(&self, key: u32, replica: u32) -> &[Stored] {
@@ -176,7 +303,7 @@ impl Index {
             };
             responses.extend(response.map(|(sent, arrives)| {
                 let held = self.held(call.key, replica, sent);
-                (replica, arrives, held.map_or(0, |held| held.value))
+                (replica, arrives, held.map_or(0, |held| held.value), sent)
             }));
         }
         sort::by_key(&mut responses, |response| response.1);
@@ -190,7 +317,7 @@ impl Index {
         let settings: &QuorumSettings = settings_at(plan, self.store.node, write.received)?;
         Some(Example {
             read,
-            readers: responses.iter().map(|own| (own.0, own.2)).collect(),
+            readers: responses.iter().map(|own| (own.0, own.2, own.3)).collect(),
             writers: self.writers(traffic, &write, settings.write as usize)?,
         })
     }
@@ -387,5 +514,22 @@ impl Source for Index {
             self.explain(example, read, &mut figure);
         }
         self.store.finish(moment, figure)
+    }
+
+    fn draw(&self, moment: &Moment<'_>, _: &Body) -> Drawing {
+        let mut drawing = Drawing {
+            callout: Ink::Plain.says("No read of a written key yet"),
+            lanes: vec![drawing::Lane::new("", "Write")],
+            now: self.schedule.progress(moment.at),
+            ..Drawing::default()
+        };
+        drawing
+            .lanes
+            .extend((0..self.store.count).map(|replica| self.store.lane(moment.plan, replica)));
+        drawing.lanes.push(drawing::Lane::new("", "Read"));
+        if let Some(position) = latest(&self.featured, self.schedule.slot(moment.at)) {
+            self.sequence(moment.plan, &self.examples[*position], &mut drawing);
+        }
+        drawing
     }
 }

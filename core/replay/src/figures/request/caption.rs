@@ -10,9 +10,10 @@ use super::journey::{Attempt, Call, Task};
 use super::lanes::joined;
 use super::notes::Fact;
 use super::spent::Place;
-use super::traced::{Traced, settings_at};
+use super::traced::Traced;
 use super::{RequestTrace, Spent, duration, times};
 use crate::figures::consensus::Caption;
+use crate::figures::queue::attempts::settings_at;
 use netsplit_scenario::internal::RaceKind;
 
 /// A task with at least this many calls is worth a headline.

@@ -1,18 +1,16 @@
 //! Picks the most telling request of each part of a run.
 
-use netsplit_base::time::{Instant, Span};
+use netsplit_base::time::Instant;
 use netsplit_engine::observer::Facts;
-use netsplit_engine::recording::{ClientRequest, Recording};
+use netsplit_engine::recording::ClientRequest;
 use netsplit_engine::vocabulary::{Observed, Outcome};
 use netsplit_machines::events::EventChange;
 
+use crate::figures::schedule::Schedule;
 use netsplit_scenario::evaluation;
 use netsplit_scenario::internal::RaceKind;
 use netsplit_scenario::internal::races;
 use netsplit_scenario::internal::torn_writes;
-
-/// A run is divided into this many slots, each with at most one example.
-const SLOTS: usize = 12;
 
 /// The median of a slot is taken from about this many requests.
 const SAMPLE: usize = 500;
@@ -94,20 +92,16 @@ pub(super) struct Example {
     score: u64,
     /// The figure shows the example from this instant until the next example starts.
     pub(super) shown_from: Instant,
-    /// An instant in that time range, as near as possible to the request's arrival.
+    /// An instant in that time range, at which the waterfall is complete.
     pub(super) anchor: Instant,
 }
 
-pub(super) fn slot_width(recording: &Recording) -> Span {
-    Span(recording.end.0.div_ceil(SLOTS as u64).max(1))
-}
-
 /// The examples of a run, in the order of time.
-pub(super) fn pick(facts: &Facts<'_>, selection: Selection) -> Vec<Example> {
+pub(super) fn pick(facts: &Facts<'_>, schedule: &Schedule, selection: Selection) -> Vec<Example> {
     let mut slots = Slots {
         operations: &facts.recording.operations,
-        width: slot_width(facts.recording).0,
-        best: Default::default(),
+        schedule,
+        best: vec![None; schedule.len()],
     };
     match selection {
         // The requests of a sampled run have lost their numbers.
@@ -128,13 +122,12 @@ pub(super) fn pick(facts: &Facts<'_>, selection: Selection) -> Vec<Example> {
 
 struct Slots<'a> {
     operations: &'a [ClientRequest],
-    /// In nanoseconds.
-    width: u64,
-    best: [Option<Example>; SLOTS],
+    schedule: &'a Schedule,
+    best: Vec<Option<Example>>,
 }
 
 impl Slots<'_> {
-    /// Enters a candidate in every slot from its arrival to `until`.
+    /// Enters a candidate in the slot of its arrival, or of `until` if that is later.
     fn offer(
         &mut self,
         finding: &Finding,
@@ -147,23 +140,18 @@ impl Slots<'_> {
         };
         let rival =
             rival.filter(|rival| *rival != request && (*rival as usize) < self.operations.len());
-        let slot = |at: Instant| (at.0 / self.width).min(SLOTS as u64 - 1);
-        for index in slot(arrived)..=slot(until.max(arrived)) {
-            let best = &mut self.best[index as usize];
-            let is_worse =
-                |old: &Example| (old.finding.priority(), old.score) < (finding.priority(), score);
-            if best.as_ref().is_none_or(is_worse) {
-                // The margin keeps the anchor in its slot when a link rounds it.
-                let (start, margin) = (index * self.width, self.width / 100);
-                *best = Some(Example {
-                    finding: finding.clone(),
-                    request,
-                    rival,
-                    score,
-                    shown_from: Instant(start),
-                    anchor: Instant(arrived.0.clamp(start + margin, start + self.width - margin)),
-                });
-            }
+        let slot = self.schedule.slot(until.max(arrived));
+        let is_worse =
+            |old: &Example| (old.finding.priority(), old.score) < (finding.priority(), score);
+        if self.best[slot].as_ref().is_none_or(is_worse) {
+            self.best[slot] = Some(Example {
+                finding: finding.clone(),
+                request,
+                rival,
+                score,
+                shown_from: self.schedule.range(slot).0,
+                anchor: self.schedule.complete(slot),
+            });
         }
     }
 
@@ -174,7 +162,7 @@ impl Slots<'_> {
     }
 
     fn slowest(&mut self, selection: Selection) {
-        let end = Instant(self.width * SLOTS as u64);
+        let end = self.schedule.range(self.schedule.len() - 1).1;
         for (own, request) in self.operations.iter().zip(0..) {
             let has_failed = own.outcome.is_some() && !own.is_success();
             let finding = match selection {
@@ -185,7 +173,7 @@ impl Slots<'_> {
             self.offer(
                 &finding,
                 (request, None),
-                own.arrived,
+                own.completed,
                 own.latency_until(end).0,
             );
         }
@@ -193,9 +181,9 @@ impl Slots<'_> {
 
     fn medians(&mut self) {
         let all = self.operations;
-        for slot in 0..SLOTS as u64 {
-            let [from, to] = [slot, slot + 1]
-                .map(|slot| all.partition_point(|own| own.arrived.0 < slot * self.width));
+        for slot in 0..self.schedule.len() {
+            let (start, end) = self.schedule.range(slot);
+            let [from, to] = [start, end].map(|at| all.partition_point(|own| own.arrived < at));
             let mut sample: Vec<_> = (from..to).step_by((to - from) / SAMPLE + 1).collect();
             netsplit_base::sort::by_key(&mut sample, |index| {
                 all[*index].latency_until(Instant::NEVER)
@@ -279,8 +267,11 @@ impl Slots<'_> {
             {
                 *score = 1 << 32;
             }
-            // The fastest pair has the fewest retries.
-            let score = u64::MAX - self.latency(race.request).max(self.latency(race.rival));
+            // Two requests of a type are the easiest to compare, and the fastest pair has the fewest retries.
+            let kinds =
+                [race.request, race.rival].map(|own| facts.recording.kinds.get(own as usize));
+            let slowest = self.latency(race.request).max(self.latency(race.rival));
+            let score = u64::from(kinds[0] == kinds[1]) << 63 | !slowest >> 1;
             self.offer(
                 &Finding::Race(race.kind),
                 (race.request, Some(race.rival)),

@@ -5,12 +5,13 @@
 //! mechanism.
 
 mod caption;
+mod drawing;
 mod examples;
 #[doc(hidden)]
 pub mod journey;
 mod lanes;
 mod notes;
-mod packets;
+pub(super) mod packets;
 mod source;
 #[doc(hidden)]
 pub mod spent;
@@ -91,8 +92,10 @@ pub struct Lane {
 }
 
 fn subjects(plan: &Plan) -> Vec<Subject> {
-    let has_clients = plan.shape.client_routes.iter().any(Option::is_some);
-    let offered = SELECTIONS.iter().zip(0..).filter(|_| has_clients);
+    let offered = SELECTIONS
+        .iter()
+        .zip(0..)
+        .filter(|_| super::has_clients(plan));
     offered
         .map(|(&(_, name, title), index)| Subject {
             name: name.to_owned(),

@@ -3,10 +3,11 @@
 use netsplit_base::luck::{DrawKey, Entity, Luck, Purpose, Seed};
 use netsplit_base::time::Instant;
 use netsplit_engine::observer::Facts;
-use netsplit_engine::recording::What;
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::{Recording, What};
 
 use super::notes::Fact;
-use super::traced::settings_at;
+use crate::figures::queue::attempts::settings_at;
 
 /// A link's latency counts as below its retransmission timeout if this many samples are.
 const SAMPLES: u64 = 2000;
@@ -39,7 +40,9 @@ pub(super) fn note(facts: &Facts<'_>, own: u32, add: &mut dyn FnMut(Instant, u32
                 kind,
                 attempt,
                 arrives,
-            } if request == own && is_retransmitted(facts, link, entry.at, arrives) => {
+            } if request == own
+                && is_retransmitted(facts.plan, facts.recording, link, entry.at, arrives) =>
+            {
                 (link, kind, attempt)
             }
             _ => continue,
@@ -61,8 +64,13 @@ pub(super) fn note(facts: &Facts<'_>, own: u32, add: &mut dyn FnMut(Instant, u32
 }
 
 /// The trace records a random loss on a TCP link only as a late arrival. True if nothing else explains the delay.
-fn is_retransmitted(facts: &Facts<'_>, link: u32, sent: Instant, arrives: Instant) -> bool {
-    let plan = facts.plan;
+pub(in crate::figures) fn is_retransmitted(
+    plan: &Plan,
+    recording: &Recording,
+    link: u32,
+    sent: Instant,
+    arrives: Instant,
+) -> bool {
     let profile =
         &settings_at(plan, sent).profiles[usize::from(plan.shape.link_profiles[link as usize])];
     if !profile.stream || profile.bandwidth.is_some() || arrives - sent < profile.retransmit {
@@ -70,7 +78,7 @@ fn is_retransmitted(facts: &Facts<'_>, link: u32, sent: Instant, arrives: Instan
     }
     let is_active = |fault: usize| (plan.faults[fault].from..plan.faults[fault].to).contains(&sent);
     let condition = plan
-        .conditions(is_active, &facts.recording.resolved_targets)
+        .conditions(is_active, &recording.resolved_targets)
         .links[link as usize];
     let draw = |index| {
         Luck::new(Seed(0)).draw(Entity::named(""), Purpose::Latency, DrawKey::ordinal(index))

@@ -13,6 +13,8 @@ use super::journey::{Journey, journeys, outages};
 use super::notes::{self, Note};
 use super::traced::Traced;
 use super::{RequestTrace, caption, duration, lanes};
+use crate::figures::drawing::Drawing;
+use crate::figures::schedule::{Schedule, beat};
 use crate::figures::{Body, Source};
 
 /// The rerun looks at its clock after this many events.
@@ -21,6 +23,7 @@ const SLICE: u32 = 256;
 #[derive(Debug)]
 pub(super) struct Examples {
     selection: Selection,
+    schedule: Schedule,
     all: Vec<Example>,
     figures: Vec<OnceLock<(RequestTrace, String)>>,
     /// A rerun that follows all examples. A slider move needs only one, so the first figure has a shorter rerun of its own.
@@ -44,13 +47,25 @@ impl Source for Examples {
         };
         (Body::Request(figure), description)
     }
+
+    fn draw(&self, moment: &Moment<'_>, body: &Body) -> Drawing {
+        let Body::Request(trace) = body else {
+            return Drawing::default();
+        };
+        Drawing {
+            now: self.schedule.progress(moment.at),
+            ..super::drawing::of(trace)
+        }
+    }
 }
 
 impl Examples {
     pub(super) fn of(plan: &Plan, recording: &Recording, selection: Selection) -> Self {
-        let all = examples::pick(&Facts::new(plan, recording), selection);
+        let schedule = Schedule::of(plan);
+        let all = examples::pick(&Facts::new(plan, recording), &schedule, selection);
         Self {
             selection,
+            schedule,
             figures: all.iter().map(|_| OnceLock::new()).collect(),
             all,
             complete: OnceLock::new(),
@@ -73,7 +88,7 @@ impl Examples {
             .max();
         let last = last.unwrap_or_default().min(recording.end);
         // Abandoned attempts and asynchronous calls outlast the request.
-        let horizon = (last + examples::slot_width(recording)).min(recording.end);
+        let horizon = (last + beat(plan) * 2).min(recording.end);
         let rerun = if self.figures.iter().all(|figure| figure.get().is_none()) {
             &Rerun::of(facts, &self.all[index..=index], horizon)
         } else {

@@ -1,7 +1,7 @@
 //! A traced request, and the queries that its rows and its caption share.
 
 use netsplit_base::time::Instant;
-use netsplit_engine::plan::{Change, Plan, Settings};
+use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::ClientRequest;
 use netsplit_engine::vocabulary::Outcome;
 
@@ -174,17 +174,4 @@ impl Traced<'_> {
         };
         Some((self.notes.iter().rfind(relays)?, published))
     }
-}
-
-/// The settings in force at an instant.
-pub(super) fn settings_at(plan: &Plan, now: Instant) -> &Settings {
-    let index = plan
-        .changes
-        .iter()
-        .rev()
-        .find_map(|(at, change)| match change {
-            Change::Settings(_, index) if *at <= now => Some(*index as usize),
-            _ => None,
-        });
-    &plan.settings[index.unwrap_or(0)]
 }

@@ -10,7 +10,10 @@ use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{Observed, Status};
 
 use super::{Flow, KeyRange, Layout, Ring, Shard};
+use crate::figures::drawing::{Content, Drawing, Ink, Row, Stop, Token, Wire};
 use crate::figures::replicas::settings_at;
+use crate::figures::schedule::beat;
+use crate::figures::system::System;
 use crate::figures::{Body, Source};
 use netsplit_scenario::internal::RouterSettings;
 use netsplit_scenario::internal::counted;
@@ -39,39 +42,53 @@ struct Epoch {
 pub(super) struct Index {
     routes: Vec<u16>,
     epochs: Vec<Epoch>,
+    node: usize,
+    system: System,
+    /// A sample of the migrations, in order.
+    migrations: Vec<Move>,
 }
 
 /// A migration of one key: time, key, old shard and new shard.
 type Move = (Instant, u32, u16, u16);
 
+/// Each placement of a router with its start, its key counts and its migrations.
+fn placements(recording: &Recording, process: u32) -> Vec<(Instant, Vec<u32>, Vec<Move>)> {
+    let mut placements: Vec<(Instant, Vec<u32>, Vec<Move>)> = Vec::new();
+    for seen in recording
+        .observations
+        .iter()
+        .filter(|seen| seen.process == process)
+    {
+        if let Observed::Placed { shard: 0, .. } = seen.what {
+            placements.push((seen.at, Vec::new(), Vec::new()));
+        }
+        match (seen.what, placements.last_mut()) {
+            (Observed::Placed { keys, .. }, Some(last)) => last.1.push(keys),
+            (Observed::Moved { key, from, to }, Some(last)) => {
+                last.2.push((seen.at, key, from, to));
+            }
+            _ => {}
+        }
+    }
+    placements
+}
+
 impl Index {
     pub(super) fn new(plan: &Plan, recording: &Recording, node: u32) -> Self {
-        let (routes, epochs) = (Vec::new(), Vec::new());
-        let mut index = Self { routes, epochs };
+        let mut index = Self {
+            routes: Vec::new(),
+            epochs: Vec::new(),
+            node: node as usize,
+            system: System::new(plan, recording, Some(node as usize), &[]),
+            migrations: Vec::new(),
+        };
         let Some(first) = settings_at::<RouterSettings>(plan, node, Instant::ZERO) else {
             return index;
         };
         index.routes.clone_from(&first.routes);
         let process = plan.shape.topology.nodes[node as usize].first;
-        // Each placement with its start, its key counts and its migrations.
-        let mut placements: Vec<(Instant, Vec<u32>, Vec<Move>)> = Vec::new();
+        let mut placements = placements(recording, process);
         let mut owners = observed_owners(plan, recording, node, first);
-        for seen in recording
-            .observations
-            .iter()
-            .filter(|seen| seen.process == process)
-        {
-            if let Observed::Placed { shard: 0, .. } = seen.what {
-                placements.push((seen.at, Vec::new(), Vec::new()));
-            }
-            match (seen.what, placements.last_mut()) {
-                (Observed::Placed { keys, .. }, Some(last)) => last.1.push(keys),
-                (Observed::Moved { key, from, to }, Some(last)) => {
-                    last.2.push((seen.at, key, from, to));
-                }
-                _ => {}
-            }
-        }
         for (_, key, from, _) in placements.iter().flat_map(|own| &own.2).rev() {
             owners[*key as usize] = *from;
         }
@@ -100,7 +117,14 @@ impl Index {
             let mut epoch = Epoch::new(settings(*start), shards.collect(), &owners, moves);
             epoch.start = *start;
             index.epochs.push(epoch);
-            for (_, key, from, to) in moves {
+            for own @ (at, key, from, to) in moves {
+                if index
+                    .migrations
+                    .last()
+                    .is_none_or(|last| *at - last.0 > beat(plan).scaled(0.17))
+                {
+                    index.migrations.push(*own);
+                }
                 owners[*key as usize] = *to;
                 counts[*from as usize] = counts[*from as usize].saturating_sub(1);
                 counts[*to as usize] += 1;
@@ -381,5 +405,75 @@ impl Source for Index {
             );
         }
         (Body::Ring(figure), text)
+    }
+
+    fn draw(&self, moment: &Moment<'_>, body: &Body) -> Drawing {
+        let mut drawing = self.system.drawing(moment);
+        let Body::Ring(ring) = body else {
+            return drawing;
+        };
+        let shape = &moment.plan.shape;
+        let seat = |node: usize| self.system.board.seat_of(shape.topology.nodes[node].first);
+        let shard_seat = |shard: u16| {
+            seat(
+                shape.routes[usize::from(self.routes[usize::from(shard)])]
+                    .to
+                    .into(),
+            )
+        };
+        for (shard, place) in ring.shards.iter().zip(0..) {
+            if let Some(card) = shard_seat(place).map(|seat| &mut drawing.cards[seat as usize]) {
+                card.tag = Ink::Plain.says(counted(shard.keys, "key", "keys"));
+                card.shard = Some(place);
+            }
+        }
+        let beat = beat(moment.plan).as_secs();
+        for &(at, key, from, to) in &self.migrations {
+            let progress = (moment.at.as_secs() - at.as_secs()) / beat + 0.5;
+            if let Some((from, to)) = shard_seat(from)
+                .zip(shard_seat(to))
+                .filter(|_| (0.0..1.0).contains(&progress))
+            {
+                drawing.tokens.push(Token {
+                    serial: !key,
+                    is_on_wire: true,
+                    place: drawing.wires.len() as u32,
+                    way: [Stop::Exit, Stop::Door],
+                    progress,
+                    label: Ink::Network.says("key moves"),
+                    ..Token::default()
+                });
+                drawing.wires.push(Wire {
+                    path: vec![from, to],
+                    ..Wire::default()
+                });
+            }
+        }
+        let keys: u32 = ring.shards.iter().map(|shard| shard.after).sum();
+        let share = (f64::from(ring.moving) * 100.0 / f64::from(keys.max(1))).round();
+        if let Some(card) = seat(self.node).map(|seat| &mut drawing.cards[seat as usize]) {
+            card.rows = vec![Row {
+                content: Content::Keys,
+                ..Row::default()
+            }];
+            card.tag = Ink::Plain.says(
+                ring.heading
+                    .split(':')
+                    .next()
+                    .unwrap_or_default()
+                    .to_lowercase(),
+            );
+            if ring.moving > 0 {
+                card.notes =
+                    vec![Ink::Network.says(format!("{} of {keys} keys change shard", ring.moving))];
+            }
+        }
+        if ring.moved < ring.moving && drawing.callout.ink != Ink::Bad {
+            (drawing.callout, drawing.subject) = (
+                Ink::Network.says(format!("{share} % of the keys must move")),
+                seat(self.node),
+            );
+        }
+        drawing
     }
 }

@@ -5,12 +5,16 @@ use netsplit_base::panel::Tone;
 use netsplit_base::sort;
 use netsplit_base::time::{Instant, SECOND, Span};
 use netsplit_engine::plan::Plan;
+use netsplit_engine::protocols::saga::ParticipantSettings;
 use netsplit_engine::recording::{Entry, Observation, Recording, What};
-use netsplit_engine::vocabulary::{CommitmentChange, MessageKind, Observed, RequestKind, Status};
+use netsplit_engine::vocabulary::{
+    CommitmentChange, MessageKind, Observed, RequestKind, SagaChange, Status,
+};
 use netsplit_machines::events::EventChange;
 
 use super::state::State;
 use super::{Protocol, ledgers};
+use crate::figures::schedule::{Axis, Schedule, beat, offer};
 use netsplit_scenario::internal::CoordinatorSettings;
 
 /// A transaction that stays open gives way to newer ones after this time.
@@ -31,6 +35,9 @@ pub(super) struct Index {
     pub(super) records: Vec<Record>,
     /// The position of the longest transaction of each second.
     featured: Vec<usize>,
+    pub(super) schedule: Schedule,
+    /// By slot: the position of the transaction to draw.
+    pub(super) examples: Vec<Option<(u64, usize)>>,
     /// By process: the number of locks from an instant on.
     pub(super) locks: Vec<Vec<(Instant, u32)>>,
     /// By process: its status from an instant on.
@@ -64,6 +71,8 @@ pub(super) struct Change {
     pub(super) at: Instant,
     pub(super) process: u32,
     pub(super) state: State,
+    /// By how much a saga step changed its account, and the new balance, in dollars.
+    pub(super) money: Option<(i32, i64)>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -92,26 +101,60 @@ impl Index {
             participants,
             records: Vec::new(),
             featured: Vec::new(),
+            schedule: Schedule::of(plan),
+            examples: Vec::new(),
             locks: vec![Vec::new(); plan.shape.processes.len()],
             statuses: vec![Vec::new(); plan.shape.processes.len()],
         };
         // The record of each transaction id, and of each event of a broker.
         let mut ids = SortedMap::new();
+        let mut accounts = vec![Vec::new(); plan.shape.processes.len()];
         for seen in &recording.observations {
-            index.observe(plan, seen, (node, &mut ids));
+            let money = transfer(plan, recording, seen, &mut accounts[seen.process as usize]);
+            index.observe(plan, (seen, money), (node, &mut ids));
         }
         if protocol == Protocol::Choreography {
             index.records.retain(|record| !record.changes.is_empty());
         }
         index.feature();
         index.read_trace(plan, recording);
+        index.pick_examples(beat(plan));
         index
+    }
+
+    /// The example of a slot is inconsistent, or else open for the longest time in that slot.
+    fn pick_examples(&mut self, beat: Span) {
+        self.examples = vec![None; self.schedule.len()];
+        for &position in &self.featured {
+            let record = &self.records[position];
+            let last = record.ended.min(record.started + self.max_featured());
+            for slot in self.schedule.slot(record.started)..=self.schedule.slot(last) {
+                let (from, to) = self.schedule.range(slot);
+                let open = record.ended.min(to) - record.started.max(from);
+                // A fault that starts the next slot may be the reason why it stays open.
+                if record.ended <= to || open > beat {
+                    let is_new = self.protocol == Protocol::Choreography && record.started >= from;
+                    let score = u64::from(self.rank(record).0) << 62
+                        | u64::from(is_new && record.ended == Instant::NEVER) << 61
+                        | open.0;
+                    offer(&mut self.examples[slot], score, position);
+                }
+            }
+        }
+    }
+
+    /// The time after which an open transaction gives way to newer ones.
+    fn max_featured(&self) -> Span {
+        match self.protocol {
+            Protocol::Choreography => MAX_FEATURED_ORDER,
+            Protocol::Commit(_) | Protocol::Orchestration => MAX_FEATURED,
+        }
     }
 
     fn observe(
         &mut self,
         plan: &Plan,
-        seen: &Observation,
+        (seen, money): (&Observation, Option<(i32, i64)>),
         (node, ids): (u32, &mut SortedMap<u64, usize>),
     ) {
         let is_order = self.protocol == Protocol::Choreography;
@@ -155,7 +198,7 @@ impl Index {
                 ids.remove(&id);
             }
             let record = self.open(seen, id, ids);
-            self.change(record, seen, state);
+            self.change(record, seen, state, money);
         }
     }
 
@@ -174,7 +217,13 @@ impl Index {
         position
     }
 
-    fn change(&mut self, mut position: usize, seen: &Observation, state: State) {
+    fn change(
+        &mut self,
+        mut position: usize,
+        seen: &Observation,
+        state: State,
+        money: Option<(i32, i64)>,
+    ) {
         let Observation { at, process, what } = *seen;
         if let Observed::Commitment { change, .. } = what {
             if let CommitmentChange::Begun { life } = change {
@@ -206,7 +255,12 @@ impl Index {
         }
         let record = &mut self.records[position];
         if record.state(process, at) != Some(state) {
-            record.changes.push(Change { at, process, state });
+            record.changes.push(Change {
+                at,
+                process,
+                state,
+                money,
+            });
         }
     }
 
@@ -234,7 +288,22 @@ impl Index {
     /// Inconsistent transactions are the most telling, and then long ones.
     fn rank(&self, record: &Record) -> (bool, Span) {
         let is_broken = self.outcome(record, Instant::NEVER) == Tone::Bad;
-        (is_broken, record.ended.since(record.started))
+        // An order that is reserved after its rejection has had its events out of order.
+        let is_late = record.ended == Instant::NEVER
+            && matches!(
+                record.changes[..],
+                [
+                    Change {
+                        state: State::Refused,
+                        ..
+                    },
+                    Change {
+                        state: State::Done,
+                        ..
+                    }
+                ]
+            );
+        (is_broken || is_late, record.ended.since(record.started))
     }
 
     fn read_trace(&mut self, plan: &Plan, recording: &Recording) {
@@ -272,10 +341,7 @@ impl Index {
 
     /// The oldest featured transaction that is open, or else the latest.
     pub(super) fn featured(&self, at: Instant) -> Option<&Record> {
-        let max = match self.protocol {
-            Protocol::Choreography => MAX_FEATURED_ORDER,
-            Protocol::Commit(_) | Protocol::Orchestration => MAX_FEATURED,
-        };
+        let max = self.max_featured();
         let record = |position: &usize| &self.records[*position];
         let started = self
             .featured
@@ -316,7 +382,45 @@ impl Index {
     }
 }
 
+/// Applies a saga step to the accounts of its participant. Returns the amount and the new balance, unless the participant holds no money.
+fn transfer(
+    plan: &Plan,
+    recording: &Recording,
+    seen: &Observation,
+    accounts: &mut Vec<i64>,
+) -> Option<(i32, i64)> {
+    let Observed::Saga {
+        saga,
+        change: SagaChange::Step { change, .. },
+    } = seen.what
+    else {
+        return None;
+    };
+    let node = usize::from(plan.shape.processes[seen.process as usize].node);
+    let settings = plan.settings[0].nodes[node].machine_as::<ParticipantSettings>()?;
+    accounts.resize(settings.accounts as usize, settings.balance.into());
+    let key = recording.operations.get(saga as u32 as usize)?.key;
+    let balance = accounts.get_mut((key % settings.accounts) as usize)?;
+    *balance += i64::from(change);
+    let is_refused = State::of(seen.what).is_some_and(|own| own.1 == State::Refused);
+    (change != 0 || is_refused).then_some((change, *balance))
+}
+
 impl Record {
+    /// The time axis of its events up to an instant.
+    pub(super) fn axis(&self, until: Instant) -> Axis {
+        let mut times = vec![self.started];
+        times.extend(
+            self.changes
+                .iter()
+                .map(|change| change.at)
+                .filter(|at| *at <= until),
+        );
+        let messages = self.messages.iter().filter(|one| one.sent <= until);
+        times.extend(messages.flat_map(|one| [one.sent, one.arrives]));
+        Axis::new(times, (0.02, 0.16))
+    }
+
     pub(super) fn state(&self, process: u32, at: Instant) -> Option<State> {
         let mut changes = self.changes.iter();
         let last = changes.rfind(|one| one.process == process && one.at <= at);
@@ -366,6 +470,7 @@ impl Record {
                 at: sent,
                 process: from,
                 state: State::VotedNo,
+                money: None,
             });
         }
         self.messages.push(Message {

@@ -1,14 +1,14 @@
 //! The transaction figure: a sequence diagram of one two-phase commit or saga, with the locks that its participants hold.
 //!
-//! Transactions are too many and too short to watch them all. The figure follows the longest one of each second, which is the one that
-//! blocks or compensates if any does.
+//! Transactions are too many and too short to watch them all. The figure's data follow the longest one of each second, which is the one
+//! that blocks or compensates if any does. Its drawing replays the most telling of those in each slot.
 
 mod caption;
+mod drawing;
 mod index;
 mod state;
 
 use netsplit_base::panel::Tone;
-use netsplit_base::sort;
 use netsplit_base::time::Instant;
 use netsplit_engine::observer::Moment;
 use netsplit_engine::plan::Plan;
@@ -16,6 +16,8 @@ use netsplit_machines::transactions::two_phase::Phases;
 use serde::{Deserialize, Serialize};
 
 use super::consensus::{Caption, elapsed, fraction, outage};
+use super::drawing::{Drawing, Ink};
+use super::schedule::latest;
 use super::{Body, Family, Source, Subject};
 use index::{Index, Record};
 use netsplit_scenario::internal::CoordinatorSettings;
@@ -145,53 +147,6 @@ fn subjects(plan: &Plan) -> Vec<Subject> {
     subjects.collect()
 }
 
-/// A time axis on which the distance between two events grows with the logarithm of the time between them.
-struct Axis {
-    /// Each event and its distance from the first.
-    events: Vec<(Instant, f64)>,
-    length: f64,
-}
-
-impl Axis {
-    fn new(record: &Record, at: Instant) -> Self {
-        let mut times = vec![record.started];
-        times.extend(record.changes.iter().map(|change| change.at));
-        times.extend(
-            record
-                .messages
-                .iter()
-                .flat_map(|one| [one.sent, one.arrives]),
-        );
-        sort::ascending(&mut times);
-        let mut axis = Self {
-            events: Vec::new(),
-            length: 1.0,
-        };
-        let mut last = (record.started, 0.0);
-        for time in times {
-            last = (time, last.1 + Self::gap(last.0, time));
-            axis.events.push(last);
-        }
-        // The axis grows with the transaction, and leaves room for the label of the last state.
-        axis.length = (axis.x(at) + 3.0).max(12.0).min(last.1.max(2.0)) * 1.2;
-        axis
-    }
-
-    fn gap(from: Instant, to: Instant) -> f64 {
-        libm::log1p(to.since(from).as_millis()).min(3.5)
-    }
-
-    fn x(&self, at: Instant) -> f64 {
-        let next = self.events.partition_point(|(time, _)| *time <= at);
-        let (time, x) = self.events[next.saturating_sub(1)];
-        let further = match self.events.get(next) {
-            Some((until, end)) => (end - x) * fraction(time, *until, at),
-            None => self.length * Self::gap(time, at) / 3.5,
-        };
-        (x + further) / self.length
-    }
-}
-
 impl Source for Index {
     fn at(&self, moment: &Moment<'_>) -> (Body, String) {
         let at = moment.at;
@@ -216,11 +171,27 @@ impl Source for Index {
         let description = figure.caption.description();
         (Body::Transaction(figure), description)
     }
+
+    fn draw(&self, moment: &Moment<'_>, _: &Body) -> Drawing {
+        let slot = self.schedule.slot(moment.at);
+        let Some(position) = latest(&self.examples, slot) else {
+            let callout = Ink::Plain.says("No transaction yet");
+            return Drawing {
+                callout,
+                ..Drawing::default()
+            };
+        };
+        let until = Instant(self.schedule.range(slot).1.0.saturating_sub(1));
+        Drawing {
+            now: self.schedule.progress(moment.at),
+            ..drawing::of(self, moment.plan, &self.records[*position], until)
+        }
+    }
 }
 
 impl Index {
     fn show(&self, figure: &mut Transaction, moment: &Moment<'_>, record: &Record) {
-        let (at, axis) = (moment.at, Axis::new(record, moment.at));
+        let (at, axis) = (moment.at, record.axis(moment.at));
         let until = at.min(record.ended);
         let x = |time| axis.x(time).min(1.0);
         let (age, start) = (elapsed(record.started, until), record.started.as_secs());

@@ -1,0 +1,165 @@
+//! Draws a cluster that elects a leader: its members in a circle, their votes and their logs.
+
+use netsplit_base::panel::Tone;
+use netsplit_engine::observer::Moment;
+
+use super::{Consensus, Member, ends};
+use crate::figures::drawing::{Card, Content, Drawing, Ink, Label, Row, Stop, Token, Wire};
+use crate::figures::history::History;
+use crate::figures::system::{board, cards, wires};
+
+/// The log entries that are shown, and how many of them follow the focus at most.
+const ENTRIES: u32 = 12;
+const AFTER_FOCUS: u32 = 4;
+
+/// A larger cluster has too many wires to draw.
+const MAX_MESH: usize = 9;
+
+/// `order` lists the members as they stand in the circle. `votes` has the candidate of each member during an election.
+pub(super) fn draw(
+    moment: &Moment<'_>,
+    state: &Consensus,
+    (first, order, history): (u32, &[u32], &History),
+    votes: &[Option<u32>],
+) -> Drawing {
+    let mut drawing = Drawing {
+        callout: Ink::from(state.caption.tone).says(&state.caption.headline),
+        is_cluster: true,
+        ..Drawing::default()
+    };
+    let sides = board::sides(moment.plan, moment.conditions);
+    for &replica in order {
+        let (member, process) = (&state.members[replica as usize], first + replica);
+        let status = cards::status(moment, process).0;
+        let role = format!("{}, {}", member.role, member.term);
+        drawing.cards.push(Card {
+            id: member.id.clone(),
+            name: status.ink.says(&member.name),
+            side: sides[process as usize],
+            tag: Ink::from(member.tone).says(if member.tone == Tone::Plain {
+                &member.role
+            } else {
+                &role
+            }),
+            // A follower's timer is reset many times a second while it hears its leader.
+            timer: member
+                .timer
+                .filter(|_| state.members.iter().all(|one| one.tone != Tone::Good)),
+            rows: vec![log(state, member)],
+            status,
+            ..Card::default()
+        });
+    }
+    for (low, high) in
+        (0..order.len() as u32).flat_map(|high| (0..high).map(move |low| (low, high)))
+    {
+        let (from, to) = if votes[high as usize] == Some(low) {
+            (high, low)
+        } else {
+            (low, high)
+        };
+        let label = match votes[from as usize] {
+            _ if state.partitioned.contains(&(low, high)) => Ink::Bad.says(""),
+            Some(choice) if choice == to => Ink::Good.says("vote"),
+            _ if order.len() > MAX_MESH => continue,
+            _ => Label::default(),
+        };
+        let path = vec![seat(order, from), seat(order, to)];
+        drawing.wires.push(Wire {
+            path,
+            label,
+            ..Wire::default()
+        });
+    }
+    add_messages(&mut drawing, moment, state, (first, order, history));
+    drawing
+}
+
+/// Adds the leader's pulses and the messages in flight to the wires.
+fn add_messages(
+    drawing: &mut Drawing,
+    moment: &Moment<'_>,
+    state: &Consensus,
+    (first, order, history): (u32, &[u32], &History),
+) {
+    let mut add = |(from, to), mut token: Token| {
+        let path = [seat(order, from), seat(order, to)];
+        if let Some(wire) = drawing
+            .wires
+            .iter()
+            .position(|wire| path.iter().all(|end| wire.path.contains(end)))
+        {
+            if drawing.wires[wire].path != path {
+                token.way = [
+                    Stop::Door,
+                    if token.way[1] == Stop::Door {
+                        Stop::Exit
+                    } else {
+                        Stop::Middle
+                    },
+                ];
+            }
+            drawing.tokens.push(Token {
+                place: wire as u32,
+                ..token
+            });
+        }
+    };
+    let processes = first..first + order.len() as u32;
+    for (link, times) in (0..).zip(&history.pulses).filter(|own| !own.1.is_empty()) {
+        let ends = ends(moment.plan, &processes, link)
+            .filter(|ends| state.members[ends.0 as usize].tone == Tone::Good);
+        if let Some((ends, token)) = ends.zip(wires::pulse(moment, times, link)) {
+            add(ends, token);
+        }
+    }
+    for (message, serial) in state
+        .messages
+        .iter()
+        .zip(0..)
+        .filter(|own| own.0.tone != Tone::Plain)
+    {
+        let token = Token {
+            serial,
+            is_on_wire: true,
+            way: [Stop::Exit, Stop::Door],
+            progress: message.progress,
+            label: if message.tone == Tone::Busy {
+                Ink::Network
+            } else {
+                message.tone.into()
+            }
+            .says(""),
+            ..Token::default()
+        };
+        add((message.from, message.to), token);
+    }
+}
+
+/// The position of a replica in the circle.
+fn seat(order: &[u32], replica: u32) -> u32 {
+    order.iter().take_while(|own| **own != replica).count() as u32
+}
+
+/// The entries around the first conflict or the commit index, each with its index.
+fn log(state: &Consensus, member: &Member) -> Row {
+    let longest = state
+        .members
+        .iter()
+        .map(|one| one.log.len())
+        .max()
+        .unwrap_or(0) as u32;
+    let end = (state.first_index + longest).min(state.focus_index + 1 + AFTER_FOCUS);
+    let chip = |index: u32| match member.log.get((index - state.first_index) as usize) {
+        Some((_, Tone::Plain)) => Ink::Idle.says(index.to_string()),
+        Some((_, tone)) => Ink::from(*tone).says(index.to_string()),
+        None => Label::default(),
+    };
+    Row {
+        content: Content::Log,
+        chips: (end.saturating_sub(ENTRIES).max(state.first_index)..end)
+            .map(chip)
+            .collect(),
+        ..Row::default()
+    }
+}

@@ -1,0 +1,287 @@
+//! The visual language of all figures: cards, wires and tokens, or lanes on a time axis.
+//!
+//! A family says what there is to see in these terms, and `netsplit-picture` lays it out for a box.
+
+#![expect(
+    missing_docs,
+    reason = "no API; a field without a comment says what it is"
+)]
+
+use netsplit_base::panel::Tone;
+use serde::{Deserialize, Serialize};
+
+/// A meaning, which selects a colour and a symbol.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+pub enum Ink {
+    /// No meaning.
+    #[default]
+    Plain,
+    /// A request in progress, or useful work.
+    Active,
+    /// Succeeded or committed.
+    Good,
+    /// Time passes: queued, slow, paused or timed out.
+    Waiting,
+    /// Broken: down, failed or wrong.
+    Bad,
+    /// Once more: a retry, a hedge, a redelivery or a duplicate.
+    Repeat,
+    /// Of no use any more: abandoned, outdated or rolled back.
+    Idle,
+    /// Network transit, replication and other messages of a protocol.
+    Network,
+}
+
+impl From<Tone> for Ink {
+    fn from(tone: Tone) -> Self {
+        match tone {
+            Tone::Plain => Self::Plain,
+            Tone::Good => Self::Good,
+            Tone::Busy => Self::Waiting,
+            Tone::Bad => Self::Bad,
+        }
+    }
+}
+
+/// A text with its meaning. An empty one is not drawn.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+pub struct Label {
+    pub ink: Ink,
+    pub text: String,
+}
+
+impl Ink {
+    pub(super) fn says(self, text: impl AsRef<str>) -> Label {
+        let text = text.as_ref().to_owned();
+        Label { ink: self, text }
+    }
+}
+
+/// Everything that a figure draws at one instant. It has cards or lanes.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+pub struct Drawing {
+    /// What is happening, in a few words.
+    pub callout: Label,
+    /// The card that the callout is about.
+    pub subject: Option<u32>,
+    pub cards: Vec<Card>,
+    /// True if the cards are the members of one cluster, which stand in a circle.
+    pub is_cluster: bool,
+    pub wires: Vec<Wire>,
+    pub tokens: Vec<Token>,
+    pub lanes: Vec<Lane>,
+    pub arrows: Vec<Arrow>,
+    /// Time ranges that concern all lanes, such as a network partition.
+    pub bands: Vec<Bar>,
+    /// The succeeded and failed requests in equal parts of the time axis.
+    pub histogram: Vec<(u32, u32)>,
+    /// The name of the histogram, and the label of its peak.
+    pub histogram_labels: [String; 2],
+    /// Labelled positions of the time axis.
+    pub ticks: Vec<(f64, String)>,
+    /// How much of the time axis is drawn. It grows beyond 1 while the finished picture stays.
+    pub now: f64,
+}
+
+/// A process, or all processes of a node.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+pub struct Card {
+    /// The target of a fault. Empty for a gap through which a wire passes a column.
+    pub id: String,
+    pub name: Label,
+    /// Requests flow from column to column. The cards of a column are adjacent, in their order on screen.
+    pub column: u32,
+    /// Its side of a network partition, from 1; 0 if it has none.
+    pub side: u8,
+    /// Its index among the shards of the ring figure.
+    pub shard: Option<u16>,
+    /// The fault that affects it.
+    pub status: Label,
+    /// Its role or version.
+    pub tag: Label,
+    pub rows: Vec<Row>,
+    /// The most important comes first.
+    pub notes: Vec<Label>,
+    /// The remaining part of a timer, such as a TTL or an election timeout.
+    pub timer: Option<f64>,
+}
+
+/// One line of a card's content.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+pub struct Row {
+    pub label: String,
+    pub content: Content,
+    pub chips: Vec<Label>,
+    /// The queued requests in runs of one meaning, the oldest first.
+    pub queue: Vec<(u32, Ink)>,
+    /// The length of a full queue; 0 if the row has none.
+    pub queue_scale: u32,
+    /// The occupied threads, connections or tokens, in runs of one meaning.
+    pub slots: Vec<(u32, Ink)>,
+    /// The number of slots to leave room for.
+    pub places: u32,
+}
+
+/// The kind of a row.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+pub enum Content {
+    /// A queue and slots without a limit worth showing.
+    #[default]
+    Work,
+    /// A queue and slots, of which the free ones are shown too.
+    Pool,
+    /// The chips show the outcomes of the latest requests, in their proportions.
+    Outcomes,
+    /// Each chip is a replica, and has its number.
+    Replicas,
+    /// Each chip is an entry of a log, the newest last. An empty chip is an entry that the replica lacks.
+    Log,
+    /// One chip with the value that a replica serves.
+    Value,
+    /// The key space of the ring figure.
+    Keys,
+}
+
+/// A connection between two cards.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+pub struct Wire {
+    /// The cards from the caller to the callee, with the gaps between them.
+    pub path: Vec<u32>,
+    /// [`Ink::Bad`] if a network partition blocks it.
+    pub label: Label,
+    /// True if it spans a long distance.
+    pub is_long: bool,
+    /// The name and the state of the circuit breaker, limit or pool on it.
+    pub gate: Vec<Label>,
+}
+
+/// A point on a request's way through a card or along a wire.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+pub enum Stop {
+    /// Where the wires of callers end.
+    #[default]
+    Door,
+    QueueTail,
+    QueueHead,
+    /// A thread, or the middle of a wire.
+    Middle,
+    /// Where the wires to callees start.
+    Exit,
+}
+
+/// A request or message on its way.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+pub struct Token {
+    /// Tells it from the other tokens.
+    pub serial: u32,
+    pub is_on_wire: bool,
+    /// The index of its wire or card.
+    pub place: u32,
+    pub way: [Stop; 2],
+    /// From 0 to 1.
+    pub progress: f64,
+    /// Its state, and the reason for it.
+    pub label: Label,
+    /// The number of its attempt; 0 for a message of a protocol.
+    pub attempt: u32,
+    /// The remaining part of its timeout, if that matters.
+    pub timer: Option<f64>,
+}
+
+/// A row on the time axis.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+pub struct Lane {
+    /// The target of a fault, if it has one.
+    pub id: String,
+    pub name: Label,
+    /// A box with room for N lanes shows those with a rank below N.
+    pub rank: u32,
+    /// Later bars are drawn over earlier ones. One without a length marks an event.
+    pub bars: Vec<Bar>,
+    /// Parallel calls that share the lane, each a thin line.
+    pub strands: Vec<Vec<Bar>>,
+}
+
+/// A time range. Positions on the time axis run from 0 to 1.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+pub struct Bar {
+    pub from: f64,
+    pub to: f64,
+    pub label: Label,
+}
+
+/// A message from one lane to another.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+pub struct Arrow {
+    pub lanes: [u32; 2],
+    pub bar: Bar,
+    pub is_lost: bool,
+}
+
+impl Label {
+    pub(super) fn during(self, from: f64, to: f64) -> Bar {
+        Bar {
+            from,
+            to,
+            label: self,
+        }
+    }
+
+    pub(super) fn at(self, x: f64) -> Bar {
+        self.during(x, x)
+    }
+}
+
+impl Bar {
+    /// The message that leaves one lane at the start of the bar, and reaches another at its end.
+    pub(super) fn between(self, from: u32, to: u32) -> Arrow {
+        Arrow {
+            lanes: [from, to],
+            bar: self,
+            is_lost: false,
+        }
+    }
+}
+
+impl Lane {
+    pub(super) fn new(id: &str, name: &str) -> Self {
+        Self {
+            id: id.to_owned(),
+            name: Ink::Plain.says(name),
+            ..Self::default()
+        }
+    }
+}
+
+/// The drawing of a figure.
+pub fn of(figure: &super::Figure) -> &Drawing {
+    &figure.drawing
+}
+
+impl Drawing {
+    /// A text alternative: the callout, and the words on each card or lane.
+    pub(super) fn describe(&self) -> String {
+        let mut text = format!("{}.", self.callout.text);
+        let mut add = |name: &Label, labels: &mut dyn Iterator<Item = &Label>| {
+            let mut words: Vec<_> = labels
+                .map(|label| label.text.as_str())
+                .filter(|own| !own.is_empty())
+                .collect();
+            words.dedup();
+            words.truncate(6);
+            if !words.is_empty() {
+                text = format!("{text} {}: {}.", name.text, words.join(", "));
+            }
+        };
+        for card in &self.cards {
+            add(
+                &card.name,
+                &mut [&card.status, &card.tag].into_iter().chain(&card.notes),
+            );
+        }
+        for lane in &self.lanes {
+            add(&lane.name, &mut lane.bars.iter().map(|bar| &bar.label));
+        }
+        text
+    }
+}

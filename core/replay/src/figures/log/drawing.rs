@@ -1,0 +1,151 @@
+//! Adds the partitions of a log, and the lag of its readers, to the cards of the system figure.
+
+use netsplit_base::panel::Tone;
+use netsplit_base::params::{capital, counted};
+use netsplit_engine::observer::Moment;
+use netsplit_scenario::internal::log_history::{Assignment, SubscriptionHistory};
+
+use super::{Index, Partition, Subscription, subscription};
+use crate::figures::drawing::{Content, Drawing, Ink, Label, Row};
+use crate::figures::steady;
+
+/// The most rows of the log's card, and the most events of a row.
+const MAX_ROWS: usize = 4;
+const EVENTS: u32 = 10;
+
+pub(super) fn of(index: &Index, moment: &Moment<'_>) -> Drawing {
+    let (log, system, steady) = (&index.log, &index.system, steady(moment));
+    let mut drawing = system.drawing(moment);
+    let all = subscriptions(index, &steady);
+    let (mut rows, mut notes, mut worst) = (Vec::new(), Vec::new(), (0, Label::default()));
+    for (history, state) in all.iter().take(MAX_ROWS) {
+        let lag: u32 = state.partitions.iter().map(|one| one.lag).sum();
+        notes.extend(state.counters.iter().map(counter));
+        let mut status = Ink::from(state.tone).says(&state.status);
+        match (history.route, &state.partitions[..]) {
+            (None, [only]) => rows.push(Row {
+                label: history.subscriber.clone(),
+                content: Content::Pool,
+                places: only.end,
+                slots: vec![(only.offset, Ink::Good)],
+                ..Row::default()
+            }),
+            (_, [only]) if history.poll.is_some() => {
+                rows = vec![events(only.end, only.end)];
+                if let Some(card) = system.card(&mut drawing, history.processes.start) {
+                    card.rows = vec![events(only.offset, only.end)];
+                    card.notes = vec![staleness(lag)];
+                }
+                if lag > 0 && state.tone != Tone::Bad {
+                    let reader = &history.subscriber;
+                    status =
+                        Ink::Waiting.says(format!("Reads from {reader} miss the newest events"));
+                }
+            }
+            _ => {
+                let shown = state.most_lagging(MAX_ROWS / all.len().min(MAX_ROWS));
+                let scale = log.scale(steady.at);
+                rows.extend(shown.into_iter().map(|one| backlog(state, one, scale)));
+                if lag >= super::SIGNIFICANT_LAG && state.tone != Tone::Good {
+                    notes.push(Ink::Waiting.says(format!("{} waiting", counted(lag, "event"))));
+                }
+            }
+        }
+        if state.tone != Tone::Plain && history.replaying.at(steady.at) > 0 {
+            notes.insert(0, status.clone());
+        }
+        let harm = state
+            .counters
+            .first()
+            .filter(|own| own.1 == Tone::Bad && state.tone != Tone::Bad);
+        let (rank, label) = harm.map_or((state.severity() * 2, status), |own| {
+            (3, Ink::Bad.says(format!("{} so far", own.0)))
+        });
+        if rank.max(2 * u32::from(history.poll.is_some() && lag > 0)) > worst.0 {
+            worst = (rank.max(2), label);
+        }
+    }
+    let card = system.card(&mut drawing, log.leader(moment.at));
+    if let Some(card) = card.filter(|_| !rows.is_empty()) {
+        (card.rows, card.notes) = (rows, notes);
+    }
+    if let (2.., Label { ink, text }) = worst {
+        let text = capital(&text);
+        (drawing.callout, drawing.subject) = (Label { ink, text }, None);
+    }
+    drawing
+}
+
+/// The subscriptions that get events, with their state. Those that ever lose or repeat one come first.
+fn subscriptions<'a>(
+    index: &'a Index,
+    moment: &Moment<'_>,
+) -> Vec<(&'a SubscriptionHistory, Subscription)> {
+    let log = &index.log;
+    let mut all: Vec<_> = log
+        .subscriptions
+        .iter()
+        .filter(|one| one.assignment != Assignment::Snapshot)
+        .map(|one| (one, subscription(log, one, moment).0))
+        .collect();
+    all.retain(|(history, _)| {
+        history
+            .partitions
+            .iter()
+            .any(|one| !one.published.is_empty())
+    });
+    netsplit_base::sort::by_key(&mut all, |(history, _)| {
+        history
+            .counters
+            .iter()
+            .all(|one| one.series.at(moment.recording.end) == 0)
+    });
+    all
+}
+
+fn counter((text, tone): &(String, Tone)) -> Label {
+    let is_harm = *tone == Tone::Bad;
+    if is_harm { Ink::Bad } else { Ink::Repeat }.says(text)
+}
+
+fn staleness(lag: u32) -> Label {
+    match lag {
+        0 => Ink::Good.says("up to date"),
+        _ => Ink::Waiting.says(format!("stale: {} behind", counted(lag, "event"))),
+    }
+}
+
+/// The newest events of a log that ends at `end`, as a reader at `offset` has them.
+fn events(offset: u32, end: u32) -> Row {
+    let chip = |event: u32| {
+        if event <= offset {
+            Ink::Active.says(event.to_string())
+        } else {
+            Label::default()
+        }
+    };
+    Row {
+        content: Content::Log,
+        chips: (end.saturating_sub(EVENTS) + 1..=end).map(chip).collect(),
+        ..Row::default()
+    }
+}
+
+fn backlog(state: &Subscription, partition: &Partition, scale: u32) -> Row {
+    let label = match (state.total_partitions, &state.consumers[..]) {
+        (1, _) => state.topic.clone(),
+        _ => format!("{} P{}", state.topic, partition.number),
+    };
+    let first = partition.in_flight.saturating_sub(partition.redelivered);
+    Row {
+        label,
+        queue: vec![(
+            partition.lag.saturating_sub(partition.in_flight),
+            Ink::Waiting,
+        )],
+        queue_scale: scale.max(1),
+        slots: vec![(partition.redelivered, Ink::Repeat), (first, Ink::Active)],
+        places: partition.in_flight.max(16),
+        ..Row::default()
+    }
+}

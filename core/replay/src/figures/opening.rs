@@ -1,0 +1,14 @@
+//! The figure that a scenario opens with.
+
+use netsplit_scenario::scenario::Document;
+
+use super::{DIAGRAM, system};
+
+/// The id of the figure that a scenario opens with. If its story names none, that is its requests on their way through all nodes, or
+/// the architecture diagram if there are too many nodes for that.
+pub fn opening_figure(document: &Document) -> &str {
+    let count = |key: &str| Some(document.get(key)?.as_object()?.len());
+    let fits = count("workload") > Some(0) && count("nodes") <= Some(system::board::MAX_NODES);
+    let named = document.get("story.figure").and_then(|id| id.as_str());
+    named.unwrap_or(if fits { system::FAMILY.word } else { DIAGRAM })
+}

@@ -1,0 +1,318 @@
+//! When each replica was up, starting or down, against the clients' requests.
+
+use netsplit_base::time::{Instant, Span};
+use netsplit_engine::observer::Moment;
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Recording;
+use netsplit_engine::vocabulary::{HealthChange, Observed, Status};
+use netsplit_machines::detection::Opinion;
+
+use super::{BINS, MAX_LANES, count, peak};
+use crate::figures::consensus::fraction;
+use crate::figures::drawing::{Drawing, Ink, Label, Lane};
+use crate::figures::history::{History, Life};
+use crate::figures::schedule::{Schedule, ticks};
+use crate::figures::{Body, Source};
+
+/// A run with more outages is shown in excerpts, each with about [`EXCERPT`] of them.
+const MAX_OUTAGES: usize = 40;
+const EXCERPT: f64 = 4.0;
+
+#[derive(Debug)]
+pub(super) struct Replicas {
+    history: History,
+    processes: Vec<u32>,
+    schedule: Schedule,
+    /// One for the whole run, or one for each slot.
+    drawings: Vec<Drawing>,
+}
+
+fn is_down(life: &Life) -> bool {
+    matches!(life.status, Status::Crashed | Status::HostDown)
+}
+
+impl Replicas {
+    pub(super) fn new(plan: &Plan, recording: &Recording) -> Self {
+        let history = History::of(plan, recording);
+        let mut own = Self {
+            processes: shown(plan, &history),
+            schedule: Schedule::of(plan),
+            drawings: Vec::new(),
+            history,
+        };
+        let lives = own
+            .processes
+            .iter()
+            .flat_map(|process| own.history.lives[*process as usize].windows(2));
+        let mut outages: Vec<_> = lives
+            .filter(|pair| is_down(&pair[0]))
+            .map(|pair| (pair[0].since, pair[1].since))
+            .collect();
+        netsplit_base::sort::by_key(&mut outages, |outage| outage.0);
+        if outages.len() <= MAX_OUTAGES {
+            own.drawings
+                .push(own.between(plan, recording, Instant::ZERO, recording.end));
+            return own;
+        }
+        let length = plan.duration.scaled(EXCERPT / outages.len() as f64);
+        for slot in 0..own.schedule.len() {
+            // Long outages are the easiest to see.
+            let (start, end) = own.schedule.range(slot);
+            let downtime = |first: &usize| {
+                let inside = outages[*first..]
+                    .iter()
+                    .take_while(|other| other.1 < outages[*first].0 + length.scaled(0.85));
+                inside
+                    .take(5)
+                    .map(|other| (other.1 - other.0).min(length.scaled(0.04)).0)
+                    .sum::<u64>()
+            };
+            let first = (0..outages.len())
+                .filter(|own| (start..end).contains(&outages[*own].0))
+                .max_by_key(downtime);
+            let from = Instant(
+                first
+                    .map_or(start, |first| outages[first].0)
+                    .0
+                    .saturating_sub(length.0 / 10),
+            );
+            let mut drawing = own.between(plan, recording, from, from + length);
+            drawing.callout = tally_outages(&mut drawing);
+            own.drawings.push(drawing);
+        }
+        own
+    }
+
+    fn between(&self, plan: &Plan, recording: &Recording, from: Instant, to: Instant) -> Drawing {
+        let (x, mut drawing) = (|at| fraction(from, to, at), Drawing::default());
+        for (&process, rank) in self.processes.iter().zip(0..) {
+            let shape = &plan.shape.topology.processes[process as usize];
+            let mut lane = Lane {
+                rank,
+                ..Lane::new(&shape.name, &shape.label)
+            };
+            let lives = &self.history.lives[process as usize];
+            let ends = lives
+                .iter()
+                .skip(1)
+                .map(|life| life.since)
+                .chain([recording.end]);
+            for (life, end) in lives.iter().zip(ends) {
+                if life.status != Status::Absent
+                    && life.since < to
+                    && from < end
+                    && life.since < end
+                {
+                    lane.bars.push(state(life).during(x(life.since), x(end)));
+                }
+            }
+            drawing.lanes.push(lane);
+        }
+        self.add_verdicts(recording, &mut drawing, (from, to));
+        let all = &recording.operations;
+        let [first, last] = [from, to].map(|at| all.partition_point(|own| own.arrived < at));
+        drawing.histogram = vec![(0, 0); BINS.min(last - first).max(1)];
+        for own in all[first..last].iter().filter(|own| own.outcome.is_some()) {
+            count(
+                &mut drawing.histogram,
+                x(own.arrived) + 1e-6,
+                own.is_success(),
+            );
+        }
+        let length = (to - from).max(Span(1)).as_secs();
+        let rate = f64::from(peak(&drawing.histogram)) * drawing.histogram.len() as f64 / length;
+        let peak = if rate > 5.0 {
+            format!("{:.0}/s", rate * recording.times() as f64)
+        } else {
+            String::new()
+        };
+        drawing.histogram_labels = ["Requests".to_owned(), peak];
+        drawing.ticks = ticks(from.as_secs(), length, false);
+        drawing
+    }
+
+    /// Marks what failure detectors and liveness probes concluded.
+    fn add_verdicts(
+        &self,
+        recording: &Recording,
+        drawing: &mut Drawing,
+        (from, to): (Instant, Instant),
+    ) {
+        for seen in recording
+            .observations
+            .iter()
+            .filter(|seen| (from..to).contains(&seen.at))
+        {
+            let (process, label) = match seen.what {
+                Observed::Thinks {
+                    of,
+                    opinion: Opinion::Failed,
+                } if of != seen.process && self.history.life(of, seen.at).status != Status::Up => {
+                    let is_true = is_down(&self.history.life(of, seen.at));
+                    (
+                        of,
+                        Ink::Bad.says(if is_true {
+                            "declared dead"
+                        } else {
+                            "declared dead, but alive"
+                        }),
+                    )
+                }
+                Observed::Health {
+                    of,
+                    change: HealthChange::Killed,
+                } => (of, Ink::Bad.says("killed by liveness probe")),
+                _ => continue,
+            };
+            let x = fraction(from, to, seen.at);
+            if let Some(lane) = self.processes.iter().position(|own| *own == process) {
+                let bars = &mut drawing.lanes[lane].bars;
+                if bars
+                    .last()
+                    .is_none_or(|last| last.label != label || x - last.from > 0.06)
+                {
+                    bars.push(label.at(x));
+                }
+            }
+        }
+    }
+
+    /// The state of the replicas at the cursor, and of the requests.
+    fn callout(&self, moment: &Moment<'_>, drawing: &Drawing) -> Label {
+        let all = &moment.plan.shape.processes;
+        let is_sibling = |own: &u32| {
+            self.history.exists(*own)
+                && self
+                    .processes
+                    .iter()
+                    .any(|shown| all[*shown as usize].node == all[*own as usize].node)
+        };
+        let lives: Vec<_> = (0..all.len() as u32)
+            .filter(is_sibling)
+            .map(|own| (own, self.history.life(own, moment.at)))
+            .collect();
+        let count = |test: &dyn Fn(&Life) -> bool| lives.iter().filter(|own| test(&own.1)).count();
+        let node = |own: &(u32, Life)| moment.plan.shape.processes[own.0 as usize].node;
+        let mut leaders: Vec<_> = lives
+            .iter()
+            .filter(|own| own.1.leads && !is_down(&own.1))
+            .map(node)
+            .collect();
+        let claims = leaders.len();
+        leaders.dedup();
+        let (up, starting) = (
+            count(&|life| life.status == Status::Up),
+            count(&|life| life.status == Status::Starting),
+        );
+        let stopped = lives
+            .iter()
+            .find(|own| is_down(&own.1) || own.1.status == Status::Paused);
+        let (ink, text) = match (stopped, count(&is_down)) {
+            _ if claims > leaders.len() => {
+                (Ink::Bad, "Two members claim to be the leader".to_owned())
+            }
+            (_, down @ 2..) => (Ink::Bad, format!("{down} replicas are down")),
+            (Some((process, life)), _) => (
+                state(life).ink,
+                format!("{} is {}", moment.name(*process), state(life).text),
+            ),
+            _ if starting > 0 => (Ink::Waiting, format!("{up} up, {starting} still starting")),
+            _ => (
+                Ink::Plain,
+                format!("{} up", netsplit_base::params::counted(up, "replica")),
+            ),
+        };
+        let bin = (drawing.now * drawing.histogram.len() as f64) as usize;
+        if drawing
+            .histogram
+            .iter()
+            .take(bin + 1)
+            .rev()
+            .take(2)
+            .any(|bin| bin.1 > 0)
+        {
+            return Ink::Bad.says(format!("{text}, and requests fail"));
+        }
+        ink.says(text)
+    }
+}
+
+/// The processes whose state changes, with the other replicas of a small node. If none changes, all servers.
+fn shown(plan: &Plan, history: &History) -> Vec<u32> {
+    let changes = |process: u32| history.lives[process as usize].len() > 1;
+    let nodes = plan.shape.topology.nodes.iter().zip(&plan.shape.traits);
+    let (mut changing, mut all) = (Vec::new(), Vec::new());
+    for (node, _) in nodes.filter(|own| !own.1.sends) {
+        let is_elastic = node
+            .member_processes()
+            .any(|own| history.lives[own as usize][0].status == Status::Absent);
+        let is_whole = (is_elastic || changing.is_empty() && node.members() <= 5)
+            && node.member_processes().any(changes);
+        for process in node.member_processes().filter(|own| history.exists(*own)) {
+            all.push(process);
+            changing.extend((is_whole || changes(process)).then_some(process));
+        }
+    }
+    let all = if changing.is_empty() { all } else { changing };
+    all.iter()
+        .copied()
+        .step_by(all.len().div_ceil(MAX_LANES).max(1))
+        .collect()
+}
+
+fn state(life: &Life) -> Label {
+    match life.status {
+        Status::Crashed | Status::HostDown => Ink::Bad.says("down"),
+        Status::Paused | Status::Starting => Ink::Waiting.says(life.status.word()),
+        Status::Terminating | Status::Absent => Ink::Idle.says(""),
+        Status::Up if life.leads => Ink::Good.says("leader"),
+        Status::Up if life.version > 1 => Ink::Network.says("new version"),
+        Status::Up => Ink::Active.says("up"),
+    }
+}
+
+/// Joins each outage of an excerpt to the requests that failed during it.
+fn tally_outages(drawing: &mut Drawing) -> Label {
+    let bins = drawing.histogram.len() as f64;
+    for bar in drawing.lanes.iter().flat_map(|lane| &lane.bars) {
+        let during = &drawing.histogram
+            [((bar.from * bins) as usize).min(bins as usize - 1)..(bar.to * bins).ceil() as usize];
+        if bar.label.text == "down" && during.iter().any(|bin| bin.1 > 0) {
+            drawing
+                .bands
+                .push(Ink::Bad.says("").during(bar.from, bar.to));
+        }
+    }
+    let is_alone = |band: &crate::figures::drawing::Bar| {
+        let others = drawing
+            .bands
+            .iter()
+            .filter(|other| other.from < band.to && band.from < other.to);
+        others.count() == 1
+    };
+    match drawing.bands.len() {
+        0 => Ink::Good.says("No outage here fails a request"),
+        _ if drawing.bands.iter().any(is_alone) => {
+            Ink::Bad.says("One part down is enough to fail requests")
+        }
+        _ => Ink::Bad.says("Requests fail when outages overlap"),
+    }
+}
+
+impl Source for Replicas {
+    fn at(&self, _: &Moment<'_>) -> (Body, String) {
+        (Body::Timeline, String::new())
+    }
+
+    fn draw(&self, moment: &Moment<'_>, _: &Body) -> Drawing {
+        let slot = self.schedule.slot(moment.at).min(self.drawings.len() - 1);
+        let mut drawing = self.drawings[slot].clone();
+        if drawing.callout.text.is_empty() {
+            drawing.now = fraction(Instant::ZERO, moment.recording.end, moment.at);
+            drawing.callout = self.callout(moment, &drawing);
+        } else {
+            drawing.now = self.schedule.progress(moment.at);
+        }
+        drawing
+    }
+}

@@ -1,0 +1,213 @@
+//! Draws the most telling transaction of a slot as a sequence diagram.
+
+use netsplit_base::panel::Tone;
+use netsplit_base::time::Instant;
+use netsplit_base::unit::Unit;
+use netsplit_engine::plan::Plan;
+
+use super::index::{Change, Index, Record};
+use super::state::{self, State};
+use super::{Protocol, caption};
+use crate::figures::consensus::outage;
+use crate::figures::drawing::{Drawing, Ink, Label, Lane};
+use crate::figures::schedule::Axis;
+
+/// The transaction as far as it has come at `until`.
+pub(super) fn of(index: &Index, plan: &Plan, record: &Record, until: Instant) -> Drawing {
+    let axis = record.axis(until);
+    let (mut drawing, mut faults) = (Drawing::default(), Vec::new());
+    for (&process, rank) in record.lanes.iter().zip(0..) {
+        let shape = &plan.shape.topology.processes[process as usize];
+        let mut lane = Lane {
+            rank,
+            ..Lane::new(&shape.name, &shape.label)
+        };
+        lane.bars.push(Ink::Plain.says("").during(0.0, 1.0));
+        add_states(&mut lane, index, record, (process, until), &axis);
+        let statuses = &index.statuses[process as usize];
+        let ends = statuses
+            .iter()
+            .skip(1)
+            .map(|own| own.0)
+            .chain([Instant::NEVER]);
+        let mut fault = "";
+        for (&(from, status), to) in statuses.iter().zip(ends) {
+            if let Some(word) =
+                outage(status).filter(|_| from <= until.min(record.ended) && record.started < to)
+            {
+                let ink = if word == "down" {
+                    Ink::Bad
+                } else {
+                    Ink::Waiting
+                };
+                let bar = ink.says(word).during(axis.x(from), axis.x(to));
+                for covered in lane
+                    .bars
+                    .iter_mut()
+                    .filter(|own| own.from < bar.from && (bar.from..=bar.to).contains(&own.to))
+                {
+                    covered.to = bar.from;
+                }
+                lane.bars.push(bar);
+                fault = if to > until { word } else { "" };
+            }
+        }
+        faults.push(super::Lane {
+            name: shape.label.clone(),
+            fault: fault.to_owned(),
+            ..super::Lane::default()
+        });
+        drawing.lanes.push(lane);
+    }
+    add_messages(&mut drawing, (index, plan), record, until, &axis);
+    let caption = caption::of(index, record, &faults, until);
+    if drawing.callout.text.is_empty() {
+        let stopped = faults.iter().find(|lane| !lane.fault.is_empty());
+        drawing.callout = match (stopped, &*caption.headline) {
+            (Some(lane), "Commit phase" | "Aborting" | "Prepare phase") => Ink::Bad.says(format!(
+                "{} is {}: the transaction is stuck",
+                lane.name, lane.fault
+            )),
+            (Some(lane), "Aborted" | "Saga partly applied") => Ink::Bad.says(format!(
+                "{} is {}: {}",
+                lane.name,
+                lane.fault,
+                caption.headline.to_lowercase()
+            )),
+            (_, "Saga compensated") => Ink::Plain.says("A step fails, so the saga is undone"),
+            _ => Ink::from(caption.tone).says(caption.headline),
+        };
+    }
+    drawing.ticks = axis.ticks();
+    drawing
+}
+
+fn add_states(
+    lane: &mut Lane,
+    index: &Index,
+    record: &Record,
+    (process, until): (u32, Instant),
+    axis: &Axis,
+) {
+    let own = record
+        .changes
+        .iter()
+        .filter(|one| one.process == process && one.at <= until);
+    let own: Vec<_> = own.collect();
+    let is_stuck = index.protocol == Protocol::Choreography && record.ended == Instant::NEVER;
+    for (position, change) in own.iter().enumerate() {
+        let from = axis.x(change.at);
+        let to = own.get(position + 1).map_or(1.0, |next| axis.x(next.at));
+        if let Some((amount, balance)) = change.money {
+            let dollars = |amount: i64| Unit::Dollars.print(amount as f64);
+            if position == 0 {
+                lane.bars.push(
+                    Ink::Plain
+                        .says(dollars(balance - i64::from(amount)))
+                        .during(0.0, from),
+                );
+            }
+            let (ink, verb) = match change.state {
+                State::Refused => (Ink::Plain, ""),
+                State::Compensated => (Ink::Plain, if amount > 0 { "refund" } else { "take back" }),
+                _ => (Ink::Active, if amount < 0 { "debit" } else { "credit" }),
+            };
+            lane.bars.push(ink.says(dollars(balance)).during(from, to));
+            let mark = match verb {
+                "" => Ink::Bad.says("rejects"),
+                _ => Ink::Good.says(format!("{verb} {}", dollars(amount.abs().into()))),
+            };
+            lane.bars.push(mark.at(from));
+        } else {
+            lane.bars
+                .push(label(index.protocol, change).during(from, to));
+        }
+    }
+    if is_stuck && record.participants.contains(&process) {
+        match own.last().map(|last| last.state) {
+            None => lane.bars.push(Ink::Bad.says("never acts on it").at(0.99)),
+            Some(State::Done) => lane.bars.push(Ink::Bad.says("never released").at(0.99)),
+            Some(_) => {}
+        }
+    }
+}
+
+fn label(protocol: Protocol, change: &Change) -> Label {
+    let (text, tone) = change.state.label();
+    match change.state {
+        State::Done if protocol == Protocol::Choreography => Ink::Good.says("reserved"),
+        State::Compensated if protocol == Protocol::Choreography => Ink::Idle.says("released"),
+        State::Voting | State::Running => Ink::Active.says(text),
+        _ if tone == Tone::Plain => Ink::Idle.says(text),
+        _ => Ink::from(tone).says(text),
+    }
+}
+
+fn add_messages(
+    drawing: &mut Drawing,
+    (index, plan): (&Index, &Plan),
+    record: &Record,
+    until: Instant,
+    axis: &Axis,
+) {
+    let lane = |process| {
+        record
+            .lanes
+            .iter()
+            .take_while(|one| **one != process)
+            .count() as u32
+    };
+    let all: Vec<_> = record
+        .messages
+        .iter()
+        .filter(|one| one.sent <= until)
+        .collect();
+    for (position, message) in all.iter().enumerate() {
+        let (word, tone) = state::message_label(message.kind, index.protocol);
+        let word = message
+            .topic
+            .map_or(word, |topic| plan.shape.topic_name(topic));
+        let mut earlier = all[..position]
+            .iter()
+            .filter(|other| (other.from, other.to) == (message.from, message.to));
+        let ink = match tone {
+            _ if earlier
+                .clone()
+                .any(|other| (other.kind, other.topic) == (message.kind, message.topic)) =>
+            {
+                Ink::Repeat
+            }
+            Tone::Plain | Tone::Busy => Ink::Network,
+            other => other.into(),
+        };
+        let statuses = &index.statuses[message.to as usize];
+        let status = statuses.iter().rfind(|own| own.0 <= message.arrives);
+        let is_down = status.is_some_and(|own| outage(own.1) == Some("down"));
+        let bar = ink
+            .says(word)
+            .during(axis.x(message.sent), axis.x(message.arrives));
+        let mut arrow = bar.between(lane(message.from), lane(message.to));
+        arrow.is_lost = message.is_lost || is_down;
+        // An event overtakes one that was sent before it and arrives later.
+        let is_late = |first: &&&super::index::Message| {
+            let mut copies = all
+                .iter()
+                .filter(|copy| (copy.to, copy.topic) == (first.to, first.topic) && !copy.is_lost);
+            first.topic != message.topic
+                && copies
+                    .next()
+                    .is_some_and(|copy| copy.arrives > message.arrives)
+        };
+        if message.topic.is_some()
+            && !arrow.is_lost
+            && lane(message.from) == 0
+            && let Some(first) = earlier.find(is_late).and_then(|first| first.topic)
+        {
+            let mark = Ink::Waiting.says("arrives first").at(arrow.bar.to);
+            drawing.lanes[arrow.lanes[1] as usize].bars.push(mark);
+            drawing.callout =
+                Ink::Bad.says(format!("{word} overtakes {}", plan.shape.topic_name(first)));
+        }
+        drawing.arrows.push(arrow);
+    }
+}

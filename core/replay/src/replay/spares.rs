@@ -1,0 +1,29 @@
+//! Processes that a crash at time zero holds back.
+
+use netsplit_base::time::Instant;
+use netsplit_engine::kernel::Effect;
+use netsplit_engine::observer::Moment;
+use netsplit_engine::plan::Turns;
+use netsplit_engine::vocabulary::Status;
+
+/// True while a crash at time zero keeps a process from starting.
+pub(crate) fn is_unstarted(moment: &Moment<'_>, process: u32) -> bool {
+    let faults = moment.plan.faults.iter().zip(&moment.state.active);
+    let mut active = faults.filter(|(fault, active)| **active && fault.from == Instant::ZERO);
+    active.any(|(fault, _)| {
+        matches!(fault.effect, Some(Effect::Crash)) && fault.processes.contains(&process)
+    })
+}
+
+/// The status of a process as pictures show it. A process that only a rollout would start is a spare, and so is absent.
+pub(crate) fn shown_status(moment: &Moment<'_>, process: u32) -> Status {
+    let is_rolled_out = || {
+        moment.plan.faults.iter().any(|fault| {
+            matches!(fault.turns, Some(Turns::Rollout(_))) && fault.processes.contains(&process)
+        })
+    };
+    match moment.status(process) {
+        Status::Crashed if is_unstarted(moment, process) && is_rolled_out() => Status::Absent,
+        status => status,
+    }
+}

@@ -1,0 +1,307 @@
+//! Draws one card: its name and state above its content, and notes below. A low card has them side by side.
+
+use netsplit_model::internal::drawing::{Card, Content, Ink, Label, Stop};
+
+use super::canvas::{Canvas, Paint};
+use super::rows::{self, Places};
+use super::symbols::{self, SIDES};
+use crate::geometry::{Point, Rect};
+use crate::scene::Anchor;
+
+/// The parts of a card. They depend on its box and not on its state, so nothing jumps.
+pub(super) struct Frame<'a> {
+    pub card: &'a Card,
+    pub rect: Rect,
+    name: Rect,
+    /// The room for labels beside the name, and the lines below the content.
+    aside: Rect,
+    foot: Vec<Rect>,
+    pub body: Rect,
+    rows: Vec<Places>,
+    radius: f64,
+    is_vertical: bool,
+}
+
+/// The rectangles of a [`Frame`].
+struct Parts {
+    name: Rect,
+    aside: Rect,
+    body: Rect,
+    foot: Vec<Rect>,
+}
+
+impl Parts {
+    fn of(canvas: &Canvas, card: &Card, rect: Rect) -> Self {
+        let em = canvas.em;
+        let across = (rect.width * 0.04).clamp(3.0, em * 0.7);
+        let down = (rect.height * 0.05).clamp(2.0, em * 0.5);
+        let inner = Rect::around(
+            rect.center(),
+            rect.width - 2.0 * across,
+            rect.height - 2.0 * down,
+        );
+        let width = canvas.bold().width(&card.name.text) + 1.0;
+        let aside = Rect {
+            x: inner.x + width + em * 0.4,
+            width: inner.width - width - em * 0.4,
+            height: em * 1.25,
+            ..inner
+        };
+        if inner.height < em * 3.1 && inner.width > width + em * 4.0 {
+            let labels = aside.width * 0.42 * f64::from(aside.width > em * 13.0);
+            let body = Rect {
+                x: aside.x,
+                width: aside.width - labels,
+                ..inner
+            };
+            return Self {
+                name: Rect { width, ..inner },
+                aside: Rect {
+                    x: body.right() + 3.0,
+                    width: labels - 3.0,
+                    ..inner
+                },
+                body,
+                foot: Vec::new(),
+            };
+        }
+        Self::stacked(em, card, inner, aside)
+    }
+
+    /// The name above the content, and up to two lines of notes below it.
+    fn stacked(em: f64, card: &Card, inner: Rect, aside: Rect) -> Self {
+        let line = aside.height;
+        let wraps = aside.width < 0.0
+            && card.name.text.contains(' ')
+            && inner.height > line * 2.0 + em * 0.5;
+        let name = Rect {
+            height: if wraps { 2.0 * line } else { line },
+            ..inner
+        };
+        let spare = inner.height - name.height - em * 1.7 * card.rows.len() as f64;
+        let is_tight = spare < line * 2.6 && inner.width > em * 8.0;
+        let has_two = !is_tight && (inner.width < em * 11.0 || spare > line * 4.0);
+        let lines = (spare / line).floor().clamp(0.0, 1.0 + f64::from(has_two));
+        let body = Rect {
+            y: name.bottom() + 1.0,
+            height: inner.height - name.height - lines * line - 2.0,
+            ..inner
+        };
+        let note = |index| Rect {
+            y: body.bottom() + 1.0 + f64::from(index) * line,
+            height: line,
+            ..inner
+        };
+        Self {
+            name,
+            aside,
+            body,
+            foot: (0..lines as u32).map(note).collect(),
+        }
+    }
+}
+
+impl<'a> Frame<'a> {
+    pub(super) fn new(canvas: &Canvas, card: &'a Card, rect: Rect) -> Self {
+        let em = canvas.em;
+        let Parts {
+            name,
+            aside,
+            body,
+            foot,
+        } = Parts::of(canvas, card, rect);
+        let indent = card
+            .rows
+            .iter()
+            .map(|row| canvas.font(Ink::Plain).width(&row.label))
+            .fold(0.0, f64::max);
+        let indent = if indent > 0.0 {
+            indent.min(body.width * 0.45) + em * 0.4
+        } else {
+            0.0
+        };
+        let pitch = body.height / card.rows.len().max(1) as f64;
+        let row = |(row, index)| {
+            let rect = Rect::new(
+                body.x + indent,
+                body.y + f64::from(index) * pitch,
+                body.width - indent,
+                pitch,
+            );
+            Places::new(
+                canvas,
+                row,
+                Rect::around(
+                    rect.center(),
+                    rect.width,
+                    (pitch - (pitch * 0.1).min(em * 0.5)).max(0.0),
+                ),
+            )
+        };
+        Self {
+            rows: card.rows.iter().zip(0..).map(row).collect(),
+            radius: canvas.radius(),
+            is_vertical: canvas.is_narrow(),
+            card,
+            rect,
+            name,
+            aside,
+            foot,
+            body,
+        }
+    }
+
+    /// The point of a stop. The serial number of a request selects its thread.
+    pub(super) fn stop(&self, stop: Stop, serial: u32) -> Point {
+        let (rect, center) = (self.rect, self.rect.center());
+        let last = self.card.rows.last().zip(self.rows.last());
+        let y = last
+            .filter(|_| self.rows.len() == 1)
+            .map_or(center.y, |(_, places)| places.rect.center().y);
+        match (stop, last) {
+            (Stop::Door, _) if self.is_vertical => Point::new(center.x, rect.y),
+            (Stop::Exit, _) if self.is_vertical => Point::new(center.x, rect.bottom()),
+            (Stop::Exit, _) => Point::new(rect.right(), y),
+            (Stop::QueueTail | Stop::QueueHead, Some((row, places))) => {
+                places.in_queue(row, (self.radius, serial), stop == Stop::QueueHead)
+            }
+            (Stop::Middle, Some((_, places))) if places.slots.count > 8 => {
+                let cell = places.slots.cell(serial % places.slots.count);
+                let inner = places
+                    .rect
+                    .grown(-self.radius.min(places.rect.height / 2.0));
+                Point::new(
+                    cell.x.min(inner.right()),
+                    cell.y.max(inner.y).min(inner.bottom()),
+                )
+            }
+            (Stop::Middle, Some((_, places))) if places.slots.count > 0 => {
+                places.slots.cell(serial % places.slots.count)
+            }
+            // A request would hide the entries of a log.
+            (Stop::Middle, Some((row, _))) if row.content == Content::Log => {
+                self.stop(Stop::Door, serial)
+            }
+            (Stop::Middle, _) => Point::new(self.body.center().x, y),
+            _ => Point::new(rect.x, y),
+        }
+    }
+
+    fn is_down(&self) -> bool {
+        ["crashed", "host down"].contains(&self.card.status.text.as_str())
+    }
+
+    /// A replica that does not exist at the moment.
+    pub(super) fn is_absent(&self) -> bool {
+        self.card.status
+            == Label {
+                ink: Ink::Idle,
+                text: String::new(),
+            }
+    }
+
+    fn keeps_content(&self) -> bool {
+        !self.is_down()
+            || self
+                .card
+                .rows
+                .iter()
+                .any(|row| row.content == Content::Log && row.chips.len() > 6)
+    }
+
+    /// Draws the box, the name and the content.
+    pub(super) fn draw(&self, canvas: &mut Canvas) {
+        let (card, corner) = (self.card, (canvas.em * 0.75).min(self.rect.height / 3.0));
+        if card.id.is_empty() {
+            return;
+        } else if self.is_absent() {
+            return canvas.rect(Paint::Class("f-absent"), self.rect, corner);
+        }
+        let class = match card.status.ink {
+            _ if self.is_down() => "f-card is-down",
+            Ink::Bad => "f-card is-bad",
+            Ink::Waiting => "f-card is-busy",
+            _ => "f-card",
+        };
+        canvas.rect(Paint::Class(class), self.rect, corner);
+        canvas
+            .targets
+            .process((&card.id, &card.name.text), self.rect, corner);
+        canvas.name(&card.name, (self.name, Anchor::Start));
+        if let Some(left) = card.timer.filter(|_| !self.is_down()) {
+            let radius = (self.body.height * 0.36).min(canvas.em);
+            symbols::timer(
+                canvas,
+                Point::new(self.body.right() - radius * 1.4, self.body.center().y),
+                radius,
+                left,
+            );
+        }
+        for (row, places) in card
+            .rows
+            .iter()
+            .zip(&self.rows)
+            .filter(|_| self.keeps_content())
+        {
+            rows::draw(canvas, card, row, places);
+            let label = Rect {
+                x: self.body.x,
+                width: places.rect.x - self.body.x - 2.0,
+                ..places.rect
+            };
+            canvas.label(
+                &Label {
+                    ink: Ink::Plain,
+                    text: row.label.clone(),
+                },
+                (label, Anchor::Start),
+            );
+        }
+    }
+
+    /// Writes the labels that have a meaning, or the others. An important label that the card has no room for stands beside it.
+    pub(super) fn annotate(&self, canvas: &mut Canvas, is_important: bool) {
+        let card = self.card;
+        let all = [&card.status]
+            .into_iter()
+            .chain(&card.notes)
+            .chain([&card.tag]);
+        for (index, label) in all
+            .enumerate()
+            .filter(|own| (own.1.ink != Ink::Plain) == is_important && !self.is_absent())
+        {
+            let mut places: Vec<_> = self
+                .foot
+                .iter()
+                .map(|line| (*line, Anchor::Start))
+                .collect();
+            if let [first, second] = self.foot[..] {
+                places.push((first.united(second), Anchor::Start));
+            }
+            places.extend(self.foot.iter().map(|line| (line.grown(1.0), Anchor::End)));
+            let is_note = (1..=card.notes.len()).contains(&index);
+            places.insert(
+                if is_note { places.len() } else { 0 },
+                (self.aside, Anchor::End),
+            );
+            if index == 0 && !self.keeps_content() {
+                places.insert(0, (self.body.grown(2.0), Anchor::Middle));
+            }
+            let is_placed = places.into_iter().any(|place| {
+                // Two labels on a line keep their distance.
+                let is_placed = canvas.label(label, place);
+                if let Some(last) = canvas
+                    .taken
+                    .last_mut()
+                    .filter(|_| is_placed && !label.text.is_empty())
+                {
+                    *last = Rect::around(last.center(), last.width + canvas.em, last.height);
+                }
+                is_placed
+            });
+            if !is_placed && is_important && index < 2 {
+                canvas.beside(label, self.rect, &[SIDES[1], SIDES[0], SIDES[2]]);
+            }
+        }
+    }
+}

@@ -1,0 +1,193 @@
+//! Places cards in columns from left to right, or in rows from top to bottom in a narrow box.
+
+use netsplit_model::internal::drawing::{Card, Content, Drawing, Row};
+
+use super::canvas::Canvas;
+use crate::geometry::Rect;
+
+/// A length that can shrink from `wanted` to `least`, and grows by `growth` times the spare room.
+#[derive(Clone, Copy)]
+struct Length {
+    least: f64,
+    wanted: f64,
+    growth: f64,
+}
+
+/// True for a row with many dots, which needs height.
+fn is_large(row: &Row) -> bool {
+    row.queue_scale > 16
+        || row.places > 12
+        || row.content == Content::Replicas && row.chips.len() > 10
+}
+
+/// The width and height that a card wants, in ems.
+fn size(canvas: &Canvas, card: &Card) -> (f64, f64) {
+    let (mut width, mut height): (f64, f64) = (0.0, 3.9);
+    for row in &card.rows {
+        let queue = match row.queue_scale {
+            0 => 0.0,
+            1..=16 => 6.0,
+            _ => 11.0,
+        };
+        let content = match (row.content, row.places) {
+            (Content::Outcomes, _) => 9.0,
+            (Content::Log, _) => {
+                5.0 + 2.6
+                    * row
+                        .chips
+                        .len()
+                        .max(if row.chips.len() > 6 { 12 } else { 0 }) as f64
+            }
+            (Content::Keys, _) => 22.0,
+            (Content::Value, _) => 2.0,
+            (Content::Replicas, _) => 2.0 + 2.0 * row.chips.len().min(8) as f64,
+            (_, places @ ..=5) => 2.0 + 2.2 * f64::from(places),
+            (_, ..=40) => 10.0,
+            _ => 14.0,
+        };
+        width = width.max(content + queue + 6.0 * f64::from(!row.label.is_empty()));
+        height += match row.content {
+            Content::Keys => 24.0,
+            _ if is_large(row) => 12.0 / card.rows.len() as f64,
+            _ => 3.0,
+        }
+        .max(3.0);
+    }
+    let name = canvas.bold().width(&card.name.text) / canvas.em + 1.6;
+    (
+        width.max(name.min(12.0)).max(
+            if card
+                .rows
+                .iter()
+                .all(|row| row.chips.is_empty() || row.content == Content::Value)
+                && width < 3.0
+            {
+                9.5
+            } else {
+                7.5
+            },
+        ),
+        height,
+    )
+}
+
+/// The length of a column in the direction of the flow.
+fn depth(canvas: &Canvas, cards: &[Card]) -> Length {
+    let (mut least, mut wanted): (f64, f64) = (0.0, 0.0);
+    for card in cards.iter().filter(|card| !card.id.is_empty()) {
+        let (width, height) = size(canvas, card);
+        if canvas.is_narrow() {
+            let is_plain = cards.len() == 1 && height < 7.0;
+            least = least.max(if is_plain { 2.2 } else { 3.0 });
+            wanted = wanted.max(if is_plain { 3.2 } else { height });
+        } else {
+            let words = card
+                .name
+                .text
+                .split(' ')
+                .map(|word| canvas.bold().width(word));
+            least = least.max((words.fold(0.0, f64::max) / canvas.em).min(7.0) + 1.0);
+            wanted = wanted.max(width);
+        }
+    }
+    let growth = if canvas.is_narrow() { 0.12 } else { 0.06 };
+    Length {
+        least: least.min(wanted),
+        wanted,
+        growth: wanted * growth,
+    }
+}
+
+/// The length of the gap after a column.
+fn gap(canvas: &Canvas, drawing: &Drawing, column: u32, is_last: bool) -> Length {
+    let own = || {
+        drawing
+            .wires
+            .iter()
+            .filter(|wire| drawing.cards[wire.path[0] as usize].column == column)
+    };
+    let has_gate = own().any(|wire| !wire.gate.is_empty());
+    let has_arcs = own().any(|wire| drawing.cards[wire.path[1] as usize].column == column)
+        || drawing
+            .cards
+            .iter()
+            .any(|card| card.column == column && card.shard.is_some());
+    let (least, wanted) = match (canvas.is_narrow(), is_last) {
+        (_, true) if !has_arcs => (0.0, 0.0),
+        (true, true) => (2.2, 2.6),
+        (false, true) => (3.5, 7.0),
+        (true, false) if has_gate => (3.0, 4.4),
+        (true, false) => (1.5, 3.4),
+        (false, false) if has_gate => (7.0, 12.0),
+        (false, false) if own().any(|wire| wire.is_long) => (4.5, 15.0),
+        (false, false) => (2.2, 6.5),
+    };
+    Length {
+        least,
+        wanted,
+        growth: f64::from(!is_last),
+    }
+}
+
+/// The box of each card.
+pub(super) fn place(canvas: &Canvas, drawing: &Drawing, area: Rect) -> Vec<Rect> {
+    let (em, is_narrow) = (canvas.em, canvas.is_narrow());
+    let area = if is_narrow {
+        area.transposed()
+    } else {
+        area.grown(-canvas.em * 0.25)
+    };
+    let columns: Vec<_> = drawing
+        .cards
+        .chunk_by(|one, next| one.column == next.column)
+        .collect();
+    let mut lengths = Vec::new();
+    for (index, cards) in columns.iter().enumerate() {
+        lengths.push(depth(canvas, cards));
+        lengths.push(gap(
+            canvas,
+            drawing,
+            cards[0].column,
+            index + 1 == columns.len(),
+        ));
+    }
+    let sum = |of: fn(&Length) -> f64| lengths.iter().map(of).sum::<f64>().max(1e-6);
+    let (room, least, wanted) = (area.width / em, sum(|own| own.least), sum(|own| own.wanted));
+    let fitted = |own: &Length| {
+        em * if room > wanted {
+            own.wanted + (room - wanted) * own.growth / sum(|own| own.growth)
+        } else if room > least {
+            own.least + (own.wanted - own.least) * (room - least) / (wanted - least)
+        } else {
+            own.least * room / least
+        }
+    };
+    let (mut x, mut boxes) = (area.x, Vec::new());
+    for (cards, lengths) in columns.iter().zip(lengths.chunks(2)) {
+        let share = |card: &Card| if card.id.is_empty() { 0.3 } else { 1.0 };
+        let pitch = area.height / cards.iter().map(share).sum::<f64>();
+        let is_split = drawing.cards.iter().any(|card| card.side > 0);
+        let between = (pitch * if is_split { 0.2 } else { 0.1 }).clamp(4.0, em * 1.6)
+            * f64::from(cards.len() > 1);
+        let (mut y, length) = (area.y, fitted(&lengths[0]));
+        for card in *cards {
+            let (width, height) = size(canvas, card);
+            let wanted = if is_narrow { width * 2.2 } else { height } * em;
+            let breadth = if card.id.is_empty() {
+                0.0
+            } else {
+                wanted.min(pitch - between)
+            };
+            let rect = Rect::new(
+                x,
+                y + (pitch * share(card) - breadth) / 2.0,
+                length,
+                breadth,
+            );
+            boxes.push(if is_narrow { rect.transposed() } else { rect });
+            y += pitch * share(card);
+        }
+        x += length + fitted(&lengths[1]);
+    }
+    boxes
+}

@@ -1,0 +1,301 @@
+//! Draws cards, the wires between them, and the requests on their way.
+
+use netsplit_model::figures::ring::Ring;
+use netsplit_model::internal::drawing::{Content, Drawing, Ink, Stop, Token, Wire};
+
+use super::canvas::{Canvas, Layer, Paint, Path};
+use super::card::Frame;
+use super::symbols::{self, SIDES};
+use super::{columns, keys};
+use crate::geometry::{Point, Rect};
+use crate::scene::Anchor;
+
+/// Cubic Bézier segments, each of three points after the first.
+struct Track(Vec<Point>);
+
+impl Track {
+    fn of(wire: &Wire, frames: &[Frame<'_>], canvas: &Canvas) -> Self {
+        let frame = |index: usize| &frames[wire.path[index] as usize];
+        let along = |point: Point, length: f64| {
+            if canvas.is_narrow() {
+                point.shifted(0.0, length)
+            } else {
+                point.shifted(length, 0.0)
+            }
+        };
+        let distance = |from: Point, to: Point| {
+            if canvas.is_narrow() {
+                to.y - from.y
+            } else {
+                to.x - from.x
+            }
+        };
+        let mut points = vec![frame(0).stop(Stop::Exit, 0)];
+        if frame(0).card.column == frame(1).card.column {
+            let (from, to) = (points[0], frame(1).stop(Stop::Exit, 0));
+            let room = distance(
+                from,
+                Point::new(canvas.sheet.right(), canvas.sheet.bottom()),
+            ) - canvas.em * 0.8;
+            let reach = room.min(canvas.em * 6.5)
+                * 1.3
+                * (0.3 + from.distance(to) / canvas.sheet.height).min(1.0);
+            return Self(vec![from, along(from, reach), along(to, reach), to]);
+        }
+        for index in 1..wire.path.len() {
+            let stops = [Stop::Door, Stop::Exit]
+                .into_iter()
+                .take(1 + usize::from(index + 1 < wire.path.len()));
+            for stop in stops {
+                let (from, to) = (points[points.len() - 1], frame(index).stop(stop, 0));
+                let reach = (distance(from, to).abs() / 2.0).min(canvas.em * 7.0);
+                points.extend([along(from, reach), along(to, -reach), to]);
+            }
+        }
+        Self(points)
+    }
+
+    fn at(&self, share: f64) -> Point {
+        let position = share.clamp(0.0, 0.9999) * (self.0.len() / 3) as f64;
+        let mut points = self.0[position as usize * 3..][..4].to_vec();
+        for count in (1..4).rev() {
+            for index in 0..count {
+                points[index] = points[index].towards(points[index + 1], position.fract());
+            }
+        }
+        points[0]
+    }
+
+    fn add_to(&self, path: &mut Path) {
+        path.add('M', &self.0[..1]);
+        path.add('C', &self.0[1..]);
+    }
+}
+
+/// Returns the box of the callout's subject.
+pub(super) fn draw(
+    canvas: &mut Canvas,
+    drawing: &Drawing,
+    ring: Option<&Ring>,
+    area: Rect,
+) -> Option<Rect> {
+    let boxes = columns::place(canvas, drawing, area);
+    let cards = drawing.cards.iter().zip(&boxes);
+    let frames: Vec<_> = cards
+        .map(|(card, rect)| Frame::new(canvas, card, *rect))
+        .collect();
+    let tracks: Vec<_> = drawing
+        .wires
+        .iter()
+        .map(|wire| Track::of(wire, &frames, canvas))
+        .collect();
+    wires(canvas, drawing, &frames, &tracks);
+    canvas.layer = Layer::Shapes;
+    for frame in &frames {
+        frame.draw(canvas);
+        if let Some(shard) = frame.card.shard {
+            keys::stripe(canvas, shard, frame.rect);
+        }
+        if let Some(ring) = ring.filter(|_| {
+            frame
+                .card
+                .rows
+                .iter()
+                .any(|row| row.content == Content::Keys)
+        }) {
+            keys::draw(canvas, ring, frame.body);
+        }
+    }
+    for (wire, track) in drawing.wires.iter().zip(&tracks) {
+        gate(canvas, wire, track);
+    }
+    for frame in &frames {
+        frame.annotate(canvas, true);
+    }
+    let wall = walls(canvas, &frames, area);
+    let fixed = canvas.taken.len();
+    canvas.taken.extend(frames.iter().map(|frame| frame.rect));
+    symbols::name_wall(canvas, &wall);
+    label_wires(canvas, drawing, &tracks);
+    canvas.taken.drain(fixed..fixed + frames.len());
+    // The reasons beside requests need a few words.
+    canvas.words += 6;
+    for frame in &frames {
+        frame.annotate(canvas, false);
+    }
+    canvas.words -= 6;
+    tokens(canvas, drawing, &frames, &tracks);
+    canvas.taken.extend(&boxes);
+    drawing.subject.map(|card| boxes[card as usize])
+}
+
+/// Draws the requests on their wires and cards, with their reasons.
+fn tokens(canvas: &mut Canvas, drawing: &Drawing, frames: &[Frame<'_>], tracks: &[Track]) {
+    let lane = canvas.radius() * 1.15;
+    let is_narrow = canvas.is_narrow();
+    let place = |token: &Token| {
+        let progress = symbols::eased(token.progress);
+        if !token.is_on_wire {
+            let [from, to] = token
+                .way
+                .map(|stop| frames[token.place as usize].stop(stop, token.serial));
+            return from.towards(to, progress);
+        }
+        let [from, to] = token.way.map(share);
+        // A response keeps to the side of the requests.
+        let aside = lane
+            * f64::from(to < from && token.attempt > 0)
+            * libm::sin(progress * std::f64::consts::PI).sqrt();
+        let point = tracks[token.place as usize].at(from + (to - from) * progress);
+        if is_narrow {
+            point.shifted(aside, 0.0)
+        } else {
+            point.shifted(0.0, aside)
+        }
+    };
+    let tokens = symbols::tokens(canvas, &drawing.tokens, &place);
+    symbols::reasons(canvas, &drawing.tokens, &tokens);
+}
+
+/// The position of a stop along a wire.
+pub(super) fn share(stop: Stop) -> f64 {
+    match stop {
+        Stop::Exit => 0.0,
+        Stop::Door => 1.0,
+        _ => 0.5,
+    }
+}
+
+fn wires(canvas: &mut Canvas, drawing: &Drawing, frames: &[Frame<'_>], tracks: &[Track]) {
+    canvas.layer = Layer::Wires;
+    let [mut calls, mut peers, mut cut]: [Path; 3] = Default::default();
+    for (wire, track) in drawing.wires.iter().zip(tracks) {
+        let [from, to] =
+            [wire.path[0], wire.path[wire.path.len() - 1]].map(|card| &frames[card as usize]);
+        if from.is_absent() || to.is_absent() {
+            continue;
+        }
+        track.add_to(match wire.label.ink {
+            Ink::Bad => &mut cut,
+            _ if from.card.column == to.card.column => &mut peers,
+            _ => &mut calls,
+        });
+        // Wires between shards come and go with the keys that move.
+        if from.card.shard.is_none() {
+            let mut path = Path::default();
+            track.add_to(&mut path);
+            canvas.targets.connection(
+                (&from.card.id, &from.card.name.text),
+                (&to.card.id, &to.card.name.text),
+                path.0,
+            );
+        }
+    }
+    let width = canvas.em * if drawing.wires.len() > 12 { 0.25 } else { 0.5 };
+    canvas.stroke(Paint::Class("f-wire"), calls, width);
+    canvas.stroke(Paint::Class("f-wire"), peers, canvas.em * 0.2);
+    canvas.stroke(Paint::Class("f-cut"), cut, 1.5);
+}
+
+/// Writes the latency or packet loss of the wires, once for each column that they leave.
+fn label_wires(canvas: &mut Canvas, drawing: &Drawing, tracks: &[Track]) {
+    let mut told = Vec::new();
+    for (wire, track) in drawing.wires.iter().zip(tracks) {
+        let key = (drawing.cards[wire.path[0] as usize].column, &wire.label);
+        if !told.contains(&key)
+            && canvas.beside(
+                &wire.label,
+                Rect::around(track.at(0.5), canvas.em, canvas.em),
+                &SIDES,
+            )
+        {
+            told.push(key);
+        }
+    }
+}
+
+/// A bar across a wire, which is shut while it rejects calls. Its name and state stand beside it.
+fn gate(canvas: &mut Canvas, wire: &Wire, track: &Track) {
+    let [name, state] = &wire.gate[..] else {
+        return;
+    };
+    let (em, is_narrow) = (canvas.em, canvas.is_narrow());
+    let center = track.at(0.5);
+    let turned = |x: f64, y: f64| {
+        if is_narrow {
+            center.shifted(y * em, x * em)
+        } else {
+            center.shifted(x * em, y * em)
+        }
+    };
+    let opening = if state.ink == Ink::Bad {
+        0.0
+    } else if state.ink == Ink::Waiting {
+        0.6
+    } else {
+        1.25
+    };
+    let mut path = Path::default();
+    for side in [-1.0, 1.0] {
+        path.lines(&[turned(1.2, side * opening), turned(1.2, side * 1.9)]);
+    }
+    canvas.stroke(
+        Paint::Line(if state.ink == Ink::Plain {
+            Ink::Idle
+        } else {
+            state.ink
+        }),
+        path,
+        em * 0.45,
+    );
+    for (label, side) in [(name, -1.0), (state, 1.0)] {
+        let place = if is_narrow {
+            Rect::around(turned(0.3, side * 7.5), em * 10.0, em * 2.5)
+        } else {
+            Rect::around(turned(0.0, side * 3.5), em * 7.0, em * 2.5)
+        };
+        canvas.label(label, (place, Anchor::Middle));
+    }
+}
+
+/// Draws a network partition between neighbours that are on different sides. Returns points along it.
+fn walls(canvas: &mut Canvas, frames: &[Frame<'_>], area: Rect) -> Vec<Point> {
+    let is_narrow = canvas.is_narrow();
+    let turned = |rect: Rect| if is_narrow { rect.transposed() } else { rect };
+    let mut walls: Vec<(u32, Vec<Point>)> = Vec::new();
+    for pair in frames.windows(2) {
+        let (one, next) = (pair[0].card, pair[1].card);
+        if one.column == next.column && one.side + next.side == 3 {
+            let (above, below) = (turned(pair[0].rect), turned(pair[1].rect));
+            let y = f64::midpoint(above.bottom(), below.y);
+            let is_last = frames.iter().all(|frame| frame.card.column <= one.column);
+            let end = if is_last {
+                turned(area).right()
+            } else {
+                above.right() + canvas.em
+            };
+            let points = [
+                Point::new((above.x - canvas.em).max(2.0), y),
+                Point::new(end, y),
+            ];
+            match walls.last_mut().filter(|wall| wall.0 + 1 == one.column) {
+                Some(wall) => *wall = (one.column, [&wall.1[..], &points].concat()),
+                None => walls.push((one.column, points.to_vec())),
+            }
+        }
+    }
+    let mut places = Vec::new();
+    for (_, mut points) in walls {
+        for point in points.iter_mut().filter(|_| is_narrow) {
+            *point = Point::new(point.y, point.x);
+        }
+        symbols::wall(canvas, &points);
+        places.extend(
+            points
+                .windows(2)
+                .map(|pair| pair[0].towards(pair[1], 0.5))
+                .chain(points.clone()),
+        );
+    }
+    places
+}

@@ -1,0 +1,142 @@
+//! Writes the labels of lanes in the order of their importance. A word is repeated only a few times.
+
+use netsplit_model::internal::drawing::{Bar, Drawing, Ink, Label};
+
+use super::Plot;
+use crate::figure::canvas::Canvas;
+use crate::figure::symbols;
+use crate::geometry::{Point, Rect};
+use crate::scene::Anchor;
+
+/// Right and left, then above and below.
+const SIDES: [(f64, f64); 8] = [
+    (1.0, 0.0),
+    (-1.0, 0.0),
+    (0.0, -1.0),
+    (0.0, 1.0),
+    (-0.6, -1.0),
+    (-0.6, 1.0),
+    (0.6, -1.0),
+    (0.6, 1.0),
+];
+
+struct Writer<'a> {
+    canvas: &'a mut Canvas,
+    plot: &'a Plot<'a>,
+    sides: Vec<(f64, f64)>,
+    written: Vec<&'a str>,
+}
+
+pub(super) fn draw<'a>(
+    canvas: &'a mut Canvas,
+    drawing: &Drawing,
+    plot: &'a Plot<'a>,
+    tracks: &[(&'a Bar, [Point; 2])],
+    whole: Rect,
+) {
+    let gutter = Rect::new(0.0, whole.y, whole.x - 4.0, whole.height);
+    canvas.taken.push(gutter);
+    let is_roomy = plot.pitch > plot.thickness + canvas.em * 1.3;
+    let mut writer = Writer {
+        canvas,
+        plot,
+        sides: [&SIDES[2 * usize::from(is_roomy)..], &SIDES[..2]].concat(),
+        written: Vec::new(),
+    };
+    writer.marks_and_bars(true);
+    for band in drawing
+        .bands
+        .iter()
+        .filter(|band| !band.label.text.is_empty())
+    {
+        symbols::name_wall(writer.canvas, &[plot.bar(band, whole.center().y).center()]);
+    }
+    writer.marks_and_bars(false);
+    if is_roomy && !tracks.is_empty() {
+        let bars = plot.all(false).map(|(bar, y)| plot.bar(bar, y).grown(-2.0));
+        writer.canvas.taken.extend(bars);
+    }
+    for (bar, ends) in tracks {
+        writer.arrow(&bar.label, *ends);
+    }
+    writer.strands();
+}
+
+impl<'a> Writer<'a> {
+    fn times(&self, label: &Label) -> usize {
+        self.written
+            .iter()
+            .filter(|text| **text == label.text)
+            .count()
+    }
+
+    /// Writes a label with `place`, unless it has been written often enough.
+    fn write(&mut self, label: &'a Label, place: impl FnOnce(&mut Self) -> bool) {
+        let has_number = label.text.contains(|letter: char| letter.is_ascii_digit());
+        let most = if has_number {
+            8
+        } else {
+            2 + usize::from(label.ink == Ink::Bad)
+        };
+        if !label.text.is_empty() && self.times(label) < most && place(self) {
+            self.written.push(&label.text);
+        }
+    }
+
+    fn marks_and_bars(&mut self, is_urgent: bool) {
+        let plot = self.plot;
+        let is_due = |own: &(&Bar, f64)| {
+            matches!(own.0.label.ink, Ink::Bad | Ink::Waiting | Ink::Repeat) == is_urgent
+        };
+        for (Bar { from, label, .. }, y) in plot.all(true).rev().filter(is_due) {
+            let (center, size) = (Point::new(plot.x(*from), y), plot.radius * 2.0);
+            let around = Rect::around(center, size, plot.thickness.max(size));
+            self.write(label, |own| own.canvas.beside(label, around, &own.sides));
+        }
+        for (bar, y) in plot.all(false).filter(is_due) {
+            let (rect, label) = (plot.bar(bar, y), &bar.label);
+            let height = rect.height.max(self.canvas.em * 1.2);
+            let inner = Rect::around(rect.center(), rect.width - 4.0, height);
+            let clear = Rect::around(rect.center(), inner.width - plot.radius * 2.0, height);
+            let places = [
+                (inner, Anchor::Middle),
+                (clear, Anchor::Start),
+                (clear, Anchor::End),
+            ];
+            self.write(label, |own| {
+                places.iter().any(|at| own.canvas.label(label, *at))
+                    || is_urgent
+                        && own.times(label) == 0
+                        && own.canvas.beside(label, rect, &own.sides)
+            });
+        }
+    }
+
+    fn arrow(&mut self, label: &'a Label, [from, to]: [Point; 2]) {
+        let places = [0.5, 0.25, 0.75, 0.12, 0.88]
+            .map(|share| Rect::around(from.towards(to, share), 0.0, 0.0));
+        let sides = [(0.0, 0.0), (1.0, 0.0), (-1.0, 0.0)];
+        self.write(label, |own| {
+            places
+                .iter()
+                .any(|at| own.canvas.beside(label, *at, &sides))
+        });
+    }
+
+    /// Names the parts of each lane's first parallel call, below the calls if there are several.
+    fn strands(&mut self) {
+        let plot = self.plot;
+        for (_, lane, y) in &plot.lanes {
+            let below = f64::from(lane.strands.len() > 1);
+            let bars = lane.strands.iter().take(1).flatten();
+            for bar in bars.filter(|bar| bar.to - bar.from > 0.04) {
+                let around =
+                    Rect::around(plot.bar(bar, *y).center(), 0.0, plot.pitch * 0.8 * below);
+                self.write(&bar.label, |own| {
+                    own.times(&bar.label) == 0
+                        && own.canvas.beside(&bar.label, around, &[(0.0, below)])
+                });
+            }
+        }
+    }
+}

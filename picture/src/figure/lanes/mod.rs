@@ -1,0 +1,425 @@
+//! Draws lanes on a time axis. The whole picture is always there, and a veil over its future makes it draw itself.
+
+mod histogram;
+mod labels;
+
+use netsplit_model::internal::drawing::{Bar, Drawing, Ink, Label, Lane};
+
+use super::canvas::{Canvas, Layer, Paint, Path};
+use super::symbols;
+use crate::geometry::{Point, Rect};
+use crate::scene::Anchor;
+
+/// With more marks, those without a label are small and share a path.
+const MAX_MARKS: usize = 40;
+
+const INKS: [Ink; 8] = [
+    Ink::Plain,
+    Ink::Idle,
+    Ink::Network,
+    Ink::Active,
+    Ink::Waiting,
+    Ink::Repeat,
+    Ink::Good,
+    Ink::Bad,
+];
+
+/// The geometry of the lanes that fit.
+struct Plot<'a> {
+    rect: Rect,
+    /// Each with its index in the drawing, and its middle.
+    lanes: Vec<(u32, &'a Lane, f64)>,
+    pitch: f64,
+    /// The height of a bar, and the radius of a mark.
+    thickness: f64,
+    radius: f64,
+}
+
+impl Plot<'_> {
+    fn x(&self, position: f64) -> f64 {
+        self.rect.x + position.clamp(0.0, 1.0) * self.rect.width
+    }
+
+    fn bar(&self, bar: &Bar, y: f64) -> Rect {
+        let width = (self.x(bar.to) - self.x(bar.from)).max(if bar.label.ink == Ink::Bad {
+            7.0
+        } else {
+            2.0
+        });
+        Rect::new(
+            self.x(bar.from),
+            y - self.thickness / 2.0,
+            width,
+            self.thickness,
+        )
+    }
+
+    /// The bars, or the marks, of all lanes.
+    fn all(&self, marks: bool) -> impl DoubleEndedIterator<Item = (&Bar, f64)> {
+        let all = self
+            .lanes
+            .iter()
+            .flat_map(|(_, lane, y)| lane.bars.iter().map(|bar| (bar, *y)));
+        all.filter(move |(bar, _)| (bar.to <= bar.from) == marks)
+    }
+}
+
+/// The name of a lane, in the colour of its outage if it has one.
+pub(super) fn name(lane: &Lane) -> Label {
+    let outage = lane
+        .bars
+        .iter()
+        .find(|bar| ["down", "paused"].contains(&bar.label.text.as_str()));
+    Label {
+        ink: outage.map_or(lane.name.ink, |bar| bar.label.ink),
+        text: lane.name.text.clone(),
+    }
+}
+
+pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, area: Rect) {
+    if drawing.lanes.is_empty() {
+        return;
+    }
+    let em = canvas.em;
+    let names = drawing
+        .lanes
+        .iter()
+        .map(|lane| &lane.name.text)
+        .chain([&drawing.histogram_labels[0]]);
+    let gutter = names
+        .map(|name| canvas.bold().width(name))
+        .fold(0.0, f64::max)
+        .min(area.width * 0.2)
+        .max(em * 3.0)
+        + em * 0.7;
+    let whole = Rect::new(
+        area.x + gutter,
+        area.y,
+        area.width - gutter - em * 0.9,
+        area.height - em * 1.5,
+    );
+    let top = if drawing.histogram.is_empty() {
+        0.0
+    } else {
+        whole.height * 0.3
+    };
+    let plot = plot(
+        canvas,
+        drawing,
+        Rect {
+            y: whole.y + top,
+            height: whole.height - top,
+            ..whole
+        },
+    );
+    for &(_, lane, y) in &plot.lanes {
+        let rect = Rect::new(area.x, y - plot.pitch / 2.0, gutter - em * 0.4, plot.pitch);
+        canvas.name(&name(lane), (rect, Anchor::Start));
+        if !lane.id.is_empty() {
+            canvas
+                .targets
+                .process((&lane.id, &lane.name.text), rect.grown(-1.0), 6.0);
+        }
+    }
+    canvas
+        .taken
+        .push(Rect::new(0.0, whole.bottom() + 3.0, area.right(), em * 2.0));
+    axis(canvas, drawing, &plot, whole);
+    bars(canvas, &plot);
+    let tracks = arrows(canvas, drawing, &plot);
+    histogram::draw(
+        canvas,
+        drawing,
+        Rect {
+            y: whole.y + em * 0.9,
+            height: top - em * 1.4,
+            ..whole
+        },
+        area.x,
+    );
+    marks(canvas, &plot);
+    labels::draw(canvas, drawing, &plot, &tracks, whole);
+    playhead(canvas, drawing, &plot, &tracks, whole);
+}
+
+fn plot<'a>(canvas: &Canvas, drawing: &'a Drawing, rect: Rect) -> Plot<'a> {
+    let em = canvas.em;
+    let mut shown: Vec<_> = (0..).zip(&drawing.lanes).collect();
+    while shown.len() > 1 && shown.len() as f64 * em * 1.15 > rect.height {
+        let last = (0..shown.len()).max_by_key(|index| shown[*index].1.rank);
+        shown.remove(last.unwrap_or(0));
+    }
+    let pitch = rect.height / shown.len() as f64;
+    let is_wordy = drawing
+        .lanes
+        .iter()
+        .flat_map(|lane| &lane.bars)
+        .any(|bar| bar.to > bar.from && bar.label.text.len() > 11);
+    let most = if is_wordy && shown.len() <= 3 {
+        4.4
+    } else {
+        2.6
+    };
+    let thickness = (pitch * 0.46).clamp(em * 1.3, em * most).min(pitch * 0.84);
+    let lanes = shown
+        .iter()
+        .zip(0..)
+        .map(|(&(index, lane), row)| (index, lane, rect.y + (f64::from(row) + 0.5) * pitch));
+    Plot {
+        lanes: lanes.collect(),
+        radius: (canvas.radius() * 0.85).min(pitch * 0.44),
+        rect,
+        pitch,
+        thickness,
+    }
+}
+
+fn axis(canvas: &mut Canvas, drawing: &Drawing, plot: &Plot<'_>, whole: Rect) {
+    canvas.layer = Layer::Wires;
+    for band in &drawing.bands {
+        let class = if band.label.ink == Ink::Bad {
+            "f-band is-bad"
+        } else {
+            "f-band"
+        };
+        let (rect, middle) = (plot.bar(band, 0.0), whole.center().y);
+        canvas.rect(
+            Paint::Class(class),
+            Rect {
+                y: whole.y,
+                height: whole.height,
+                ..rect
+            },
+            4.0,
+        );
+        if band.label.ink != Ink::Bad && plot.lanes.len() == 2 {
+            symbols::wall(
+                canvas,
+                &[rect.x, rect.right()].map(|x| Point::new(x, middle)),
+            );
+        }
+    }
+    let mut lines = Path::default();
+    for (_, _, y) in &plot.lanes {
+        lines.lines(&[plot.rect.x, plot.rect.right()].map(|x| Point::new(x, *y)));
+    }
+    let (font, mut free) = (canvas.font(Ink::Plain), 0.0);
+    canvas.layer = Layer::Labels;
+    for (position, text) in &drawing.ticks {
+        let (foot, width) = (
+            Point::new(plot.x(*position), whole.bottom()),
+            font.width(text),
+        );
+        let x = foot.x.min(canvas.sheet.width - width / 2.0 - 2.0);
+        if x - width / 2.0 > free {
+            lines.lines(&[foot.shifted(0.0, -2.0), foot.shifted(0.0, 3.0)]);
+            canvas.write(
+                font,
+                "p-faint",
+                (Point::new(x, foot.y + canvas.em * 0.95), Anchor::Middle),
+                width,
+                text,
+            );
+            free = x + width / 2.0 + canvas.em * 0.6;
+        }
+    }
+    canvas.layer = Layer::Wires;
+    canvas.stroke(Paint::Class("f-wire"), lines, 2.0);
+    canvas.layer = Layer::Shapes;
+}
+
+fn bars(canvas: &mut Canvas, plot: &Plot<'_>) {
+    for ink in INKS {
+        let mut path = Path::default();
+        for (_, lane, y) in &plot.lanes {
+            let pitch = plot.pitch * 0.86 / lane.strands.len() as f64;
+            for (strand, index) in lane.strands.iter().zip(0..) {
+                let middle = y + (f64::from(index) + 0.5) * pitch - plot.pitch * 0.43;
+                let height = if lane.strands.len() == 1 {
+                    2.0
+                } else {
+                    (pitch * 0.7).max(1.0)
+                };
+                for bar in strand
+                    .iter()
+                    .filter(|bar| bar.label.ink == ink && bar.to - bar.from > 0.001)
+                {
+                    path.rect(Rect {
+                        y: middle - height / 2.0,
+                        height,
+                        ..plot.bar(bar, 0.0)
+                    });
+                }
+            }
+        }
+        canvas.path(
+            if ink == Ink::Plain {
+                Paint::Class("p-track")
+            } else {
+                Paint::Solid(ink)
+            },
+            path,
+        );
+    }
+    let is_thin = |own: &(&Bar, f64)| own.0.label.ink == Ink::Bad && own.0.to - own.0.from < 0.02;
+    for (bar, y) in plot
+        .all(false)
+        .filter(|own| !is_thin(own))
+        .take(200)
+        .chain(plot.all(false).filter(is_thin).take(100))
+    {
+        let rect = plot.bar(bar, y);
+        let corner = (rect.height * 0.2).min(rect.width / 2.0);
+        if rect.width < canvas.em * 0.8 && bar.label.ink != Ink::Plain {
+            canvas.rect(Paint::Solid(bar.label.ink), rect, corner);
+        } else {
+            canvas.rect(Paint::Class("p-ground"), rect, corner);
+            canvas.rect(Paint::Tint(bar.label.ink), rect, corner);
+        }
+    }
+}
+
+/// Adds a line with an arrowhead at its end.
+pub(super) fn arrow(path: &mut Path, [from, to]: [Point; 2], head: f64) {
+    let base = to.towards(from, head / from.distance(to).max(head));
+    let (dx, dy) = ((to.y - base.y) / 2.0, (base.x - to.x) / 2.0);
+    path.lines(&[from, to]);
+    path.lines(&[base.shifted(dx, dy), to, base.shifted(-dx, -dy)]);
+}
+
+/// Draws the arrows between lanes that are shown, and returns each with its ends. A lost message ends at a cross.
+fn arrows<'a>(
+    canvas: &mut Canvas,
+    drawing: &'a Drawing,
+    plot: &Plot<'_>,
+) -> Vec<(&'a Bar, [Point; 2])> {
+    let mut tracks = Vec::new();
+    for own in drawing.arrows.iter().take(60) {
+        let [Some(from), Some(to)] = own
+            .lanes
+            .map(|index| plot.lanes.iter().find(|lane| lane.0 == index))
+        else {
+            continue;
+        };
+        let edge = plot.thickness / 2.0 * (to.2 - from.2).signum();
+        let mut ends = [
+            Point::new(plot.x(own.bar.from), from.2 + edge),
+            Point::new(plot.x(own.bar.to), to.2 - edge),
+        ];
+        let (mut path, width) = (Path::default(), (canvas.em * 0.13).max(1.5));
+        if own.is_lost {
+            ends[1] = ends[1].towards(
+                ends[0],
+                (plot.pitch * 0.2 / ends[0].distance(ends[1]).max(1.0)).min(0.4),
+            );
+            canvas.stroke(
+                Paint::Dashed(own.bar.label.ink),
+                Path::through(&ends),
+                width,
+            );
+            symbols::disc(canvas, Ink::Bad, ends[1], plot.radius * 0.65);
+        } else {
+            arrow(&mut path, ends, canvas.em * 0.55);
+            canvas.stroke(Paint::Line(own.bar.label.ink), path, width);
+        }
+        if !from.1.id.is_empty() && !to.1.id.is_empty() {
+            let (upper, lower) = if from.0 < to.0 {
+                (from.1, to.1)
+            } else {
+                (to.1, from.1)
+            };
+            canvas.targets.connection(
+                (&upper.id, &upper.name.text),
+                (&lower.id, &lower.name.text),
+                Path::through(&ends).0,
+            );
+        }
+        tracks.push((&own.bar, ends));
+    }
+    tracks
+}
+
+fn marks(canvas: &mut Canvas, plot: &Plot<'_>) {
+    let is_crowded = plot.all(true).count() > MAX_MARKS;
+    let mut crosses = Path::default();
+    for (mark, y) in plot.all(true) {
+        let center = Point::new(plot.x(mark.from), y);
+        if is_crowded && mark.label.ink == Ink::Bad {
+            crosses.cross(
+                center,
+                (plot.radius * 0.5).min(plot.rect.width / 160.0).max(2.0),
+            );
+        } else if mark.label.ink != Ink::Plain {
+            canvas.circle(Paint::Class("p-ground"), center, plot.radius + 1.5);
+            symbols::disc(canvas, mark.label.ink, center, plot.radius);
+            canvas
+                .taken
+                .push(Rect::around(center, plot.radius * 1.8, plot.radius * 1.8));
+        }
+    }
+    canvas.stroke(Paint::Line(Ink::Bad), crosses, (canvas.em * 0.14).max(1.5));
+}
+
+/// Veils the future and moves the messages. Once the picture is complete, rings spread from its last failure.
+fn playhead(
+    canvas: &mut Canvas,
+    drawing: &Drawing,
+    plot: &Plot<'_>,
+    tracks: &[(&Bar, [Point; 2])],
+    whole: Rect,
+) {
+    canvas.layer = Layer::Tokens;
+    let (now, x) = (drawing.now, plot.x(drawing.now));
+    if now >= 1.0 {
+        let key = plot
+            .all(true)
+            .chain(plot.all(false))
+            .max_by_key(|(bar, _)| {
+                (
+                    bar.label.ink == Ink::Bad,
+                    bar.to <= bar.from,
+                    (bar.from * 1e3) as u32,
+                )
+            });
+        let (ink, center) = key.map_or((Ink::Plain, whole.center()), |(bar, y)| {
+            (
+                bar.label.ink,
+                Point::new(plot.x(f64::midpoint(bar.from, bar.to)), y),
+            )
+        });
+        let phase = (now * 3.0).fract();
+        let mut ring = Path::default();
+        ring.arc(center, plot.radius * (1.15 + phase), 0.0, 1.0);
+        return canvas.stroke(Paint::Line(ink), ring, 3.5 * (1.0 - phase));
+    }
+    canvas.rect(
+        Paint::Class("f-veil"),
+        Rect::new(x, whole.y - 2.0, canvas.sheet.width - x, whole.height + 2.0),
+        0.0,
+    );
+    canvas.stroke(
+        Paint::Class("f-now"),
+        Path::through(&[whole.y, whole.bottom()].map(|y| Point::new(x, y))),
+        1.5,
+    );
+    let is_now = |bar: &Bar| (bar.from..bar.to).contains(&now);
+    for (bar, [from, to]) in tracks.iter().filter(|track| is_now(track.0)) {
+        canvas.circle(
+            Paint::Solid(bar.label.ink),
+            from.towards(*to, (now - bar.from) / (bar.to - bar.from)),
+            plot.radius * 0.7,
+        );
+    }
+    if let Some((bar, y)) = plot
+        .all(false)
+        .rfind(|own| is_now(own.0))
+        .filter(|_| tracks.is_empty() && drawing.histogram.is_empty())
+    {
+        let ink = if bar.label.ink == Ink::Repeat {
+            Ink::Repeat
+        } else {
+            Ink::Active
+        };
+        canvas.circle(Paint::Solid(ink), Point::new(x, y), plot.radius);
+    }
+}

@@ -1,0 +1,299 @@
+//! The content of a card: queues and threads as dots, and chips for outcomes, replicas and log entries.
+
+use netsplit_model::internal::drawing::{Card, Content, Ink, Label, Row};
+
+use super::canvas::{Canvas, Paint, Path};
+use super::{symbols, text};
+use crate::geometry::{Point, Rect};
+use crate::scene::Anchor;
+
+/// The most dots of a grid, and the least distance between two, in pixels. Beyond that, a dot stands for several things.
+const MAX_DOTS: u32 = 240;
+const MIN_PITCH: f64 = 6.5;
+
+/// Equal cells that fill a box column by column.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Grid {
+    first: Point,
+    pitch: f64,
+    rows: u32,
+    /// 0 if the box is too small.
+    pub count: u32,
+}
+
+impl Grid {
+    /// The largest cells, up to `pitch`, of which `count` fit.
+    fn new(rect: Rect, count: u32, mut pitch: f64) -> Self {
+        let count = count.min(MAX_DOTS);
+        let fitting =
+            |pitch: f64| [rect.width, rect.height].map(|side| (side / pitch + 0.01) as u32);
+        pitch = pitch.min(rect.height).min(rect.width).max(MIN_PITCH);
+        while pitch > MIN_PITCH && fitting(pitch).iter().product::<u32>() < count {
+            pitch = (pitch * 0.95).max(MIN_PITCH);
+        }
+        let [columns, rows] = fitting(pitch);
+        let count = count.min(columns * rows);
+        let rows = count.div_ceil(columns.max(1)).max(1);
+        let size = [count.div_ceil(rows), rows].map(|cells| (f64::from(cells) - 1.0) * pitch);
+        let first = rect.center().shifted(-size[0] / 2.0, -size[1] / 2.0);
+        Self {
+            first,
+            pitch,
+            rows,
+            count,
+        }
+    }
+
+    pub(super) fn cell(&self, index: u32) -> Point {
+        self.first.shifted(
+            f64::from(index / self.rows) * self.pitch,
+            f64::from(index % self.rows) * self.pitch,
+        )
+    }
+
+    /// The cells that this part of `whole` things takes. Any thing takes at least one.
+    fn cells(&self, part: u32, whole: u32) -> u32 {
+        (u64::from(part) * u64::from(self.count))
+            .div_ceil(whole.max(self.count).max(1).into())
+            .min(self.count.into()) as u32
+    }
+
+    /// Draws runs of dots, out of `whole`, and returns their number of cells.
+    fn fill(&self, canvas: &mut Canvas, runs: &[(u32, Ink)], whole: u32) -> u32 {
+        let (mut sum, mut next) = (0, 0);
+        for &(count, ink) in runs {
+            sum += count;
+            let end = self.cells(sum, whole);
+            self.dots(canvas, Paint::Line(ink), next..end);
+            next = end;
+        }
+        next
+    }
+
+    fn dots(&self, canvas: &mut Canvas, paint: Paint, cells: std::ops::Range<u32>) {
+        let mut path = Path::default();
+        cells.for_each(|index| path.dot(self.cell(index)));
+        canvas.stroke(paint, path, self.pitch.abs() * 0.78);
+    }
+}
+
+/// The places of a row's queue and slots.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Places {
+    pub rect: Rect,
+    /// Empty without a queue.
+    tray: Rect,
+    /// Its first cell is at the right, beside the slots.
+    queue: Grid,
+    pub slots: Grid,
+}
+
+impl Places {
+    pub(super) fn new(canvas: &Canvas, row: &Row, rect: Rect) -> Self {
+        let pitch = canvas.radius() * 2.25;
+        let mut own = Self {
+            rect,
+            ..Self::default()
+        };
+        let mut slots = rect;
+        if row.queue_scale > 0 {
+            let share = if row.places > 40 { 0.55 } else { 0.45 };
+            let wanted = Grid::new(
+                Rect {
+                    width: rect.width * share,
+                    ..rect
+                },
+                row.places,
+                pitch,
+            );
+            let width = wanted.pitch * f64::from(wanted.count.div_ceil(wanted.rows)) + 0.5;
+            slots = Rect {
+                x: rect.right() - width,
+                width,
+                ..rect
+            };
+            own.tray = Rect {
+                width: rect.width - width - canvas.em * 0.5,
+                ..rect
+            };
+            own.queue = Grid::new(
+                own.tray.grown(-2.0),
+                row.queue_scale,
+                wanted.pitch.max(pitch * 0.5).min(pitch * 0.75),
+            );
+            if row.queue_scale > own.queue.count {
+                own.queue.count =
+                    own.queue.rows * ((own.tray.width - 4.0) / own.queue.pitch) as u32;
+            }
+            let height = f64::from(own.queue.rows) * own.queue.pitch;
+            own.queue.first = Point::new(own.tray.right() - 2.0, rect.center().y + height / 2.0)
+                .shifted(-own.queue.pitch / 2.0, -own.queue.pitch / 2.0);
+            own.tray = Rect::around(
+                own.tray.center(),
+                own.tray.width,
+                (height + 6.0).max(pitch).min(rect.height),
+            );
+            own.queue.pitch = -own.queue.pitch;
+        }
+        own.slots = Grid::new(slots, row.places, pitch);
+        own
+    }
+
+    /// Where a request stands at the head of the queue, or behind all that wait.
+    pub(super) fn in_queue(&self, row: &Row, (radius, serial): (f64, u32), is_head: bool) -> Point {
+        let spread = (self.tray.height / 2.0 - radius * 1.3).max(0.0);
+        let y = self.rect.center().y + spread * (f64::from(serial % 3) - 1.0);
+        if row.queue_scale == 0 {
+            return Point::new(self.rect.x + radius, y);
+        }
+        let waiting = self.queue.cells(length(row), scale(row));
+        let tail = self.queue.cell(waiting * u32::from(!is_head)).x;
+        Point::new(
+            tail.max(self.tray.x + radius)
+                .min(self.tray.right() - radius),
+            y,
+        )
+    }
+}
+
+fn length(row: &Row) -> u32 {
+    row.queue.iter().map(|run| run.0).sum()
+}
+
+/// The length that would fill the tray. It grows with the queue, so that a queue of a tenth of the peak fills a third.
+fn scale(row: &Row) -> u32 {
+    (f64::from(length(row)) * f64::from(row.queue_scale)).sqrt() as u32
+}
+
+pub(super) fn draw(canvas: &mut Canvas, card: &Card, row: &Row, places: &Places) {
+    let rect = places.rect;
+    match row.content {
+        Content::Work | Content::Pool => {
+            if row.queue_scale > 0 {
+                canvas.rect(Paint::Class("f-tray"), places.tray, canvas.em * 0.5);
+                places.queue.fill(canvas, &row.queue, scale(row));
+            } else if row.places == 0 {
+                canvas.stroke(
+                    Paint::Class("f-wire"),
+                    Path::through(&[rect.x, rect.right()].map(|x| Point::new(x, rect.center().y))),
+                    canvas.em * 0.4,
+                );
+            }
+            let used = places.slots.fill(canvas, &row.slots, row.places);
+            if row.content == Content::Pool {
+                places
+                    .slots
+                    .dots(canvas, Paint::Class("f-free"), used..places.slots.count);
+            }
+        }
+        Content::Outcomes => {
+            let pitch = (canvas.radius() * 1.5).min(rect.height);
+            let count = ((rect.width - canvas.radius() * 0.6) / pitch) as usize;
+            for (chip, index) in row.chips.iter().take(count).zip(0..) {
+                let x = rect.x + (f64::from(index) + 0.5) * pitch;
+                symbols::disc(
+                    canvas,
+                    chip.ink,
+                    Point::new(x, rect.center().y),
+                    pitch * 0.43,
+                );
+            }
+        }
+        Content::Replicas => replicas(canvas, card, &row.chips, rect),
+        Content::Log => log(canvas, &row.chips, rect),
+        Content::Value => {
+            let width = (canvas.font(Ink::Plain).width("serves v000") + canvas.em).min(rect.width);
+            let rect = Rect::around(rect.center(), width, rect.height.min(canvas.em * 2.0));
+            for own in &row.chips {
+                chip(canvas, own, rect);
+            }
+        }
+        Content::Keys => {}
+    }
+}
+
+/// A square with a text, or with a cross if it is bad and has no room for its text.
+fn chip(canvas: &mut Canvas, label: &Label, rect: Rect) {
+    let font = canvas.font(Ink::Plain);
+    let radius = rect.height.min(rect.width) * 0.2;
+    if label.text.is_empty() {
+        return canvas.rect(Paint::Dashed(Ink::Idle), rect, radius);
+    }
+    canvas.rect(Paint::Tint(label.ink), rect, radius);
+    let mut path = Path::default();
+    if font.width(&label.text) <= rect.width - 1.0 && font.size <= rect.height {
+        canvas.write(
+            font,
+            text::class(label.ink),
+            (rect.center(), Anchor::Middle),
+            rect.width,
+            &label.text,
+        );
+        path.lines(&[
+            Point::new(rect.x + 2.0, rect.bottom() - 2.0),
+            Point::new(rect.right() - 2.0, rect.y + 2.0),
+        ]);
+    } else {
+        path.cross(rect.center(), radius * 1.2);
+    }
+    if label.ink == Ink::Bad {
+        canvas.stroke(Paint::Line(Ink::Bad), path, 1.5);
+    }
+}
+
+fn replicas(canvas: &mut Canvas, card: &Card, chips: &[Label], rect: Rect) {
+    let grid = Grid::new(rect, chips.len().min(100) as u32, canvas.em * 2.2);
+    let (columns, mut crosses) = (grid.count.div_ceil(grid.rows), Path::default());
+    for index in 0..grid.count {
+        let own = &chips[index as usize * chips.len() / grid.count as usize];
+        let center = grid.cell(index % columns * grid.rows + index / columns);
+        let cell = Rect::around(center, grid.pitch * 0.84, grid.pitch * 0.84);
+        if chips.len() > 12 {
+            canvas.rect(Paint::Tint(own.ink), cell, grid.pitch * 0.17);
+            if own.ink == Ink::Bad {
+                crosses.cross(center, grid.pitch * 0.2);
+            }
+        } else {
+            chip(canvas, own, cell);
+            let [id, name] = [(&card.id, '/'), (&card.name.text, ' ')]
+                .map(|(stem, gap)| format!("{stem}{gap}{}", own.text));
+            canvas.targets.process((&id, &name), cell, 4.0);
+        }
+    }
+    canvas.stroke(Paint::Line(Ink::Bad), crosses, 1.5);
+}
+
+/// The last entries that fit. In a high box they wrap.
+pub(super) fn log(canvas: &mut Canvas, chips: &[Label], rect: Rect) {
+    let font = canvas.font(Ink::Plain);
+    let wanted = font.width("000") + canvas.em * 0.55;
+    let columns = ((rect.width / wanted) as usize).max(1);
+    let height = (canvas.em * 2.1).min(rect.height + 2.0);
+    let rows = if columns < 8 {
+        ((rect.height / height) as usize).clamp(1, 4)
+    } else {
+        1
+    };
+    let shown = &chips[chips.len().saturating_sub(columns * rows)..];
+    let width = (rect.width / columns.min(shown.len().max(6)) as f64).min(wanted * 1.4);
+    let top = rect.center().y - height * shown.len().div_ceil(columns) as f64 / 2.0;
+    for (index, own) in shown.iter().enumerate() {
+        let cell = Rect::new(
+            rect.x + (index % columns) as f64 * width,
+            top + (index / columns) as f64 * height,
+            width,
+            height,
+        );
+        // The last three digits tell neighbours apart.
+        let text = own
+            .text
+            .get(own.text.len().saturating_sub(3)..)
+            .unwrap_or_default()
+            .to_owned();
+        chip(
+            canvas,
+            &Label { ink: own.ink, text },
+            cell.grown(-(height * 0.07).min(2.0)),
+        );
+    }
+}

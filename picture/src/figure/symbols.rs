@@ -1,0 +1,137 @@
+//! Requests and their fates. Each meaning has a symbol, so colour never carries it alone.
+
+use netsplit_model::internal::drawing::{Ink, Label, Token};
+
+use super::canvas::{Canvas, Layer, Paint, Path};
+use crate::geometry::{Point, Rect};
+use crate::scene::Anchor;
+
+/// Above, below, right and left.
+pub(super) const SIDES: [(f64, f64); 6] = [
+    (0.0, -1.0),
+    (0.0, 1.0),
+    (1.0, 0.0),
+    (-1.0, 0.0),
+    (-1.0, -1.0),
+    (-1.0, 1.0),
+];
+
+/// A disc with the symbol of its meaning: a tick, a cross, a clock or a dash.
+pub(super) fn disc(canvas: &mut Canvas, ink: Ink, center: Point, radius: f64) {
+    canvas.circle(Paint::Solid(ink), center, radius);
+    let at = |x: f64, y: f64| center.shifted(x * radius, y * radius);
+    let mut path = Path::default();
+    match ink {
+        Ink::Good => path.lines(&[at(-0.42, 0.04), at(-0.12, 0.34), at(0.44, -0.3)]),
+        Ink::Bad => path.cross(center, radius * 0.34),
+        Ink::Waiting => path.lines(&[at(0.0, -0.52), at(0.0, 0.06), at(0.38, 0.28)]),
+        Ink::Idle => path.lines(&[at(-0.4, 0.0), at(0.4, 0.0)]),
+        _ => {}
+    }
+    canvas.stroke(Paint::Class("f-symbol"), path, radius * 0.2);
+}
+
+/// A ring that shows the remaining part of a timer.
+pub(super) fn timer(canvas: &mut Canvas, center: Point, radius: f64, left: f64) {
+    let mut path = Path::default();
+    path.arc(center, radius, 1.0 - left.clamp(0.0, 1.0), 1.0);
+    canvas.stroke(Paint::Line(Ink::Waiting), path, canvas.em * 0.24);
+}
+
+/// Draws tokens at their places, and returns the box of each.
+pub(super) fn tokens(
+    canvas: &mut Canvas,
+    tokens: &[Token],
+    place: &dyn Fn(&Token) -> Point,
+) -> Vec<Rect> {
+    canvas.layer = Layer::Tokens;
+    let mut boxes = Vec::new();
+    for token in tokens {
+        let radius = canvas.radius() * if token.attempt == 0 { 0.5 } else { 1.0 };
+        let (center, ink) = (place(token), token.label.ink);
+        canvas.circle(Paint::Class("p-ground"), center, radius + 2.0);
+        disc(canvas, ink, center, radius);
+        if ink == Ink::Repeat {
+            let number = token.attempt.to_string();
+            canvas.write(
+                canvas.bold(),
+                "f-text-inverse",
+                (center, Anchor::Middle),
+                radius * 3.0,
+                &number,
+            );
+        }
+        if let Some(left) = token.timer {
+            timer(canvas, center, radius * 1.28, left);
+        }
+        boxes.push(Rect::around(center, radius * 2.3, radius * 2.3));
+    }
+    boxes
+}
+
+/// Writes each reason beside one of the tokens that have it, failures first.
+pub(super) fn reasons(canvas: &mut Canvas, tokens: &[Token], boxes: &[Rect]) {
+    canvas.layer = Layer::Labels;
+    let mut told: Vec<&Label> = Vec::new();
+    for is_failure in [true, false] {
+        for (token, rect) in tokens.iter().zip(boxes) {
+            let label = &token.label;
+            if (label.ink == Ink::Bad) == is_failure
+                && !told.contains(&label)
+                && canvas.beside(label, *rect, &SIDES)
+            {
+                told.push(label);
+            }
+        }
+    }
+}
+
+/// Draws a network partition along a line.
+pub(super) fn wall(canvas: &mut Canvas, points: &[Point]) {
+    let mut zigzag = Vec::new();
+    for pair in points.windows(2) {
+        let length = pair[0].distance(pair[1]).max(1.0);
+        let steps = (length / (canvas.em * 0.7)).ceil();
+        let (dx, dy) = (
+            (pair[1].y - pair[0].y) / length,
+            (pair[0].x - pair[1].x) / length,
+        );
+        for step in 0..=steps as u32 {
+            let side = canvas.em * if zigzag.len() % 2 == 0 { 0.2 } else { -0.2 };
+            zigzag.push(
+                pair[0]
+                    .towards(pair[1], f64::from(step) / steps)
+                    .shifted(dx * side, dy * side),
+            );
+        }
+        zigzag.pop();
+    }
+    canvas.stroke(
+        Paint::Line(Ink::Bad),
+        Path::through(&zigzag),
+        canvas.em * 0.18,
+    );
+}
+
+/// Names a network partition at the first of these points that has room.
+pub(super) fn name_wall(canvas: &mut Canvas, points: &[Point]) {
+    let text = if canvas.is_narrow() {
+        "partition"
+    } else {
+        "network partition"
+    };
+    let label = Label {
+        ink: Ink::Bad,
+        text: text.to_owned(),
+    };
+    let size = canvas.em * 0.6;
+    points
+        .iter()
+        .any(|at| canvas.beside(&label, Rect::around(*at, size, size), &SIDES));
+}
+
+/// Starts and ends a move slowly.
+pub(super) fn eased(progress: f64) -> f64 {
+    let progress = progress.clamp(0.0, 1.0);
+    progress * 0.6 + 0.4 * progress * progress * (3.0 - 2.0 * progress)
+}

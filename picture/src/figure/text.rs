@@ -1,0 +1,327 @@
+//! The words of a figure. A label is drawn only where it covers no other, and only while the figure has few words.
+
+use netsplit_model::internal::drawing::{Ink, Label};
+
+use super::canvas::{Canvas, Layer, Paint, Path, snap};
+use crate::geometry::{Point, Rect};
+use crate::lettering::{self, Face};
+use crate::scene::{Anchor, Element, SIZE_CLASS};
+
+/// Characters of a label that are considered; its width limits it further.
+const LABEL_LIMIT: usize = 120;
+
+/// Labels are left out beyond this many words.
+const MAX_WORDS: usize = 52;
+
+/// The size and weight of a text.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Font {
+    pub size: f64,
+    pub is_bold: bool,
+}
+
+impl Font {
+    fn face(self) -> Face {
+        if self.is_bold {
+            Face::Name
+        } else {
+            Face::Detail
+        }
+    }
+
+    pub(super) fn width(self, text: &str) -> f64 {
+        self.face().width(&lettering::shown(text, LABEL_LIMIT)) * self.size / self.face().size()
+    }
+
+    pub(super) fn line(self) -> f64 {
+        self.size * 1.2
+    }
+
+    /// Breaks a text into lines at spaces and hyphens. A word that is too long stays whole.
+    pub(super) fn wrap(self, text: &str, width: f64) -> Vec<String> {
+        let mut lines: Vec<String> = Vec::new();
+        for word in lettering::shown(text, LABEL_LIMIT).split_inclusive([' ', '-']) {
+            match lines.last_mut() {
+                Some(line) if self.width(&[line, word].concat()) <= width => line.push_str(word),
+                _ => lines.push(word.to_owned()),
+            }
+        }
+        lines
+    }
+
+    fn widest(self, lines: &[String]) -> f64 {
+        lines
+            .iter()
+            .map(|line| self.width(line))
+            .fold(0.0, f64::max)
+    }
+}
+
+/// The CSS class that colours a text.
+pub(super) fn class(ink: Ink) -> &'static str {
+    const CLASSES: [&str; 8] = [
+        "f-text",
+        "f-text-accent",
+        "f-text-good",
+        "f-text-busy",
+        "f-text-bad",
+        "f-text-repeat",
+        "f-text-idle",
+        "f-text-network",
+    ];
+    CLASSES[ink as usize]
+}
+
+fn words(text: &str) -> usize {
+    let runs = text.split(|letter: char| !letter.is_alphabetic());
+    runs.filter(|run| run.len() > 1).count()
+}
+
+impl Canvas {
+    /// The font of a name.
+    pub(super) fn bold(&self) -> Font {
+        Font {
+            size: self.em,
+            is_bold: true,
+        }
+    }
+
+    /// The font of a label. One that has a meaning is bold.
+    pub(super) fn font(&self, ink: Ink) -> Font {
+        let size = if self.em > 14.0 {
+            (self.em * 0.92).round()
+        } else {
+            self.em
+        };
+        Font {
+            size,
+            is_bold: matches!(ink, Ink::Bad | Ink::Waiting | Ink::Repeat) && self.em > 13.0,
+        }
+    }
+
+    /// Draws one line of text, vertically centred on `at` and cut to `width`.
+    pub(super) fn write(
+        &mut self,
+        font: Font,
+        class: &str,
+        (at, anchor): (Point, Anchor),
+        width: f64,
+        text: &str,
+    ) {
+        let (face, text) = (font.face(), lettering::shown(text, LABEL_LIMIT));
+        let text = face.fit(&text, (width + 0.01) * face.size() / font.size);
+        if !text.is_empty() {
+            self.words += words(&text);
+            let at = Point::new(snap(at.x), snap(at.y + font.size * 0.35));
+            self.push_text(Element::words(
+                format!("{class} {SIZE_CLASS}{}", font.size),
+                face,
+                at,
+                anchor,
+                text,
+            ));
+        }
+    }
+
+    /// Draws lines of text in a box, which no label may cover afterwards.
+    pub(super) fn lines(
+        &mut self,
+        font: Font,
+        class: &str,
+        (rect, anchor): (Rect, Anchor),
+        lines: &[String],
+    ) {
+        let width = font.widest(lines).min(rect.width);
+        let (x, left) = match anchor {
+            Anchor::Start => (rect.x, rect.x),
+            Anchor::Middle => (rect.center().x, rect.center().x - width / 2.0),
+            Anchor::End => (rect.right(), rect.right() - width),
+        };
+        let height = font.line() * lines.len() as f64;
+        let top = rect.center().y - height / 2.0;
+        for (line, index) in lines.iter().zip(0..) {
+            let at = Point::new(x, top + (f64::from(index) + 0.5) * font.line());
+            self.write(font, class, (at, anchor), rect.width, line);
+        }
+        self.taken
+            .push(Rect::new(left, top + 1.0, width, height - 2.0));
+    }
+
+    /// Draws a name in a box, on as many lines as it needs and the box has. A numbered name that does not fit keeps its number.
+    pub(super) fn name(&mut self, name: &Label, place: (Rect, Anchor)) {
+        let (mut font, rect) = (self.bold(), place.0);
+        let fits = |font: Font, lines: &[String]| {
+            font.widest(lines) <= rect.width
+                && (lines.len() < 2 || font.line() * lines.len() as f64 <= rect.height + 2.0)
+        };
+        let mut lines = font.wrap(&name.text, rect.width);
+        if !fits(font, &lines) {
+            font = Font {
+                is_bold: false,
+                ..self.font(Ink::Plain)
+            };
+            lines = font.wrap(&name.text, rect.width);
+        }
+        if !fits(font, &lines) {
+            lines = vec![name.text.clone()];
+            if let Some((stem, number)) = name
+                .text
+                .rsplit_once(' ')
+                .filter(|own| own.1.parse::<u32>().is_ok())
+            {
+                let room = (rect.width - font.width(number) - font.size * 0.4) * font.face().size()
+                    / font.size;
+                lines[0] = format!("{} {number}", font.face().fit(&lettering::name(stem), room));
+            }
+        }
+        self.lines(
+            font,
+            if name.ink == Ink::Plain {
+                "p-live"
+            } else {
+                class(name.ink)
+            },
+            place,
+            &lines,
+        );
+    }
+
+    fn is_free(&self, rect: Rect, text: &str) -> bool {
+        let is_inside = self.sheet.united(rect.grown(1.0)) == self.sheet;
+        is_inside
+            && self.words + words(text) <= MAX_WORDS
+            && !self.taken.iter().any(|other| other.overlaps(&rect))
+    }
+
+    /// Draws a label in a box if it fits there, wrapped if need be. True if it is drawn or empty.
+    pub(super) fn label(&mut self, label: &Label, (rect, anchor): (Rect, Anchor)) -> bool {
+        let bold = self.font(label.ink);
+        label.text.is_empty()
+            || [
+                bold,
+                Font {
+                    is_bold: false,
+                    ..bold
+                },
+            ]
+            .into_iter()
+            .any(|font| {
+                let lines = font.wrap(&label.text, rect.width);
+                let (width, height) = (font.widest(&lines), font.line() * lines.len() as f64);
+                let mut own = Rect::around(rect.center(), width, height - 2.0);
+                match anchor {
+                    Anchor::Start => own.x = rect.x,
+                    Anchor::Middle => {}
+                    Anchor::End => own.x = rect.right() - width,
+                }
+                let fits = width <= rect.width
+                    && height <= rect.height + 2.5
+                    && self.is_free(own, &label.text);
+                if fits {
+                    self.lines(font, class(label.ink), (rect, anchor), &lines);
+                }
+                fits
+            })
+    }
+
+    /// Draws a label at the first free side of a box. A side is a direction, such as `(0.0, -1.0)` for above.
+    pub(super) fn beside(&mut self, label: &Label, around: Rect, sides: &[(f64, f64)]) -> bool {
+        let font = self.font(label.ink);
+        let whole = font.width(&label.text);
+        for room in [whole, whole * 0.65] {
+            let lines = font.wrap(&label.text, room + 0.1);
+            let (width, height) = (font.widest(&lines), font.line() * lines.len() as f64);
+            for (dx, dy) in sides {
+                let center = around.center().shifted(
+                    dx * (around.width + width + 8.0) / 2.0,
+                    dy * (around.height + height + 3.0) / 2.0,
+                );
+                let mut rect = Rect::around(center, width, height);
+                if *dy != 0.0 {
+                    rect.x = rect.x.min(self.sheet.width - width - 3.0).max(3.0);
+                }
+                if width > 0.0 && self.is_free(rect.grown(-0.5), &label.text) {
+                    self.lines(
+                        font,
+                        &[class(label.ink), " p-over"].concat(),
+                        (rect, Anchor::Middle),
+                        &lines,
+                    );
+                    return true;
+                }
+            }
+        }
+        false
+    }
+
+    fn callout_band(&self) -> Rect {
+        let height = if self.is_narrow() {
+            36.0
+        } else {
+            self.em * 2.3
+        };
+        Rect::new(6.0, 0.0, self.sheet.width - 12.0, height)
+    }
+
+    /// Returns the area below the callout.
+    pub(super) fn leave_room_for(&mut self, callout: &Label) -> Rect {
+        let band = self.callout_band();
+        self.words = words(&callout.text);
+        self.taken.push(band.shifted(0.0, -4.0));
+        Rect::new(
+            band.x,
+            band.height + 2.0,
+            band.width,
+            self.sheet.height - band.height - 7.0,
+        )
+    }
+
+    /// Draws the callout, above its subject if it has one. `margin` stays free at the right.
+    pub(super) fn callout(&mut self, callout: &Label, subject: Option<Rect>, margin: f64) {
+        self.layer = Layer::Callout;
+        let mut band = self.callout_band();
+        band.width -= margin;
+        let (least, mut font) = (self.em.max(12.0), self.bold());
+        font.size = (self.em * band.width / font.width(&callout.text).max(1.0))
+            .floor()
+            .clamp(least, (self.em * 1.4).floor());
+        let mut lines = font.wrap(&callout.text, band.width);
+        if lines.len() > 2 {
+            lines[1] = lines[1..].concat();
+            lines.truncate(2);
+        }
+        let width = font.widest(&lines).min(band.width);
+        let middle = subject
+            .filter(|_| !self.is_narrow())
+            .map_or(self.sheet.width / 2.0, |rect| rect.center().x);
+        let x = (middle - width / 2.0).min(band.right() - width).max(band.x);
+        let rect = Rect { x, width, ..band }.shifted(0.0, -1.0);
+        self.lines(
+            font,
+            if callout.ink == Ink::Plain {
+                "p-live"
+            } else {
+                class(callout.ink)
+            },
+            (rect, Anchor::Middle),
+            &lines,
+        );
+        // A line leads to the subject if nothing stands between them.
+        if let Some(subject) =
+            subject.filter(|rect| rect.y > band.bottom() + self.em && !self.is_narrow())
+        {
+            let gap = Rect::new(
+                middle - self.em * 4.0,
+                band.bottom(),
+                self.em * 8.0,
+                subject.y - band.bottom() - 3.0,
+            );
+            if !self.taken.iter().any(|other| other.overlaps(&gap)) {
+                self.path(
+                    Paint::Dashed(callout.ink),
+                    Path::through(&[gap.y, gap.bottom()].map(|y| Point::new(middle, y))),
+                );
+            }
+        }
+    }
+}

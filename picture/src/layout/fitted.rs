@@ -1,0 +1,90 @@
+//! The layout for a given box: detailed nodes if they fit with legible text, and compact nodes otherwise.
+
+use netsplit_base::topology::Topology;
+
+use super::canvas::MAX_DETAILED_NODES;
+use super::{Direction, FOOT, Layout, MARGIN, extent};
+
+/// Detailed nodes are not drawn smaller than this, which leaves their names 13 pixels high.
+const MIN_DETAILED_SCALE: f64 = 0.96;
+
+/// The largest scale of detailed nodes, and of compact ones.
+const MAX_SCALES: (f64, f64) = (1.3, 1.6);
+
+/// The width that the legend and a tag need.
+const MIN_WIDTH: f64 = 220.0;
+
+/// Positions are given for detailed nodes. Compact nodes stand this much closer.
+const CLOSER: f64 = 0.62;
+
+/// The layout that is largest in a box of `size` (width, height) pixels, and its scale there.
+pub(crate) fn fitted(
+    topology: &Topology,
+    positions: &[(String, [f64; 2])],
+    size: (f64, f64),
+) -> (Layout, f64) {
+    let best = |is_compact: bool, positions: &[(String, [f64; 2])]| {
+        let [across, down] = [Direction::Across, Direction::Down].map(|direction| {
+            let layout =
+                Layout::with_nodes(topology, (direction, is_compact), size, positions).trimmed();
+            let scale = (size.0 / layout.width).min(size.1 / layout.height);
+            (
+                layout,
+                scale.min(if is_compact {
+                    MAX_SCALES.1
+                } else {
+                    MAX_SCALES.0
+                }),
+            )
+        });
+        // Left to right is preferred in a wide box, as long as it is legible.
+        if down.1 > across.1 && (across.1 < 1.0 || size.0 < size.1 * 1.3) {
+            down
+        } else {
+            across
+        }
+    };
+    if topology.nodes.len() > MAX_DETAILED_NODES {
+        return best(true, positions);
+    }
+    let detailed = best(false, positions);
+    if detailed.1 >= MIN_DETAILED_SCALE {
+        return detailed;
+    }
+    let closer: Vec<_> = positions
+        .iter()
+        .map(|(name, at)| (name.clone(), at.map(|at| at * CLOSER)))
+        .collect();
+    let compact = best(true, &closer);
+    if compact.1 < 0.85 && !positions.is_empty() {
+        best(true, &[])
+    } else {
+        compact
+    }
+}
+
+impl Layout {
+    /// Removes the empty space around the diagram.
+    fn trimmed(mut self) -> Self {
+        let content = extent(&self.boxes, &self.wires);
+        // Zone headings stand above detailed nodes, and the tags of compact ones beside their curves.
+        let margin = (
+            MARGIN,
+            if self.is_compact() {
+                2.0 * MARGIN
+            } else {
+                MARGIN + super::ZONE_HEADING
+            },
+        );
+        self.width = (content.width + 2.0 * margin.0).max(MIN_WIDTH);
+        self.height = content.height + margin.1 + MARGIN + FOOT;
+        let (dx, dy) = (self.width / 2.0 - content.center().x, margin.1 - content.y);
+        for node in &mut self.boxes {
+            node.shift(dx, dy);
+        }
+        for wire in self.wires.iter_mut().flatten() {
+            wire.shift(dx, dy);
+        }
+        self
+    }
+}

@@ -1,0 +1,165 @@
+//! What the figures draw is true of the run, and the architecture diagram fits small boxes.
+
+use std::collections::BTreeMap;
+
+use netsplit_core::experiment::Run;
+use netsplit_core::internal::drawing::{self, Drawing, Ink, Stop};
+use netsplit_core::internal::opening_figure;
+use netsplit_core::presets;
+use netsplit_core::replay::Replay;
+use netsplit_core::scenario::{Document, changed};
+use netsplit_core::time::Instant;
+use netsplit_picture::diagram::Marks;
+use netsplit_picture::internal::FittedDiagram;
+use netsplit_tests::labs;
+use serde_json::json;
+
+fn lab(id: &str, settings: &[(&str, &str)]) -> (Run, Replay) {
+    let settings = settings
+        .iter()
+        .map(|(name, value)| ((*name).to_owned(), (*value).into()));
+    let document = changed(&presets::find(id).unwrap().document(), &settings.collect()).unwrap();
+    let run = labs::run(&document, 1);
+    let replay = Replay::new(run.plan.clone(), run.recording.clone());
+    (run, replay)
+}
+
+fn drawn(replay: &Replay, id: &str, seconds: f64) -> Drawing {
+    drawing::of(&replay.figure(id, Instant::from_secs(seconds)).unwrap()).clone()
+}
+
+#[test]
+fn followed_requests_end_as_they_did_and_in_fair_proportions() {
+    for id in [
+        "start",
+        "load-balancing",
+        "backpressure",
+        "circuit-breaker",
+        "scaling-cost",
+    ] {
+        let (run, replay) = lab(id, &[]);
+        let all = &run.recording.operations;
+        // By request: true if its token last rests at its client as a success.
+        let mut ends = BTreeMap::new();
+        for step in 0..1000 {
+            let drawing = drawn(
+                &replay,
+                "system",
+                run.summary.duration * f64::from(step) / 1e3,
+            );
+            for token in drawing
+                .tokens
+                .iter()
+                .filter(|own| own.attempt > 0 && !own.is_on_wire)
+            {
+                let is_home =
+                    drawing.cards[token.place as usize].column == 0 && token.way == [Stop::Exit; 2];
+                if is_home && !matches!(token.label.ink, Ink::Active | Ink::Repeat) {
+                    ends.insert(token.serial, token.label.ink == Ink::Good);
+                }
+            }
+        }
+        assert!(ends.len() >= 20, "{id}: {}", ends.len());
+        for (request, is_good) in &ends {
+            assert_eq!(
+                *is_good,
+                all[*request as usize].is_success(),
+                "{id}: {request}"
+            );
+        }
+        let ended = all.iter().filter(|own| own.outcome.is_some());
+        let real =
+            ended.clone().filter(|own| own.is_success()).count() as f64 / ended.count() as f64;
+        let shown = ends.values().filter(|own| **own).count() as f64 / ends.len() as f64;
+        assert!((shown - real).abs() < 0.1, "{id}: {shown} against {real}");
+    }
+}
+
+#[test]
+fn the_callout_follows_the_run() {
+    let callout = |id, settings: &[_], figure, seconds| {
+        drawn(&lab(id, settings).1, figure, seconds).callout.text
+    };
+    assert_eq!(callout("start", &[], "system", 8.0), "All requests succeed");
+    assert_eq!(
+        callout("start", &[], "system", 15.0),
+        "App 2 is down, and requests fail"
+    );
+    assert_eq!(
+        callout("start", &[("attempts", "2")], "system", 15.0),
+        "App 2 is down, but retries succeed"
+    );
+    assert_eq!(
+        callout("retry-jitter", &[], "timeline:retries", 2.0),
+        "Retries arrive together, in waves"
+    );
+    assert_eq!(
+        callout(
+            "retry-jitter",
+            &[("jitter", "full")],
+            "timeline:retries",
+            2.0
+        ),
+        "Retries are spread over time"
+    );
+}
+
+#[test]
+fn a_spare_is_no_replica() {
+    let (_, replay) = lab("connection-stampede", &[]);
+    let cards = drawn(&replay, "system", 60.0).cards;
+    let pods = cards.iter().find(|card| card.id == "app").unwrap();
+    assert_eq!(pods.rows[0].chips.len(), 50);
+    assert_eq!(pods.notes[0].text, "25 of 50 not ready");
+}
+
+fn five_nodes() -> Document {
+    let service = |callee| json!({ "kind": "service", "replicas": 3, "handlers": { "any": [{ "call": callee }] } });
+    let scenario = json!({
+        "v": 1,
+        "nodes": {
+            "customers": { "kind": "client" },
+            "gateway": service("checkout"),
+            "checkout": service("inventory"),
+            "inventory": service("database"),
+            "database": { "kind": "store" },
+        },
+        "workload": { "customers": { "loop": "open", "to": "gateway", "rate": "20/s" } },
+    });
+    Document::from_value(scenario).unwrap()
+}
+
+#[test]
+fn an_own_design_opens_with_its_requests() {
+    let mut document = five_nodes();
+    assert_eq!(opening_figure(&document), "system");
+    document.set("story.figure", json!("diagram")).unwrap();
+    assert_eq!(opening_figure(&document), "diagram");
+}
+
+#[test]
+fn five_nodes_fit_a_blog_column_and_a_phone() {
+    let run = labs::run(&five_nodes(), 1);
+    let frame = Replay::first_frame(&run.plan, &run.recording, Instant::from_secs(5.0));
+    let topology = &run.summary.topology;
+    for size in [(624.0, 300.0), (360.0, 340.0)] {
+        let fitted = FittedDiagram::new(topology, &[], size);
+        let (scene, _) = fitted.draw(topology, &frame, &Marks::default());
+        assert!(
+            scene.width * fitted.scale <= size.0 + 0.5
+                && scene.height * fitted.scale <= size.1 + 0.5
+        );
+        let texts = super::texts(&scene.elements);
+        for node in &topology.nodes {
+            let (_, rect) = texts
+                .iter()
+                .find(|own| own.0 == node.label)
+                .expect("a whole name");
+            assert!(
+                rect.height * fitted.scale >= 11.0,
+                "{size:?}: {}",
+                node.label
+            );
+        }
+    }
+}
