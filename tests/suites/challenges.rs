@@ -361,3 +361,45 @@ fn invalid_rules_are_reported() {
     after_steps(&alias, "nodes.app.concurrency=3")
         .expect("the challenge and its solution are valid");
 }
+
+#[test]
+fn fields_offer_only_the_values_that_the_rules_allow() {
+    let range = |field: &scenario::ControlState| match field.editor {
+        scenario::Editor::Slider { min, max, .. } => (min, max),
+        _ => panic!("{} is no slider", field.name),
+    };
+    let outage = presets::challenge("challenge-region-outage")
+        .unwrap()
+        .document();
+    let field = |path: &str| {
+        let (group, _) = path.rsplit_once('.').unwrap();
+        let mut fields = scenario::parameters(&outage, &outage, group).into_iter();
+        fields.find(|field| field.name == path).unwrap()
+    };
+    assert_eq!(
+        range(&field("nodes.db.replication.replicas")).0.to_string(),
+        "2"
+    );
+    assert_eq!(
+        range(&field("calls.east->db.retry.attempts")).1.to_string(),
+        "3"
+    );
+    for challenge in presets::challenges() {
+        let start = challenge.document();
+        for control in scenario::controls(&start, &start) {
+            if let scenario::Editor::Slider { kind, min, max, .. } = control.editor {
+                for end in [min, max] {
+                    let mut moved = start.clone();
+                    scenario::apply(&mut moved, &control.name, &kind.print(end)).unwrap();
+                    let checked = start.check_solution(&moved);
+                    assert!(
+                        checked.is_ok(),
+                        "{} {}: {checked:?}",
+                        challenge.id,
+                        control.name
+                    );
+                }
+            }
+        }
+    }
+}

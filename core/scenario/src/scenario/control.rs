@@ -99,13 +99,18 @@ pub fn controls(document: &Document, original: &Document) -> Vec<ControlState> {
     };
     let (now_full, then_full) = (now.write(), then.write());
     let is_active = |control: &&Control| unmet_condition(control, &now_full).is_none();
+    let rules = original.challenge_rules();
     let states = now.controls.iter().filter(is_active).map(|control| {
         let text = current(control, &now, &now_full);
         let mut original = current(control, &then, &then_full);
         if original.is_empty() && !control.when.is_empty() {
             original = control.default.as_ref().map_or_else(|| text.clone(), typed);
         }
-        state(control, &now, &now_full, text, original)
+        let mut own = state(control, &now, &now_full, text, original)?;
+        if let Some(path) = &control.path {
+            super::challenge::narrow(&mut own, path, &rules);
+        }
+        Some(own)
     });
     states.flatten().collect()
 }

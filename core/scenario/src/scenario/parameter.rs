@@ -41,7 +41,7 @@ pub fn parameters(document: &Document, original: &Document, prefix: &str) -> Vec
         param.kind == Kind::Group && param.bare.is_null() && get(&full, path).is_none()
     };
     // Nobody looks for a moment behind the end of the run, or for one of a day.
-    let end = now.duration.as_secs();
+    let (end, rules) = (now.duration.as_secs(), original.challenge_rules());
     let own = listed
         .into_iter()
         .filter(|(path, param)| is_own(path, param) && !is_closed(path, param));
@@ -49,7 +49,9 @@ pub fn parameters(document: &Document, original: &Document, prefix: &str) -> Vec
         if param.kind == Kind::Time && param.max >= DAY {
             param.max = end.max(param.min);
         }
-        state(&path, &param, &full, &then)
+        let mut own = state(&path, &param, &full, &then);
+        super::challenge::narrow(&mut own, &path, &rules);
+        own
     })
     .collect()
 }

@@ -8,7 +8,7 @@ use netsplit_base::params::{self, Field, declare, shorten};
 use serde_json::Value;
 
 use super::typed::typed;
-use super::{Document, canonical_path};
+use super::{ControlState, Document, Editor, canonical_path};
 pub(super) use validate::check;
 
 pub(crate) const KEY: &str = "challenge";
@@ -84,10 +84,34 @@ pub(crate) fn contains(pattern: &str, path: &str) -> bool {
     ends.any(|(end, _)| matches(pattern, &path[..end]))
 }
 
+/// Limits the field of a setting to the values that a challenge's rules allow.
+pub(crate) fn narrow(state: &mut ControlState, path: &str, rules: &[Editable]) {
+    for rule in rules.iter().filter(|rule| matches(&rule.path, path)) {
+        state.optional &=
+            rule.max.is_none() && rule.values.is_empty() || rule.values.contains(&Value::Null);
+        match &mut state.editor {
+            Editor::Slider { kind, min, max, .. } => {
+                let (low, high) = rule.range(*kind).unwrap_or((*min, *max));
+                *min = min.max(low);
+                *max = max.min(high).max(*min);
+            }
+            Editor::Choice { options } | Editor::Several { options } if !rule.values.is_empty() => {
+                options.retain(|option| rule.values.iter().any(|value| typed(value) == *option));
+            }
+            _ => {}
+        }
+    }
+}
+
 impl Document {
     pub(crate) fn challenge(&self) -> Option<Challenge> {
         let challenge: Challenge = params::read(self.value().get(KEY)?).ok()?;
         Some(challenge.canonical(self.value()))
+    }
+
+    /// The settings that a solution may change; none if the scenario is not a challenge.
+    pub(crate) fn challenge_rules(&self) -> Vec<Editable> {
+        self.challenge().map_or_else(Vec::new, |own| own.editable)
     }
 
     /// The number of seeds on which a solution is graded; `None` if the scenario is not a challenge.
