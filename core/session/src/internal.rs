@@ -1,8 +1,8 @@
 //! Items that only other Netsplit crates need. They are no API, and any release may change them.
 
 pub use crate::session::calm::{
-    all_controls, default_controls, default_metrics, is_slider, named_controls, opening_controls,
-    question, scene_range,
+    all_controls, calm_figure, default_controls, default_metrics, is_slider, named_controls,
+    opening_controls, question, scene_range,
 };
 pub use crate::session::checks::{Check, checks, outcome_word};
 pub use crate::session::curves::{Curve, DefaultCurves, Point, coarse_scale};

@@ -42,7 +42,7 @@ export const tests = {
     const page = await world.open(link(), DESKTOP);
     await inSight(page, ".mechanism");
     assert.equal(await page.locator("[data-figure]").getAttribute("data-figure"), "queue:app");
-    assert.notEqual(await page.locator(".mechanism figcaption").textContent(), "");
+    assert.notEqual(await page.locator(".mechanism .f-callout").textContent(), "");
     assert.deepEqual(Object.keys(await metrics(page)), ["p50", "availability", "p99"]);
     assert.deepEqual(await violations(page), []);
     await page.getByLabel("All figures").selectOption("queue:db");

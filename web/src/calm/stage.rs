@@ -4,13 +4,12 @@ use netsplit_base::frame::Frame;
 use netsplit_base::summary::{Chart, Summary};
 use netsplit_base::topology::Topology;
 use netsplit_picture::chart::{self, ChartOptions};
-use netsplit_picture::diagram::{self, Marks};
-use netsplit_picture::layout::{Direction, Layout};
+use netsplit_picture::diagram::Marks;
+use netsplit_picture::internal::FittedDiagram as Fitted;
 use yew::prelude::*;
 
-use crate::browser::host;
 use crate::evidence::panel::Panel;
-use crate::playback::diagram::{MAX_DETAILED_NODES, Positions, layout, mark};
+use crate::playback::diagram::{Positions, mark};
 use crate::playback::figure::interactive;
 use crate::store::options::Pictures;
 use crate::store::{Baseline, Handle, Selection, Tab};
@@ -18,9 +17,6 @@ use crate::ui::first_paint::PaintStage;
 use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
 use crate::ui::{choice, quantize_cursor, scene};
-
-/// The largest scale of the architecture diagram.
-const MAX_SCALE: f64 = 1.15;
 
 pub(super) fn draw(state: &Handle, paint_stage: PaintStage) -> Html {
     let Some((summary, (topology, frame))) = state.summary.clone().zip(state.drawn_frame()) else {
@@ -85,76 +81,26 @@ struct FittedDiagramProps {
     selection: Option<Selection>,
 }
 
-/// The architecture diagram, in the direction that needs less shrinking.
-///
-/// A hosted embed grows instead, because the smallest text is 11 pixels at full size.
+/// The architecture diagram, with compact nodes if detailed ones would be illegible.
 #[component]
 fn FittedDiagram(props: &FittedDiagramProps) -> Html {
-    let (node_ref, (width, height)) = use_size();
-    let grows = host::is_present();
-    let scale = move |layout: &Layout| (width / layout.width).min(height / layout.height);
+    let (node_ref, size) = use_size();
     let topology = &props.topology;
-    let layout = use_memo(
-        (width, height, topology.clone(), props.positions.clone()),
-        |_| {
-            if grows {
-                return unscaled_layout(topology, width, &props.positions);
-            }
-            let within = |direction, width| layout(topology, direction, width, &props.positions);
-            let [mut across, down] =
-                [Direction::Across, Direction::Down].map(|way| within(way, width));
-            // In a low box, a wide layout may shrink less than one that is folded to the box's width.
-            let unfolded = within(Direction::Across, 2.0 * width);
-            if scale(&unfolded) > scale(&across) {
-                across = unfolded;
-            }
-            if scale(&down) > scale(&across) && scale(&across) < 1.0 {
-                down
-            } else {
-                across
-            }
-        },
+    let fitted = use_memo(
+        (size, topology.clone(), props.positions.clone()),
+        |(size, topology, positions)| Fitted::new(topology, positions, *size),
     );
-    let selected = props
-        .selection
-        .as_ref()
-        .and_then(|selection| mark(selection, topology));
+    let selected = props.selection.as_ref();
     let marks = Marks {
-        selected,
+        selected: selected.and_then(|selection| mark(selection, topology)),
         ..Marks::default()
     };
-    let drawn = diagram::draw(topology, &layout, &props.frame, &marks);
-    let pixels = |length: f64| {
-        let fitted = (length * scale(&layout).min(MAX_SCALE)).floor();
-        if grows { length.ceil() } else { fitted }.to_string()
-    };
-    let tabindex = (grows && drawn.width > width).then_some("0");
-    let attributes = vec![
-        ("data-diagram", String::new()),
-        ("width", pixels(drawn.width)),
-        ("height", pixels(drawn.height)),
-    ];
-    html! {
-        <div class="c-diagram" {tabindex} ref={node_ref}>{ scene::draw(&drawn, attributes) }</div>
-    }
-}
-
-/// The layout for a box that takes the diagram's height: left to right if that fits, and otherwise the narrower direction.
-fn unscaled_layout(topology: &Topology, width: f64, positions: &Positions) -> Layout {
-    let across = layout(topology, Direction::Across, width, positions).cropped(width);
-    if across.width <= width {
-        return across;
-    }
-    let down = if positions.is_empty() && topology.nodes.len() <= MAX_DETAILED_NODES {
-        Layout::column(topology, width)
-    } else {
-        layout(topology, Direction::Down, width, positions).cropped(width)
-    };
-    if down.width < across.width {
-        down
-    } else {
-        across
-    }
+    let drawn = (size.0 > 0.0).then(|| {
+        let (drawn, mut attributes) = fitted.draw(topology, &props.frame, &marks);
+        attributes.push(("data-diagram", String::new()));
+        scene::draw(&drawn, attributes)
+    });
+    html! { <div class="c-diagram" ref={node_ref}>{ for drawn }</div> }
 }
 
 #[derive(Properties, PartialEq)]

@@ -1,5 +1,7 @@
 //! Glossary tooltips, shown on hover, focus or tap.
 
+use std::ops::Range;
+
 use js_sys::futures::spawn_local;
 use netsplit_base::sort;
 use serde::Deserialize;
@@ -33,21 +35,25 @@ pub(crate) struct ExplainedProps {
     pub text: String,
     pub place: &'static str,
     pub glossary: Shared<Vec<Term>>,
+    /// The names that have a colour in the figure, each with its class. Longer names come first.
+    #[prop_or_default]
+    pub names: Vec<(String, &'static str)>,
 }
 
 /// Text with tooltips. As a component, it searches the glossary only when the text changes.
 #[component]
 pub(crate) fn Explained(props: &ExplainedProps) -> Html {
-    explained(&props.text, props.place, &props.glossary)
+    explained(props)
 }
 
 /// Adds a tooltip to the first occurrence of each term. `place` is a unique prefix for element ids.
-fn explained(text: &str, place: &str, glossary: &[Term]) -> Html {
+fn explained(props: &ExplainedProps) -> Html {
+    let (text, place, glossary) = (&props.text, props.place, &props.glossary);
     let mut parts = Vec::new();
     let mut end = 0;
     for (from, to, index) in uses(text, glossary) {
         let (id, term) = (format!("{place}-{index}"), &glossary[index]);
-        parts.push(html! { { &text[end..from] } });
+        parts.push(colored(&text[end..from], &props.names));
         parts.push(html! {
             <span class="term">
                 <button type="button" aria-describedby={id.clone()}>{ &text[from..to] }</button>
@@ -56,8 +62,29 @@ fn explained(text: &str, place: &str, glossary: &[Term]) -> Html {
         });
         end = to;
     }
-    parts.push(html! { { &text[end..] } });
+    parts.push(colored(&text[end..], &props.names));
     parts.into_iter().collect()
+}
+
+/// Gives each name the colour that it has in the figure. A short name, such as `A`, must have its case too.
+fn colored(text: &str, names: &[(String, &'static str)]) -> Html {
+    let lower = text.to_ascii_lowercase();
+    let find = |(name, class): &(String, &'static str)| {
+        let wanted = name.to_ascii_lowercase();
+        let mut places = lower
+            .match_indices(&wanted)
+            .map(|(from, _)| from..from + name.len());
+        let is_it = |at: &Range<usize>| {
+            is_whole(&lower, at.start, at.end) && (name.len() > 2 || text[at.clone()] == **name)
+        };
+        Some((places.find(is_it)?, *class))
+    };
+    match names.iter().find_map(find) {
+        Some((at, class)) => html! {
+            <>{ colored(&text[..at.start], names) }<span {class}>{ &text[at.clone()] }</span>{ colored(&text[at.end..], names) }</>
+        },
+        None => html! { { text } },
+    }
 }
 
 /// The start, end and glossary index of each term's first occurrence.

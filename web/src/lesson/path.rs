@@ -42,8 +42,9 @@ pub(crate) fn navigation(lab: &str, dispatch: &Dispatch) -> Option<Html> {
     let link = |(index, id): (usize, &&str)| {
         let is_complete = progress::is_complete(id);
         let label = format!(
-            "Lab {}: {id}{}",
+            "Lab {} of {}{}",
             index + 1,
+            path.labs.len(),
             if is_complete { ", completed" } else { "" }
         );
         html! {

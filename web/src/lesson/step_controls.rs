@@ -8,6 +8,7 @@ use yew::prelude::*;
 use crate::controls::field::Control;
 use crate::store::target::{find, settings};
 use crate::store::{FieldInput, Handle, State, Step};
+use crate::ui::setting_name::setting_name;
 
 /// Further settings are listed as text, so that the figure stays in sight on a phone.
 const MAX_CONTROLS: usize = 3;
@@ -15,7 +16,7 @@ const MAX_CONTROLS: usize = 3;
 /// A setting as `label: value`.
 fn describe(design: &Design, setting: &TrySetting) -> String {
     let Some(control) = find(design, &setting.name) else {
-        return format!("{}: {}", setting.name, setting.value);
+        return format!("{} {}", setting_name(design, &setting.name), setting.value);
     };
     let value = match control.label_of(&control.text) {
         "true" => "on",

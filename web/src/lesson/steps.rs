@@ -2,6 +2,7 @@
 
 use netsplit_model::link::DEFAULT_SEED;
 use netsplit_model::scenario::Shown;
+use netsplit_picture::internal::colored_names;
 use netsplit_session::internal::question;
 use netsplit_session::session::introduction_pages;
 use yew::prelude::*;
@@ -54,6 +55,9 @@ pub(crate) fn draw(state: &Handle, glossary: &Shared<Vec<Term>>, heading: Html) 
         "--progress:{}%",
         100 * (index + 1).saturating_sub(first) / count
     );
+    let names = state
+        .drawn_figure()
+        .map_or_else(Vec::new, |own| colored_names(&own));
     let number = state.try_index().map_or(0, |index| index + 1);
     html! {
         <section class="step" aria-label="Steps" data-step={number.to_string()} style={progress}>
@@ -63,7 +67,7 @@ pub(crate) fn draw(state: &Handle, glossary: &Shared<Vec<Term>>, heading: Html) 
                 <div class="step-title">{ heading }<span>{ title }</span></div>
                 { forward(state, next) }
             </div>
-            <p class="step-text" aria-live="polite" aria-atomic="true"><Explained text={text.to_owned()} place="step" glossary={glossary.clone()} /></p>
+            <p class="step-text" aria-live="polite" aria-atomic="true"><Explained text={text.to_owned()} place="step" glossary={glossary.clone()} {names} /></p>
             if !state.view.is_calm { { step_controls::draw(state) } }
             { details(state, number) }
         </section>

@@ -7,6 +7,7 @@ use yew::prelude::*;
 use super::diagram::Diagram;
 use super::rerun::use_rerun;
 use crate::store::{Action, Baseline, Dispatch, Selection};
+use crate::ui::setting_name::setting_name;
 use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
 use crate::ui::typed;
@@ -164,7 +165,9 @@ fn use_differences(a: &Design, b: &Design) -> Vec<(String, [String; 2])> {
             ["as pinned", "changed"].map(str::to_owned),
         )]
     } else {
-        parameters.value.to_vec()
+        let named =
+            |(path, values): &(String, [String; 2])| (setting_name(b, path), values.clone());
+        parameters.value.iter().map(named).collect()
     }
 }
 

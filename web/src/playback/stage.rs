@@ -1,6 +1,6 @@
 //! The main card: a mechanism figure or the architecture diagram, and the switcher between them.
 
-use netsplit_model::figures::{Body, DIAGRAM, Figure, FigureName};
+use netsplit_model::figures::{DIAGRAM, FigureName};
 use yew::prelude::*;
 
 use super::comparison::SideBySide;
@@ -26,34 +26,17 @@ pub(crate) fn draw(state: &Handle) -> Html {
     }
 }
 
-/// The figure and its caption. Both have a fixed height and keep it while the figure is in flight.
+/// The figure, which keeps its height while it is in flight.
 fn figure(state: &Handle) -> Html {
     let is_stale = state.is_stale();
     let figure = state.drawn_figure();
     html! {
         <figure class={classes!("mechanism", is_stale.then_some("stale"))}>
             <div class="canvas">
-                if let Some(figure) = figure.clone() { { interactive(state, figure) } }
+                if let Some(figure) = figure { { interactive(state, figure) } }
             </div>
-            // The other families draw their caption into the figure.
-            if matches!(state.wanted_figure().split(':').next(), Some("queue" | "log")) {
-                // Focusable, because a long caption scrolls.
-                <figcaption tabindex="0">{ for figure.iter().map(|figure| caption(figure)) }</figcaption>
-            }
         </figure>
     }
-}
-
-/// The description without the parts that the figure draws as its heading.
-fn caption(figure: &Figure) -> String {
-    let mut text = figure.description.clone();
-    if let Body::Queue(queue) = &figure.body {
-        let failures = queue.failures.iter().map(|(text, _)| text);
-        for drawn in failures.chain([&queue.traffic]) {
-            text = text.replace(&format!("{drawn}; "), "");
-        }
-    }
-    text
 }
 
 /// The diagram, with that of A beside it once a run is pinned.

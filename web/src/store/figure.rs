@@ -2,6 +2,7 @@
 
 use netsplit_base::params::{listed, shorten};
 use netsplit_model::figures::{DIAGRAM, Figure, FigureName};
+use netsplit_session::internal::calm_figure;
 
 use super::State;
 use crate::ui::shared::Shared;
@@ -44,7 +45,11 @@ impl State {
 
     /// The story's figure. If a control has replaced its mechanism, such as Raft by quorums, the most specific figure stands in.
     fn story_figure(&self) -> &str {
-        let own = self.outline.figure.as_str();
+        let own = if self.view.is_calm {
+            calm_figure(self.design())
+        } else {
+            &self.outline.figure
+        };
         let exists = || self.figures.names.iter().any(|name| name.matches(own));
         match self.figures.names.first() {
             Some(first) if own != DIAGRAM && self.figures.run > 0 && !exists() => &first.id,

@@ -11,6 +11,7 @@ pub(crate) mod observer;
 pub(crate) mod pointer;
 pub(crate) mod scene;
 pub(crate) mod script;
+pub(crate) mod setting_name;
 pub(crate) mod shared;
 pub(crate) mod size;
 pub(crate) mod visibility;

@@ -21,6 +21,11 @@ pub fn question(design: &Design) -> &str {
     &design.question
 }
 
+/// The id of the figure that the calm view opens with.
+pub fn calm_figure(design: &Design) -> &str {
+    &design.opening_figure
+}
+
 /// True for a control that is edited with a slider.
 pub fn is_slider(control: &ControlState) -> bool {
     matches!(control.editor, Editor::Slider { .. })

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use netsplit_analysis::experiment;
 use netsplit_base::params::Issues;
-use netsplit_model::internal::{fault_starts, question};
+use netsplit_model::internal::{fault_starts, opening_figure, question};
 use netsplit_model::link::Link;
 use netsplit_model::scenario::{
     ControlState, Document, Locks, controls, global_controls, located, standard_among,
@@ -41,6 +41,7 @@ pub struct Design {
     locks: Option<Locks>,
     assumed_slos: Vec<String>,
     pub(super) question: String,
+    pub(super) opening_figure: String,
     pub(super) fault_starts: Vec<f64>,
 }
 
@@ -87,6 +88,7 @@ impl Design {
             locks: Locks::of(document),
             assumed_slos: document.assumed_slos(),
             question: question(document).to_owned(),
+            opening_figure: opening_figure(document).to_owned(),
             fault_starts: fault_starts(&scenario).collect(),
         }))
     }

@@ -1,0 +1,27 @@
+//! Names a setting in words, for readers who have not seen the scenario's text.
+
+use netsplit_base::params::capital;
+use netsplit_session::session::Design;
+
+/// `Orders → Stock: retry attempts` for `calls.orders->stock.retry.attempts`.
+pub(crate) fn setting_name(design: &Design, path: &str) -> String {
+    let label = |name: &str| {
+        let node = design.nodes.iter().find(|(own, _)| own == name);
+        node.map_or(name, |(_, label)| label).to_owned()
+    };
+    let words = |keys: &str| keys.replace(['.', '_'], " ");
+    let mut parts = path.splitn(3, '.');
+    let (section, name) = (parts.next(), parts.next().unwrap_or_default());
+    let subject = match (section, name.split_once("->")) {
+        (Some("calls"), Some((from, to))) => format!("{} \u{2192} {}", label(from), label(to)),
+        (Some("calls"), None) => "Every call".to_owned(),
+        (Some("nodes"), _) if name == "*" => "Every node".to_owned(),
+        (Some("nodes" | "workload"), _) => label(name),
+        (Some("faults"), _) => format!("Fault {}", name.replace('-', " ")),
+        _ => return capital(&words(path)),
+    };
+    match parts.next() {
+        Some(keys) => format!("{subject}: {}", words(keys)),
+        None => subject,
+    }
+}
