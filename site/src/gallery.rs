@@ -1,4 +1,4 @@
-//! The gallery as a static page: learning paths, then a card for every lab.
+//! The gallery as a static page: a few moving pictures, the learning paths, then a card for every lab.
 
 use netsplit_core::presets::{LEARNING_PATHS, LearningPath, family_title};
 
@@ -9,19 +9,37 @@ use crate::search::{self, Entry};
 const ABOUT: About<'_> = About {
     folder: "labs/",
     title: "Labs",
-    says: "Each lab simulates one distributed systems pattern in your browser. Add latency, crash a node or partition the network, \
-           and see the effect on performance and correctness.",
+    says: "Each lab simulates one distributed system in your browser. Break it, drag a slider, and see why it fails.",
 };
 
-/// The page: the learning paths, then the labs by family.
+/// The labs whose pictures open the gallery. Each has another family of figure.
+pub(crate) const FEATURED: [&str; 4] = [
+    "metastable-retry",
+    "raft-election",
+    "retry-jitter",
+    "idempotency-keys",
+];
+
+/// The page: the featured labs, the learning paths, then the labs by family.
 pub(crate) fn page(labs: &[Lab]) -> String {
     let paths = LEARNING_PATHS.iter();
     let paths: String = paths.map(|one| path(one, labs)).collect();
     let families = labs.chunk_by(|one, other| one.listed.family == other.listed.family);
     let sections: String = families.map(section).collect();
     let search = search::form("../", ABOUT.folder, "Search the labs", "cards");
+    let featured = FEATURED.iter();
+    let featured = featured.filter_map(|id| labs.iter().find(|lab| lab.listed.id == *id));
+    let featured: String = featured.map(feature).collect();
     let body = format!(
-        "{search}    <div id=\"content\">\n    <h2>Learning paths</h2>\n    <div class=\"paths\">\n{paths}    </div>\n{sections}    </div>\n"
+        r#"{search}    <div id="content">
+    <ul class="featured">
+{featured}    </ul>
+    <h2>Learning paths</h2>
+    <div class="paths">
+{paths}    </div>
+{sections}    </div>
+    <script type="module" src="../progress.js"></script>
+"#
     );
     plain(&ABOUT, &body)
 }
@@ -41,6 +59,15 @@ pub(crate) fn index(labs: &[Lab]) -> Vec<Entry> {
     labs.iter().map(entry).collect()
 }
 
+/// A lab's moving poster below its question. Readers who prefer reduced motion get its still.
+fn feature(lab: &Lab) -> String {
+    let (id, question) = (&lab.listed.id, escaped(&lab.question));
+    format!(
+        "      <li><a href=\"{id}/\">{question}<picture><source media=\"(prefers-reduced-motion: reduce)\" srcset=\"{id}.svg\">\
+         <img src=\"../posters/{id}.svg\" alt=\"\"></picture></a></li>\n"
+    )
+}
+
 fn path(path: &LearningPath, labs: &[Lab]) -> String {
     let find = |id: &&str| labs.iter().find(|lab| lab.listed.id == *id);
     let step = |lab: &Lab| {
@@ -56,7 +83,9 @@ fn path(path: &LearningPath, labs: &[Lab]) -> String {
         )
     };
     let challenges: String = path.challenges.iter().map(challenge).collect();
-    format!("      <section><h3>{title}</h3><ol>{steps}{challenges}</ol></section>\n")
+    format!(
+        "      <section><h3>{title}</h3><p class=\"progress\"></p><ol>{steps}{challenges}</ol></section>\n"
+    )
 }
 
 fn section(labs: &[Lab]) -> String {
@@ -92,6 +121,14 @@ mod tests {
             assert!(cards.contains(&format!("<a href=\"{id}/\"><img src=\"{id}.svg\"")));
             assert!(page.contains(&format!("<h2>{}</h2>", family_title(&lab.listed.family))));
         }
+        let featured = paths.split_once("Learning paths").unwrap().0;
+        for lab in labs
+            .iter()
+            .filter(|lab| FEATURED.contains(&&*lab.listed.id))
+        {
+            assert!(lab.question.ends_with('?') && featured.contains(&escaped(&lab.question)));
+        }
+        assert_eq!(featured.matches("../posters/").count(), FEATURED.len());
         for id in LEARNING_PATHS.iter().flat_map(|path| path.labs) {
             assert!(paths.contains(&format!("<a href=\"{id}/\">")), "{id}");
         }

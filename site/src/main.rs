@@ -102,6 +102,9 @@ fn write_labs(folder: &Path, template: &Path, site: &SiteUrl) -> Result<(), Stri
     let entry = |lab: &Lab| {
         let mut entry = serde_json::json!(lab.listed);
         entry["keywords"] = serde_json::json!(lab.scenario.story.keywords);
+        if gallery::FEATURED.contains(&&*lab.listed.id) {
+            entry["featured"] = serde_json::json!(lab.question);
+        }
         entry
     };
     let listed: Vec<_> = labs.iter().map(entry).collect();

@@ -54,10 +54,6 @@ pub(crate) fn Gallery(props: &GalleryProps) -> Html {
                 <span>{ "Search" }</span>
                 <input type="search" value={(*wanted).clone()} oninput={search} />
             </label>
-            <p class="hint elsewhere">
-                <button type="button" class="link" onclick={begin}>{ "New design" }</button>
-                { ": start from a template, a questionnaire or a blank diagram." }
-            </p>
             { match &*list {
                 List::Loading => html! { <p class="nothing" role="status">{ "Loading the labs\u{2026}" }</p> },
                 List::Failed(why) => html! {
@@ -68,6 +64,10 @@ pub(crate) fn Gallery(props: &GalleryProps) -> Html {
                 },
                 List::Loaded(index) => families(index, &wanted, props),
             } }
+            <p class="hint elsewhere">
+                <button type="button" class="link" onclick={begin}>{ "New design" }</button>
+                { ": start from a template, a questionnaire or a blank diagram." }
+            </p>
             <p class="hint elsewhere">
                 <a href="./labs/">{ "Browse all labs" }</a>
                 { ", " }
@@ -116,6 +116,7 @@ fn families(index: &loading::Index, wanted: &str, props: &GalleryProps) -> Html 
     };
     html! {
         <>
+            <ul class="g-featured">{ for index.featured.iter().map(|lab| feature(lab, &props.dispatch)) }</ul>
             <section class="family">
                 <h3>{ "Learning paths" }</h3>
                 <div class="g-paths">{ for LEARNING_PATHS.iter().map(|path| learning_path(path, all, props)) }</div>
@@ -128,6 +129,21 @@ fn families(index: &loading::Index, wanted: &str, props: &GalleryProps) -> Html 
             </details>
             { for families.into_iter().map(family) }
         </>
+    }
+}
+
+/// A lab's moving poster below its question. Readers who prefer reduced motion get its still.
+fn feature((id, question): &(String, String), dispatch: &Dispatch) -> Html {
+    html! {
+        <li>
+            <a href={format!("?lab={id}")} onclick={opens(id, dispatch)}>
+                { question }
+                <picture>
+                    <source media="(prefers-reduced-motion: reduce)" srcset={format!("./labs/{id}.svg")} />
+                    <img src={format!("./posters/{id}.svg")} alt="" />
+                </picture>
+            </a>
+        </li>
     }
 }
 
@@ -149,7 +165,18 @@ fn learning_path(path: &LearningPath, all: &[Listed], props: &GalleryProps) -> H
             <li><a href={format!("?lab={id}")} title={lab.title.clone()} aria-current={current} onclick={opens(id, &props.dispatch)}>{ name }{ progress::mark(id) }</a></li>
         })
     };
-    html! { <div><b>{ path.title }</b><ol>{ for path.labs.iter().filter_map(step) }</ol>{ super::challenge::list(path, &props.dispatch) }</div> }
+    let ids = path
+        .labs
+        .iter()
+        .chain(path.challenges.iter().map(|(id, _)| id));
+    let done = ids.clone().filter(|id| progress::is_complete(id)).count();
+    html! {
+        <div>
+            <b>{ path.title }<small>{ format!("{done} of {} done", ids.count()) }</small></b>
+            <ol>{ for path.labs.iter().filter_map(step) }</ol>
+            { super::challenge::list(path, &props.dispatch) }
+        </div>
+    }
 }
 
 fn search_results(index: &loading::Index, wanted: &str, props: &GalleryProps) -> Html {

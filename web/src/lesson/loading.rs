@@ -176,6 +176,8 @@ fn unreachable(id: &str, cause: &str) -> String {
 pub(crate) struct Index {
     pub(crate) labs: Vec<Listed>,
     pub(crate) keywords: Vec<Vec<String>>,
+    /// The id and the question of each lab that opens the gallery.
+    pub(crate) featured: Vec<(String, String)>,
 }
 
 pub(crate) async fn index(home: &str) -> Result<Index, String> {
@@ -183,12 +185,16 @@ pub(crate) async fn index(home: &str) -> Result<Index, String> {
     struct Entry {
         #[serde(default)]
         keywords: Vec<String>,
+        id: String,
+        featured: Option<String>,
     }
     let text = read(&format!("{home}labs/index.json")).await?;
     let text = text.ok_or("labs/index.json was not found on the server")?;
     let invalid = |cause: serde_json::Error| format!("labs/index.json is invalid: {cause}");
     let entries: Vec<Entry> = serde_json::from_str(&text).map_err(invalid)?;
+    let featured = |entry: &Entry| Some((entry.id.clone(), entry.featured.clone()?));
     Ok(Index {
+        featured: entries.iter().filter_map(featured).collect(),
         labs: serde_json::from_str(&text).map_err(invalid)?,
         keywords: entries.into_iter().map(|entry| entry.keywords).collect(),
     })
