@@ -28,10 +28,21 @@ const button = (label, onclick, className = "") => element("button", { type: "bu
 /** @param {string} text */
 const item = (text) => element("li", {}, text);
 
-/** @param {Editable} rule */
-function describeRule({ path, min, max }) {
-  const limits = `${min === undefined ? "" : `, at least ${min}`}${max === undefined ? "" : `, at most ${max}`}`;
-  return element("li", {}, element("code", {}, path), limits);
+/** @type {(rule: Editable, name: string) => HTMLElement} */
+function describeRule({ min, max }, name) {
+  return item(`${name}${min === undefined ? "" : `, at least ${min}`}${max === undefined ? "" : `, at most ${max}`}`);
+}
+
+/**
+ * A goal's value on the first seed, or its outcome on all seeds if it has no value.
+ * @param {Requirement | undefined} requirement
+ */
+function resultCell(requirement) {
+  const runs = requirement?.runs ?? [];
+  const [outcome] = runs.find(([own]) => own !== "yes") ?? runs[0] ?? ["undecided"];
+  const [symbol, word] = OUTCOMES[outcome];
+  const className = requirement?.warnings?.length ? "undecided" : outcome;
+  return element("td", { className }, element("b", { role: "img", ariaLabel: word }, symbol), ` ${runs[0]?.[1] ?? word}`);
 }
 
 /**
@@ -46,7 +57,7 @@ async function describeCode(locked) {
 }
 
 class Challenge extends HTMLElement {
-  static observedAttributes = ["solution", "labels", "link"];
+  static observedAttributes = ["solution", "labels", "rules", "link"];
 
   /** @type {string[]} The name and arguments of the last command. */
   command = [];
@@ -81,6 +92,7 @@ class Challenge extends HTMLElement {
     if (!this.hasChildNodes() || before === value) return;
     if (name === "solution") this.#reset();
     else if (name === "labels") this.#drawGoals();
+    else if (name === "rules") this.#drawRules();
     else this.#link.value = value ?? "";
   }
 
@@ -115,7 +127,7 @@ class Challenge extends HTMLElement {
     this.#result = {};
     this.#report("ungraded", this.#isDraft ? "You are editing this challenge. Its link opens it locked." : "Change the design with the controls, then check it.");
     this.#outcome.replaceChildren();
-    this.#editable.replaceChildren(...this.#scenario.challenge.editable.map(describeRule));
+    this.#drawRules();
     this.#drawGoals();
     this.#drawHints();
   }
@@ -135,15 +147,18 @@ class Challenge extends HTMLElement {
     const result = await worker
       .request(job, (seed) => this.#report("running", `Checking seed ${seed}…`))
       .catch((reason) => ({ problems: [String(reason)] }));
+    /** @type {Result} */
+    const before = result.grade?.passed && this.#job === job ? await worker.request({ ...job, solution: this.#text }, () => {}).catch(() => ({})) : {};
     const code = result.locked && !this.hasAttribute("start") && (await describeCode(result.locked));
     if (this.#job !== job) return;
     [this.#job, this.#result] = [undefined, result];
-    this.#drawResult();
+    this.#drawResult(before);
     if (code) this.#outcome.append(element("p", { className: "hint code" }, code));
     if (isOwn && result.grade?.passed) this.#send("solved");
   }
 
-  #drawResult() {
+  /** @param {Result} before The result for the unchanged challenge. */
+  #drawResult(before) {
     const { grade, problems = [] } = this.#result;
     this.#drawGoals();
     if (!grade) {
@@ -152,13 +167,14 @@ class Challenge extends HTMLElement {
     } else if (grade.passed) {
       const caveat = grade.requirements.some(({ warnings }) => warnings?.length) ? " See the warnings beside the goals." : "";
       this.#report("passed", `Solved. Every goal is met on all ${grade.requirements[0].runs.length} seeds.${caveat}`);
-      this.#drawSuccess();
+      this.#drawSuccess(before.grade?.requirements ?? [], grade.requirements);
     } else {
       this.#report("failed", "Not solved yet. Every goal must be met on every seed. Select a seed to see its run.");
     }
   }
 
-  #drawSuccess() {
+  /** @type {(before: Requirement[], after: Requirement[]) => void} */
+  #drawSuccess(before, after) {
     const copy = button("Copy link", async () => {
       try {
         await navigator.clipboard.writeText(this.#link.value);
@@ -168,15 +184,29 @@ class Challenge extends HTMLElement {
         copy.textContent = "Press Ctrl+C";
       }
     });
-    this.#outcome.append(element("p", {}, this.#scenario.challenge.explanation ?? ""), element("div", { className: "actions" }, this.#link, copy));
-    const href = this.getAttribute("next");
-    if (href) this.#outcome.append(element("a", { className: "onward", href }, "Next challenge"));
+    const heading = element("tr", {}, element("td"), ...["Before", "After"].map((name) => element("th", { scope: "col" }, name)));
+    const rows = after.map((one, index) => element("tr", {}, element("th", { scope: "row" }, this.#label(one.name)), resultCell(before[index]), resultCell(one)));
+    const table = element("table", {}, element("caption", {}, "The values are those of seed 1."), heading, ...rows);
+    const onward = { className: "onward", href: this.getAttribute("next") ?? new URL("./labs/", import.meta.url).href };
+    this.#outcome.append(element("section", { className: "result", ariaLabel: "Result" }, table,
+      element("p", {}, this.#scenario.challenge.explanation ?? ""),
+      element("div", { className: "actions" }, this.#link, copy),
+      element("a", onward, this.getAttribute("next-label") ?? "More labs")));
+  }
+
+  #drawRules() {
+    const names = JSON.parse(this.getAttribute("rules") ?? "[]");
+    this.#editable.replaceChildren(...this.#scenario.challenge.editable.map((rule, index) => describeRule(rule, names[index] ?? rule.path)));
+  }
+
+  /** @param {string} want */
+  #label(want) {
+    return JSON.parse(this.getAttribute("labels") ?? "{}")?.[want] ?? want;
   }
 
   #drawGoals() {
-    const labels = JSON.parse(this.getAttribute("labels") ?? "{}");
     const requirements = this.#result.grade?.requirements ?? this.#scenario.objectives.map(({ want }) => ({ name: want, runs: [] }));
-    this.#goals.replaceChildren(...requirements.map((one) => this.#goal(labels?.[one.name] ?? one.name, one)));
+    this.#goals.replaceChildren(...requirements.map((one) => this.#goal(this.#label(one.name), one)));
   }
 
   /** @type {(label: string, requirement: Requirement) => HTMLElement} */

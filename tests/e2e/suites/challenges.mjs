@@ -38,6 +38,8 @@ export const tests = {
     await enter(page, "replicas", "5");
     await enter(page, "timeout", "200ms");
     await check(page, "passed");
+    await shows(page.getByRole("row", { name: /Availability/ }), /✕ [\d.]+ %\s*✓ [\d.]+ %/);
+    assert.deepEqual(await violations(page), []);
     const link = await page.getByLabel("Link to this solution").inputValue();
     await page.getByRole("link", { name: "Next challenge" }).click();
     await shows(page.locator(".challenge h1"), "old leader");
@@ -46,6 +48,35 @@ export const tests = {
     await expectGrade(page, "passed");
     await enter(page, "replicas", "4");
     await page.locator("[data-grade=ungraded]").waitFor();
+  },
+
+  "a challenge offers only the moves that it allows, and a phone shows all its goals": async (world) => {
+    const page = await world.open("?lab=challenge-region-outage");
+    await node(page, "db").click();
+    await page.locator("button:disabled", { hasText: "west/a" }).waitFor();
+    assert.equal(await page.getByLabel("Connect to").or(button(page, "Add zone")).count(), 0);
+    await afterRun(page, () => button(page, "north/a").click());
+    await page.getByText("Rules", { exact: true }).click();
+    await shows(page.locator("netsplit-challenge details"), "Database: replication replicas, at least 2");
+    const phone = await world.open("?lab=challenge-black-friday", { viewport: { width: 390, height: 844 } });
+    await phone.locator(".goals li").nth(4).waitFor();
+    const [panel, goals] = await Promise.all([".challenge > .intro", ".goals"].map((part) => phone.locator(part).boundingBox()));
+    assert.ok(panel && goals && goals.y + goals.height <= panel.y + panel.height);
+  },
+
+  "the gallery opens on moving pictures, shows progress and loads no wasm": async (world) => {
+    world.moves = true;
+    const page = await world.open();
+    await page.evaluate(() => localStorage.setItem("netsplit.completed", "retry-jitter bulkhead"));
+    const gallery = await page.context().newPage();
+    /** @type {string[]} */
+    const urls = [];
+    gallery.on("request", (request) => urls.push(request.url()));
+    await gallery.goto(new URL("labs/", page.url()).href);
+    await shows(gallery.locator(".progress").first(), "2 of 8 done");
+    const widths = await gallery.$$eval(".featured img", (all) => all.map((one) => /** @type {HTMLImageElement} */ (one).naturalWidth));
+    assert.deepEqual(widths.map(Boolean), [true, true, true, true]);
+    assert.deepEqual(urls.filter((url) => url.endsWith(".wasm")), []);
   },
 
   "the workspace refuses a challenge's shortcuts, and an edited copy opens locked": async (world) => {

@@ -13,6 +13,7 @@ use crate::browser::scripts;
 use crate::evidence::verdicts::slo_badge_name;
 use crate::store::{Action, Dispatch, Handle, HistoryMode};
 use crate::ui::script::use_script;
+use crate::ui::setting_name::setting_name;
 use crate::ui::shared::Shared;
 
 /// The panel, if the scenario is a challenge.
@@ -67,7 +68,8 @@ fn Panel(props: &PanelProps) -> Html {
         handle(&event, id, &dispatch);
         redraw.force_update();
     };
-    let next = position.and_then(|(path, index)| path.challenges.get(index + 1));
+    let next = position.and_then(|(path, index)| onward(path, index));
+    let rules = use_memo(props.design.clone(), |design| rule_names(design));
     html! {
         <aside class="story challenge" aria-label="Challenge">
             <div class="intro">
@@ -79,7 +81,7 @@ fn Panel(props: &PanelProps) -> Html {
                 }
                 <netsplit-challenge challenge={locks.map(|_| props.original.text().to_owned())} solution={props.design.text().to_owned()}
                     labels={props.summary.as_deref().map(labels)} link={props.link.clone()} replay={is_replay.then_some("")}
-                    start={id.map(href)} next={next.map(|(id, _)| href(id))} {onchange} />
+                    start={id.map(href)} rules={(*rules).clone()} next={next.as_ref().map(|(id, _)| href(id))} next-label={next.map(|(_, label)| label)} {onchange} />
             </div>
         </aside>
     }
@@ -95,6 +97,29 @@ fn position(challenge: &Design) -> Option<(&'static LearningPath, usize)> {
             .position(|(id, _)| scenario["id"] == *id)?;
         Some((path, index))
     })
+}
+
+/// The id and the label of what follows a challenge: the next one, or the first lab of the next path.
+fn onward(path: &LearningPath, index: usize) -> Option<(&'static str, String)> {
+    if let Some((id, title)) = path.challenges.get(index + 1) {
+        return Some((id, format!("Next challenge: {title}")));
+    }
+    let next = LEARNING_PATHS
+        .iter()
+        .skip_while(|own| *own != path)
+        .nth(1)?;
+    Some((next.labs.first()?, format!("Next path: {}", next.title)))
+}
+
+/// The name of each setting that a solution may change, as a JSON array.
+fn rule_names(design: &Design) -> String {
+    let scenario = read_json(design.text().as_bytes()).unwrap_or_default();
+    let rules = scenario["challenge"]["editable"]
+        .as_array()
+        .into_iter()
+        .flatten();
+    let name = |rule: &Value| setting_name(design, rule["path"].as_str().unwrap_or_default());
+    rules.map(name).collect::<Value>().to_string()
 }
 
 fn navigation(position: Option<(&LearningPath, usize)>, dispatch: &Dispatch) -> Html {

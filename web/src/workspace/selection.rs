@@ -22,10 +22,10 @@ pub(super) fn actions(state: &Handle) -> Html {
     let remove = on_click(&dispatch, Edit::Remove(name.clone()));
     if let Selection::Call(_) = selection {
         return html! {
-            <>
+            if !is_challenge {
                 <button type="button" onclick={remove}>{ "Remove the call" }</button>
-                if !is_challenge { <span class="hint">{ "A new node is inserted into this call." }</span> }
-            </>
+                <span class="hint">{ "A new node is inserted into this call." }</span>
+            }
         };
     }
     let Some((_, label)) = state.design().nodes.iter().find(|(own, _)| *own == name) else {
@@ -33,11 +33,14 @@ pub(super) fn actions(state: &Handle) -> Html {
     };
     let is_locked = |key: &str| lock::is_locked(&state.original, &format!("nodes.{name}{key}"));
     let (disabled, title) = (is_locked(""), is_locked("").then_some(lock::REASON));
+    let is_open = |path: String| !lock::is_locked(&state.original, &path);
+    let can_connect =
+        !is_locked("") || !is_locked(".handlers.any") || is_open(format!("workload.{name}.to"));
     let has_zones = !(is_locked(".zones") && is_locked(".zone"));
     html! {
         <>
             <InlineField key={name.clone()} label="Name" path={format!("nodes.{name}.label")} value={label.clone()} dispatch={dispatch.clone()} />
-            { connector(state, &name) }
+            if can_connect { { connector(state, &name) } }
             <button type="button" {disabled} {title} onclick={on_click(&dispatch, Edit::Duplicate(name.clone()))}>{ "Duplicate" }</button>
             <button type="button" {disabled} {title} onclick={remove}>{ "Remove" }</button>
             if has_zones { <ZonePicker design={state.design().clone()} node={name} {dispatch} /> }

@@ -32,7 +32,7 @@ pub(crate) fn ZonePicker(props: &ZonePickerProps) -> Html {
         node: props.node.clone(),
         scenario: props.design.text().to_owned(),
     }));
-    let (zones, field) = (&answer.value, use_node_ref());
+    let ((zones, refused), field) = (&*answer.value, use_node_ref());
     let add = {
         let (props, field) = (props.clone(), field.clone());
         move |event: SubmitEvent| {
@@ -44,15 +44,19 @@ pub(crate) fn ZonePicker(props: &ZonePickerProps) -> Html {
     html! {
         <form class="row" onsubmit={add}>
             <span class="hint" id="zones">{ "Zones" }</span>
-            <span class="palette" role="group" aria-labelledby="zones">{ for zones.all.iter().map(|zone| choice(props, zone)) }</span>
-            <input ref={field} key={zones.next.clone()} type="text" size="10" readonly={!answer.is_current} value={zones.next.clone()} aria-label="Name of the new zone, written as region/zone" />
-            <button type="submit" disabled={zones.all.is_empty()}>{ "Add zone" }</button>
+            <span class="palette" role="group" aria-labelledby="zones">{ for zones.all.iter().map(|zone| choice(props, zone, refused)) }</span>
+            if !refused.contains(&zones.next) {
+                <input ref={field} key={zones.next.clone()} type="text" size="10" readonly={!answer.is_current} value={zones.next.clone()} aria-label="Name of the new zone, written as region/zone" />
+                <button type="submit" disabled={zones.all.is_empty()}>{ "Add zone" }</button>
+            }
         </form>
     }
 }
 
-fn choice(props: &ZonePickerProps, (zone, is_there): &(String, bool)) -> Html {
+fn choice(props: &ZonePickerProps, (zone, is_there): &(String, bool), refused: &[String]) -> Html {
     let (props, name) = (props.clone(), zone.clone());
     let toggle = move |_: MouseEvent| props.send(name.clone());
-    html! { <button key={zone.clone()} type="button" aria-pressed={is_there.to_string()} onclick={toggle}>{ zone }</button> }
+    let disabled = refused.contains(zone);
+    let title = disabled.then_some("The challenge needs a replica in each zone that fails. To use another zone, add a replica.");
+    html! { <button key={zone.clone()} type="button" aria-pressed={is_there.to_string()} {disabled} {title} onclick={toggle}>{ zone }</button> }
 }

@@ -3,7 +3,7 @@
 use netsplit_analysis::experiment::mishaps;
 use netsplit_base::params::{Field, Issues, capital};
 use netsplit_model::scenario::{ControlState, Document, apply, differences, parameters};
-use netsplit_session::editor::{Zones, provenance};
+use netsplit_session::editor::{Edit, Zones, edit, provenance};
 use netsplit_session::session::{Documents, WantedLink};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -207,11 +207,25 @@ pub struct NodeZones {
 }
 
 impl Query for NodeZones {
-    type Answer = Zones;
+    /// The zones, and those of them that a challenge does not allow to toggle.
+    type Answer = (Zones, Vec<String>);
 
     fn answer(&self, documents: &Documents) -> Result<Self::Answer, Issues> {
         let document = documents.read(&self.scenario)?;
-        Ok(Zones::of(&document, &self.node).unwrap_or_default())
+        let zones = Zones::of(&document, &self.node).unwrap_or_default();
+        let is_refused = |zone: &&String| {
+            let (node, zone) = (self.node.clone(), (*zone).clone());
+            let edited = edit(&document, &Edit::Zone { node, zone });
+            !edited.is_ok_and(|edited| document.check_solution(&edited.document).is_ok())
+        };
+        let all = zones.all.iter().map(|(zone, _)| zone).chain([&zones.next]);
+        let is_challenge = document.challenge_seeds().is_some();
+        let refused = all
+            .filter(|_| is_challenge)
+            .filter(is_refused)
+            .cloned()
+            .collect();
+        Ok((zones, refused))
     }
 }
 
