@@ -59,7 +59,9 @@ impl<'a> Renderer<'a> {
             run,
             replay: Replay::new(Arc::clone(&run.plan), Arc::clone(&run.recording)),
             layout: match width.zip(height) {
-                Some(size) => crate::layout::fitted(&run.summary.topology, &positions, size).0,
+                Some(size) => {
+                    crate::layout::fitted::fitted(&run.summary.topology, &positions, size).0
+                }
                 None if scale(&down) > scale(&across) => down,
                 None => across,
             },

@@ -5,7 +5,9 @@ use netsplit_base::topology::Topology;
 use netsplit_model::figures::Figure;
 
 use crate::diagram::{self, Marks};
-use crate::layout::{self, Layout};
+use crate::layout::Layout;
+use crate::layout::fitted::fitted;
+pub use crate::layout::fitted::{CLOSER, compact_canvas, is_cramped};
 use crate::number::print;
 use crate::scene::Scene;
 
@@ -27,7 +29,7 @@ pub struct FittedDiagram {
 impl FittedDiagram {
     /// Lays out a topology for a box of `size` (width, height) pixels. `positions` are the centres of the nodes that the user has placed.
     pub fn new(topology: &Topology, positions: &[(String, [f64; 2])], size: (f64, f64)) -> Self {
-        let (layout, scale) = layout::fitted(topology, positions, size);
+        let (layout, scale) = fitted(topology, positions, size);
         Self { layout, scale }
     }
 

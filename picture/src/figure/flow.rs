@@ -112,7 +112,11 @@ pub(super) fn draw(
     for frame in &frames {
         frame.annotate(canvas, true);
     }
-    let wall = walls(canvas, &frames, area);
+    let mut wall = walls(canvas, &frames, area);
+    // Without neighbours on two sides, a wire that is cut names the partition.
+    let cut = drawing.wires.iter().zip(&tracks);
+    let cut = cut.filter(|(wire, _)| wire.label.ink == Ink::Bad);
+    wall.extend(cut.map(|(_, track)| track.at(0.5)));
     let fixed = canvas.taken.len();
     canvas.taken.extend(frames.iter().map(|frame| frame.rect));
     symbols::name_wall(canvas, &wall);

@@ -133,6 +133,12 @@ impl Places {
                 own.tray.width,
                 (height + 6.0).max(pitch).min(rect.height),
             );
+            // A full queue fills its tray.
+            let columns = own.queue.count.div_ceil(own.queue.rows);
+            let width = (f64::from(columns) * own.queue.pitch + 4.0)
+                .max(pitch)
+                .min(own.tray.width);
+            (own.tray.x, own.tray.width) = (own.tray.right() - width, width);
             own.queue.pitch = -own.queue.pitch;
         }
         own.slots = Grid::new(slots, row.places, pitch);

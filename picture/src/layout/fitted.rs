@@ -15,7 +15,28 @@ const MAX_SCALES: (f64, f64) = (1.3, 1.6);
 const MIN_WIDTH: f64 = 220.0;
 
 /// Positions are given for detailed nodes. Compact nodes stand this much closer.
-const CLOSER: f64 = 0.62;
+pub const CLOSER: f64 = 0.62;
+
+/// A canvas can be zoomed, so it keeps detailed nodes down to this scale.
+const MIN_CANVAS_SCALE: f64 = 0.7;
+
+/// True if a canvas of this size needs compact nodes for a system that would have detailed ones on a larger canvas.
+pub fn is_cramped(topology: &Topology, direction: Direction, size: (f64, f64)) -> bool {
+    topology.nodes.len() <= MAX_DETAILED_NODES && {
+        let layout = Layout::for_canvas(topology, direction, size, &[]);
+        (size.0 / layout.width).min(size.1 / layout.height) < MIN_CANVAS_SCALE
+    }
+}
+
+/// Like [`Layout::for_canvas`], with compact nodes.
+pub fn compact_canvas(
+    topology: &Topology,
+    direction: Direction,
+    size: (f64, f64),
+    positions: &[(String, [f64; 2])],
+) -> Layout {
+    Layout::with_nodes(topology, (direction, true), size, positions)
+}
 
 /// The layout that is largest in a box of `size` (width, height) pixels, and its scale there.
 pub(crate) fn fitted(

@@ -22,7 +22,7 @@
 mod align;
 mod canvas;
 mod compact;
-mod fitted;
+pub(crate) mod fitted;
 mod gaps;
 mod grid;
 #[cfg(test)]
@@ -45,7 +45,6 @@ use netsplit_base::topology::{RouteShape, Topology};
 use crate::curve::Curve;
 use crate::geometry::{Point, Rect};
 
-pub(crate) use fitted::fitted;
 pub(crate) use measure::{CELL, LINE, RADIUS, has_zones, only_zone};
 pub(crate) use ring::between;
 pub use tag::Tag;

@@ -50,25 +50,10 @@ impl Shown {
         shown
     }
 
-    /// The rows that contain a text. Each must be drawn in full, on a phone too.
+    /// The rows that contain a text.
     fn rows(&self, text: &str) -> Vec<&Lane> {
-        let rows: Vec<_> = self
-            .1
-            .lanes
-            .iter()
-            .filter(|lane| lane.text.contains(text))
-            .collect();
-        for (width, height) in [(340.0, 260.0), (700.0, 300.0)] {
-            let scene = figure::draw(&self.0, width, height);
-            let drawn = texts(&scene.elements);
-            for row in &rows {
-                assert!(
-                    drawn.iter().any(|(text, _)| *text == row.text),
-                    "{width}: {row:?}"
-                );
-            }
-        }
-        rows
+        let lanes = self.1.lanes.iter();
+        lanes.filter(|lane| lane.text.contains(text)).collect()
     }
 
     fn row(&self, text: &str) -> &Lane {
@@ -80,6 +65,38 @@ impl Shown {
 
 fn assert_near(found: f64, expected: f64) {
     assert!((found - expected).abs() < 1e-6, "{found}, not {expected}");
+}
+
+#[test]
+fn the_words_that_tell_the_story_are_drawn_on_a_phone_too() {
+    let labs: [(&str, &[&str]); 6] = [
+        (
+            "idempotency-keys",
+            &["timed out", "write committed", "same write committed again"],
+        ),
+        (
+            "serializable-transfer",
+            &["read savings = 100", "overwrites the other"],
+        ),
+        ("hedged-requests", &["cancelled", "hedge"]),
+        ("cpu-throttling", &["CPU throttled"]),
+        (
+            "shard-coordinator",
+            &["paused", "lease expired", "stale, write accepted"],
+        ),
+        ("outbox", &["write committed", "never published"]),
+    ];
+    for (lab, words) in labs {
+        let shown = Shown::opening(lab, &[], "");
+        for (width, height) in [(340.0, 260.0), (700.0, 300.0)] {
+            let scene = figure::draw(&shown.0, width, height);
+            let lines = texts(&scene.elements).into_iter().map(|own| own.0.trim());
+            let drawn = lines.collect::<Vec<_>>().join(" ");
+            for word in words {
+                assert!(drawn.contains(word), "{lab}, {width}: {word} in {drawn}");
+            }
+        }
+    }
 }
 
 #[test]

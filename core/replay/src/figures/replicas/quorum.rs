@@ -258,7 +258,7 @@ impl Index {
             );
         }
         drawing.callout = mark.ink.says(callout);
-        let text = format!("from {}", example.readers.len());
+        let text = format!("asks {}", example.readers.len());
         drawing.lanes[last as usize].bars = vec![
             Ink::Active
                 .says(text)

@@ -41,7 +41,11 @@ pub(super) fn of(trace: &RequestTrace) -> Drawing {
                     .says("CPU throttled")
                     .during(x(own.0), x(own.1))
             });
-            drawing.lanes[lane].bars.extend(stops);
+            let bars = &mut drawing.lanes[lane].bars;
+            for idle in bars.iter_mut().filter(|bar| bar.label.ink == Ink::Plain) {
+                idle.label.text.clear();
+            }
+            bars.extend(stops);
         } else if row.depth > 0 && reach - from < BRIEF && (row.target.is_none() || !is_actor(row))
         {
             // The loser of a hedge may still commit, but that is another story.

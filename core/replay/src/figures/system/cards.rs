@@ -67,6 +67,7 @@ pub(super) fn card(
     } else {
         own.process(seat.processes.start);
     }
+    own.fan_in();
     for (priority, finding) in own.findings {
         if priority > 2 && own.card.name.ink != Ink::Bad {
             own.card.name.ink = finding.ink;
@@ -106,6 +107,18 @@ impl Filler<'_> {
 
     pub(super) fn note(&mut self, ink: Ink, text: String) {
         self.card.notes.push(Label { ink, text });
+    }
+
+    /// Notes that requests call a node many times each.
+    fn fan_in(&mut self) {
+        let (shape, recording) = (&self.moment.plan.shape, self.moment.recording);
+        let routes = shape.topology.routes.iter().zip(&recording.routes);
+        let inbound = routes.filter(|(route, _)| route.to as usize == self.seat.node && !route.is_between_peers());
+        let calls: u64 = inbound.map(|(_, series)| series.originals).sum();
+        let each = calls / (recording.operations.len() as u64).max(1);
+        if each >= 10 && recording.sampled == 0 && self.seat.processes.len() > 1 {
+            self.note(Ink::Network, format!("avg {each} calls per request"));
+        }
     }
 
     fn client(&mut self) {
@@ -274,7 +287,7 @@ impl Filler<'_> {
         if !moment.condition(process).is_running() || life.status == Status::Absent {
             self.card.notes.clear();
             self.findings.truncate(usize::from(!predicate.is_empty()));
-            if self.system.killed.contains(&(life.since, process)) {
+            if self.system.was_killed(process, moment.at) {
                 self.note(Ink::Bad, "killed by liveness probe".to_owned());
                 self.find(6, Ink::Bad, "was killed by its liveness probe");
             }
@@ -341,8 +354,9 @@ impl Filler<'_> {
                 if !effect.is_empty() {
                     self.note(Ink::Bad, "rejecting".to_owned());
                     self.find(4, Ink::Bad, "rejects requests");
+                } else {
+                    self.note(Ink::Plain, format!("{} left", counted(left, "token")));
                 }
-                self.note(Ink::Plain, format!("{} left", counted(left, "token")));
             }
             GateState::Entries(entries) => {
                 if let [(_, left, state)] = &entries[..] {

@@ -16,7 +16,7 @@ use netsplit_base::time::Instant;
 use netsplit_engine::observer::Moment;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
-use netsplit_engine::vocabulary::{ConnectionChange, HealthChange, Observed};
+use netsplit_engine::vocabulary::{ConnectionChange, HealthChange, Observed, Status};
 
 use super::drawing::{Drawing, Ink, Label};
 use super::history::History;
@@ -150,6 +150,15 @@ impl System {
                 script::of(self, (plan, recording), *request, &attempts)
             })
             .collect();
+    }
+
+    /// True if a liveness probe has killed a process since it was last up.
+    fn was_killed(&self, process: u32, at: Instant) -> bool {
+        let mut lives = self.history.lives[process as usize].iter();
+        let up = lives.rfind(|life| life.since <= at && life.status == Status::Up);
+        let range = up.map_or(Instant::ZERO, |life| life.since)..=at;
+        let mut kills = self.killed.iter();
+        kills.any(|(when, own)| *own == process && range.contains(when))
     }
 
     /// The card of a process.

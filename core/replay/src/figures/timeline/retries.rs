@@ -1,6 +1,7 @@
 //! The attempts of the requests that are retrying when retries peak.
 
 use netsplit_base::time::Instant;
+use netsplit_base::topology::NodeShape;
 use netsplit_engine::observer::{Course, Moment};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
@@ -40,6 +41,10 @@ impl Retries {
         };
         if requests.is_empty() {
             own.drawing.callout = Ink::Good.says("No request is retried");
+            let nodes = plan.shape.topology.nodes.iter().zip(&plan.shape.traits);
+            let clients = nodes.filter(|(_, traits)| traits.sends).take(MAX_LANES);
+            let lane = |(node, _): (&NodeShape, _)| Lane::new(&node.name, &node.label);
+            own.drawing.lanes = clients.map(lane).collect();
             return own;
         }
         let x = |at| 0.01 + 0.96 * fraction(range.0, range.1, at);
