@@ -11,6 +11,7 @@ use netsplit_base::frame::Frame;
 use netsplit_base::topology::Topology;
 use netsplit_model::scenario::{POSITIONS, read_json};
 use netsplit_picture::diagram::{self, Marks};
+use netsplit_picture::internal::{CLOSER, compact_canvas, is_cramped};
 use netsplit_picture::layout::{Direction, Layout};
 use netsplit_session::editor::Edit;
 use yew::prelude::*;
@@ -91,9 +92,12 @@ fn Canvas(props: &CanvasProps) -> Html {
         .as_ref()
         .and_then(|selection| view.index_of(selection));
     let thaw = handlers.on(|own, _, (): &()| own.thaw());
-    use_effect_with((props.topology.nodes.len(), view.size), move |_| {
-        thaw.emit(());
-    });
+    use_effect_with(
+        (props.topology.nodes.len(), view.size, view.spacing),
+        move |_| {
+            thaw.emit(());
+        },
+    );
     let reveal = handlers.on(|own, view, node| own.reveal(view, *node));
     use_effect_with((selected, view.size), move |_| reveal.emit(selected));
     let drag = handlers.on(Interaction::drag);
@@ -127,19 +131,26 @@ fn Canvas(props: &CanvasProps) -> Html {
 #[hook]
 fn use_view(props: &CanvasProps, interaction: &Interaction) -> Rc<View> {
     let (element, size) = use_size();
-    let positions = interaction.dragged.as_ref().unwrap_or(&props.positions);
+    let direction = if size.0 < NARROW {
+        Direction::Down
+    } else {
+        Direction::Across
+    };
+    let is_compact = *use_memo((props.topology.clone(), size), |_| {
+        is_cramped(&props.topology, direction, size)
+    });
+    let spacing = if is_compact { CLOSER } else { 1.0 };
+    let positions = &interaction
+        .dragged
+        .clone()
+        .unwrap_or_else(|| view::scaled(props.positions.clone(), spacing));
     let layout = use_memo((props.topology.clone(), size, positions.clone()), |_| {
-        let direction = if size.0 < NARROW {
-            Direction::Down
+        let lay_out = if is_compact {
+            compact_canvas
         } else {
-            Direction::Across
+            Layout::for_canvas
         };
-        Shared::new(Layout::for_canvas(
-            &props.topology,
-            direction,
-            size,
-            positions,
-        ))
+        Shared::new(lay_out(&props.topology, direction, size, positions))
     });
     let bounds = view::bounds(&layout, props, positions);
     Rc::new(View {
@@ -150,6 +161,7 @@ fn use_view(props: &CanvasProps, interaction: &Interaction) -> Rc<View> {
         layout: (*layout).clone(),
         element,
         size,
+        spacing,
         bounds,
     })
 }

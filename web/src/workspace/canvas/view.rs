@@ -17,9 +17,18 @@ pub(super) struct View {
     pub element: NodeRef,
     pub size: (f64, f64),
     pub layout: Shared<Layout>,
+    /// The factor from the scenario's positions to diagram coordinates. It is below 1 for compact nodes on a small canvas.
+    pub spacing: f64,
     /// The area of the layout, in diagram coordinates.
     pub bounds: Rect,
     pub camera: Camera,
+}
+
+pub(super) fn scaled(mut positions: Positions, factor: f64) -> Positions {
+    for (_, centre) in &mut positions {
+        *centre = centre.map(|length| length * factor);
+    }
+    positions
 }
 
 /// The area of a layout in diagram coordinates. A layout starts at 0, so it is shifted against the positions.
@@ -61,7 +70,7 @@ impl View {
         };
         self.props.dispatch.dispatch(Action::Set {
             name: POSITIONS.to_owned(),
-            text: positions
+            text: scaled(positions, 1.0 / self.spacing)
                 .into_iter()
                 .map(rounded)
                 .collect::<Value>()
