@@ -4,7 +4,6 @@
 #![forbid(clippy::disallowed_methods, clippy::disallowed_types)]
 
 pub mod block;
-mod caveats;
 pub mod input;
 #[doc(hidden)]
 pub mod internal;

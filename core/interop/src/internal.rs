@@ -1,4 +1,4 @@
 //! Items that only other Netsplit crates need. They are no API, and any release may change them.
 
 pub use crate::config_import::merge::merge;
-pub use netsplit_formats::internal::run_case;
+pub use netsplit_formats::internal::{poster_name, run_case};

@@ -2,13 +2,17 @@
 
 use std::sync::Arc;
 
-use netsplit_base::params::{Issues, Path};
+use netsplit_base::params::{self, Issues, Path, unknown};
 use netsplit_base::summary::{Holds, ObjectiveResult, Summary};
+use netsplit_engine::observer::Facts;
 use netsplit_engine::plan::{Goal, Plan, RunLimits, check_type};
+use netsplit_engine::recording::{Level, Recording};
+use netsplit_model::internal::Caveats;
 use netsplit_model::runner;
 use netsplit_model::scenario::Document;
 use serde_json::{Value, json};
 
+use super::Variant;
 use super::keys::check_length;
 use super::text::Text;
 
@@ -18,12 +22,14 @@ use super::text::Text;
 pub struct Case {
     /// The number of the block's step that this case tests, starting at 1; `None` for the block's initial scenario.
     pub step: Option<usize>,
+    /// The name of the design that this case tests, if the block has `compare`.
+    pub design: Option<String>,
     /// The line on which the block or step starts.
     pub line: usize,
     /// The `expect` assertions to check on this case.
     pub expectations: Vec<Expectation>,
     /// Has an SLO for each statement, because some verdicts are computed only on request.
-    pub(crate) plan: Plan,
+    plan: Plan,
 }
 
 /// One assertion in a block's `expect` list: an SLO that must pass or, if prefixed with `not`, must fail.
@@ -36,21 +42,110 @@ pub struct Expectation {
     pub line: usize,
 }
 
+/// An entry of `expect`.
+struct Statement<'a> {
+    /// The design that it addresses; `None` for all.
+    design: Option<&'a str>,
+    text: &'a str,
+    path: Path,
+}
+
+/// Lists the statements of an `expect`: a statement, a list, or a map from design names to either.
+fn flatten<'a>(
+    value: &'a Value,
+    (design, path): (Option<&'a str>, Path),
+    variants: &[Variant],
+    out: &mut (Vec<Statement<'a>>, Issues),
+) {
+    let names = || variants.iter().map(|one| one.name.as_str());
+    match value {
+        Value::Null if design.is_none() => {}
+        Value::String(text) => {
+            // In quotes, `Name: statement` is a string to YAML.
+            let addressed = text
+                .rsplit_once(": ")
+                .filter(|(name, _)| design.is_none() && names().any(|one| one == *name));
+            let (design, text) =
+                addressed.map_or((design, text.as_str()), |(name, rest)| (Some(name), rest));
+            out.0.push(Statement { design, text, path });
+        }
+        Value::Array(items) => {
+            for (index, item) in items.iter().enumerate() {
+                flatten(
+                    item,
+                    (design, path.child(&index.to_string())),
+                    variants,
+                    out,
+                );
+            }
+        }
+        Value::Object(entries) if design.is_none() && !variants.is_empty() => {
+            for (name, own) in entries {
+                if names().any(|one| one == name) {
+                    flatten(own, (Some(name), path.child(name)), variants, out);
+                } else {
+                    out.1
+                        .add(&path.child(name), unknown("design", name, names()));
+                }
+            }
+        }
+        other => params::expected(
+            other,
+            "an SLO such as \"p99 <= 250ms\", or a list of them",
+            &path,
+            &mut out.1,
+        ),
+    }
+}
+
 impl Case {
-    /// Checks the statements of the block or step at `path`.
-    pub(super) fn new(
+    /// The cases of the block or step at `path`: one for each compared design, or else one.
+    pub(super) fn all(
+        document: &Document,
+        variants: &[Variant],
+        expect: &Value,
+        path: &Path,
+        text: &Text,
+    ) -> Result<Vec<Self>, Issues> {
+        let mut found = (Vec::new(), Issues::default());
+        flatten(expect, (None, path.child("expect")), variants, &mut found);
+        let statements = found.1.or(found.0)?;
+        check_length(statements.len(), &path.child("expect"))?;
+        if variants.is_empty() {
+            return Ok(vec![Self::new(
+                document.clone(),
+                None,
+                &statements,
+                path,
+                text,
+            )?]);
+        }
+        let case = |one: &Variant| {
+            Self::new(
+                one.apply(document)?,
+                Some(&one.name),
+                &statements,
+                path,
+                text,
+            )
+        };
+        variants.iter().map(case).collect()
+    }
+
+    fn new(
         mut document: Document,
-        statements: &[String],
+        design: Option<&str>,
+        statements: &[Statement<'_>],
         path: &Path,
         text: &Text,
     ) -> Result<Self, Issues> {
-        check_length(statements.len(), &path.child("expect"))?;
         let (scenario, catalogue) = (document.scenario()?, runner::catalogue());
         let (mut expectations, mut issues) = (Vec::new(), Issues::default());
-        for (index, statement) in statements.iter().enumerate() {
-            let path = path.child("expect").child(&index.to_string());
+        let applies = |one: &&Statement<'_>| one.design.is_none() || one.design == design;
+        for statement in statements.iter().filter(applies) {
+            let path = &statement.path;
             let expectation = Expectation {
-                text: statement.trim().to_owned(),
+                text: statement.text.trim().to_owned(),
                 line: text.position(path.as_str()).0,
             };
             let checked = Goal::parse(expectation.slo(), &catalogue).and_then(|goal| match goal {
@@ -61,7 +156,7 @@ impl Case {
             });
             match checked {
                 Ok(()) => expectations.push(expectation),
-                Err(problem) => issues.add(&path, problem),
+                Err(problem) => issues.add(path, problem),
             }
         }
         issues.or(())?;
@@ -71,6 +166,7 @@ impl Case {
         document.set("objectives", slos)?;
         Ok(Self {
             step: None,
+            design: design.map(str::to_owned),
             line: text.position(path.as_str()).0,
             expectations,
             plan: runner::plan(&document)?,
@@ -79,12 +175,29 @@ impl Case {
 
     /// Simulates this case with `seed`. Pass the returned summary to [`Expectation::check`].
     pub fn run(&self, seed: u32, limits: RunLimits) -> Summary {
-        let plan = Plan {
+        let (plan, recording) = self.record(seed, limits);
+        runner::judge(&plan, &recording)
+    }
+
+    fn record(&self, seed: u32, limits: RunLimits) -> (Arc<Plan>, Recording) {
+        let plan = Arc::new(Plan {
             limits,
             ..self.plan.clone()
-        };
-        runner::summarise_plan(&Arc::new(plan), seed)
+        });
+        let recording = runner::record(&plan, seed, Level::Totals);
+        (plan, recording)
     }
+}
+
+/// Like [`Case::run`], with the caveats of each expectation. An expectation that an SLO fails has none.
+pub fn run_case(case: &Case, seed: u32, limits: RunLimits) -> (Summary, Vec<Caveats>) {
+    let (plan, recording) = case.record(seed, limits);
+    let all = Caveats::of_slos(&Facts::new(&plan, &recording));
+    let caveats = case.expectations.iter().map(|own| {
+        let index = plan.goals.iter().position(|(want, _)| *want == own.text);
+        index.map(|index| all[index].clone()).unwrap_or_default()
+    });
+    (runner::judge(&plan, &recording), caveats.collect())
 }
 
 impl Expectation {

@@ -22,15 +22,23 @@ declare! {
         /// Settings, keyed by control name or parameter path.
         set: BTreeMap<String, Value> = BTreeMap::new();
         /// Statements about the run that the block opens with.
-        expect: Vec<String> = Vec::new();
+        expect: Value = Value::Null;
+        /// The designs of a race: settings on top of `set`, by name.
+        compare: Option<BTreeMap<String, BTreeMap<String, Value>>> = None;
         /// A list of steps, or a boolean that shows or hides the scenario's own.
         steps: Value = Value::Null;
         /// The accessible name.
         title: Option<String> = None;
-        /// The height in pixels.
+        /// The minimum height in pixels.
         height: Option<u32> = None, in 1.0..=10_000.0;
+        /// The maximum height in pixels.
+        max_height: Option<u32> = None, in 200.0..=10_000.0;
+        /// The parts to leave out.
+        hide: Vec<String> = Vec::new();
         /// The controls to show.
         controls: Option<Vec<String>> = None;
+        /// The controls to show, beside an inline scenario whose `controls` defines them.
+        sliders: Option<Vec<String>> = None;
         /// The metrics to show.
         tiles: Option<Vec<String>> = None;
         /// The seed.
@@ -72,7 +80,7 @@ declare! {
         /// The metrics and verdicts to highlight.
         shows: Vec<Shown> = Vec::new();
         /// Statements about the run of this step.
-        expect: Vec<String> = Vec::new();
+        expect: Value = Value::Null;
     }
 }
 
@@ -92,6 +100,10 @@ pub(super) fn read(value: Value) -> Result<(Keys, Source, Value), Issues> {
         let path = path.to_owned();
         Err(Issue { path, problem }.into())
     };
+    if keys.controls.is_some() && keys.sliders.is_some() {
+        let problem = "expected control names in `controls` or in `sliders`, found both";
+        return refuse("sliders", problem.into());
+    }
     let is_id = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
     let source = match (&keys.lab, &keys.src) {
         (Some(_), Some(_)) => return refuse("src", "expected `lab` or `src`, found both".into()),
@@ -140,12 +152,11 @@ pub(super) fn suggest(mut issues: Issues) -> Issues {
     issues
 }
 
-/// Accepts one expectation without a list, and options as attributes spell them: `a,b` for a list, 0 or 1 for a boolean.
+/// Accepts options as attributes spell them: `a,b` for a list, 0 or 1 for a boolean.
 fn expand_short_forms(keys: &mut Map<String, Value>) {
     for (key, value) in keys {
         *value = match (key.as_str(), value.take()) {
-            ("expect", one @ Value::String(_)) => vec![one].into(),
-            ("controls" | "tiles", Value::String(names)) => {
+            ("controls" | "sliders" | "tiles" | "hide", Value::String(names)) => {
                 let names = names.split(',').map(str::trim);
                 names.filter(|name| !name.is_empty()).collect()
             }
@@ -156,6 +167,12 @@ fn expand_short_forms(keys: &mut Map<String, Value>) {
 }
 
 impl Keys {
+    /// The key that lists the controls to show, and its list.
+    pub(super) fn listed_controls(&self) -> Option<(&'static str, &[String])> {
+        let sliders = self.sliders.as_deref().map(|names| ("sliders", names));
+        sliders.or(self.controls.as_deref().map(|names| ("controls", names)))
+    }
+
     /// The steps that the block lists, if it has a list.
     pub(super) fn listed_steps(&self) -> Result<Option<Vec<Step>>, Issues> {
         let (path, mut issues) = (Path::root().child("steps"), Issues::default());
@@ -200,6 +217,5 @@ fn canonical_step(step: &Value) -> Value {
             keys.insert(key.to_owned(), value);
         }
     }
-    expand_short_forms(&mut keys);
     keys.into()
 }

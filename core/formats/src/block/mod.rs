@@ -11,12 +11,15 @@
 //! assert!(resolved.link.address().starts_with("?lab=start&attempts=2"));
 //! ```
 
-mod expectation;
+pub(crate) mod expectation;
 mod keys;
+pub(crate) mod poster;
+mod race;
 mod resolve;
 #[cfg(test)]
 mod tests;
 mod text;
+pub(crate) mod write;
 
 use netsplit_base::params::{Issue, Issues};
 use netsplit_model::link::Link;
@@ -24,6 +27,7 @@ use serde_json::Value;
 
 pub use expectation::{Case, Expectation};
 use keys::Keys;
+pub use race::Variant;
 pub use text::BlockError;
 use text::Text;
 
@@ -59,9 +63,15 @@ pub struct Resolved {
     pub title: String,
     /// The requested height of the embedded simulation, in pixels.
     pub height: Option<u32>,
+    /// The height that the embedded simulation must not exceed, in pixels.
+    pub max_height: Option<u32>,
+    /// The parts that the embedded simulation leaves out: `title`, `timeline`, `verdict` or `sentence`.
+    pub hide: Vec<String>,
+    /// The designs that run side by side, in the order of `compare`. Empty if the block compares none.
+    pub variants: Vec<Variant>,
     /// The number of walkthrough steps that the embedded simulation shows.
     pub steps: usize,
-    /// The test cases: one for the block's initial scenario, then one for each step.
+    /// The test cases: one for the block's initial scenario, then one for each step. With `compare`, each design has its own.
     pub cases: Vec<Case>,
 }
 

@@ -1,30 +1,28 @@
 //! Applies a block to its scenario. Every issue gets the path of the block's key that caused it.
 
-use std::collections::BTreeMap;
-
 use netsplit_base::params::{Field, Issues, Path, unknown};
 use netsplit_base::time::Span;
 use netsplit_engine::plan::check_type;
 use netsplit_model::link::{DEFAULT_SEED, Link};
-use netsplit_model::scenario::{Document, Scenario, Shown, Try, changed, global_controls, located};
+use netsplit_model::scenario::{Document, Scenario, Shown, Try, change, global_controls, located};
 use netsplit_model::{figures, runner};
 use serde_json::Value;
 
 use super::keys::{self, Keys, Step};
-use super::{Block, Case, Resolved, Source};
+use super::race::{self, as_settings, check_shared};
+use super::{Block, Case, Resolved, Source, Variant};
 use crate::input;
+
+/// The parts of an embed that `hide` names.
+const PARTS: [&str; 4] = ["title", "timeline", "verdict", "sentence"];
 
 pub(super) fn resolve(block: &Block, source: &str) -> Result<Resolved, Issues> {
     let (keys, root) = (&block.keys, Path::root());
     let listed = keys.listed_steps()?;
     let original = load(block, source)?;
-    let mut document = with_settings(&original, &keys.set, &root)?;
+    let mut document = with_settings(&original, &as_settings(&keys.set), &root.child("set"))?;
     if let Some(steps) = &listed {
         document.set("story.tries", steps.iter().map(to_try).collect())?;
-        if keys.lab.is_some() {
-            // The lab's introduction would come before the first step.
-            document.set("story.claim", Value::Null)?;
-        }
         if keys.lab.is_some() {
             // The lab's introduction leads to its own steps, and quotes its default settings.
             document.set("question", Value::Null)?;
@@ -43,25 +41,33 @@ pub(super) fn resolve(block: &Block, source: &str) -> Result<Resolved, Issues> {
             "expected a scenario with `story.tries`, found none; list the steps here",
         );
     }
-    check_options(keys, &document, &mut issues)?;
+    let variants = race::variants(block, &document)?;
+    check_options(keys, &document, &variants, &mut issues)?;
     let opening = keys
         .step
         .and_then(|step| tries.get((step as usize).checked_sub(1)?));
     let opened = opening.map_or_else(
         || Ok(document.clone()),
-        |one| with_settings(&document, &one.set, &root.child("step")),
+        |one| {
+            with_settings(
+                &document,
+                &as_settings(&one.set),
+                &root.child("step").child("set"),
+            )
+        },
     );
-    let first = opened.and_then(|opened| Case::new(opened, &keys.expect, &root, &block.text));
+    let first =
+        opened.and_then(|opened| Case::all(&opened, &variants, &keys.expect, &root, &block.text));
     let others = steps.iter().enumerate().map(|(index, one)| {
         let expect = listed
             .as_ref()
-            .map_or(&[][..], |steps| &steps[index].expect);
-        step_case(block, &document, index, one, expect)
+            .map_or(&Value::Null, |steps| &steps[index].expect);
+        step_cases(block, &document, &variants, (index, one), expect)
     });
     let mut cases = Vec::new();
     for case in [first].into_iter().chain(others) {
         match case {
-            Ok(case) => cases.push(case),
+            Ok(own) => cases.extend(own),
             Err(own) => issues.0.extend(own.0.into_iter().take(issues.room())),
         }
     }
@@ -70,6 +76,9 @@ pub(super) fn resolve(block: &Block, source: &str) -> Result<Resolved, Issues> {
         link: link(keys, &original, document, !steps.is_empty())?,
         title: keys.title.as_ref().unwrap_or(&scenario.title).clone(),
         height: keys.height,
+        max_height: keys.max_height,
+        hide: keys.hide.clone(),
+        variants,
         steps: steps.len(),
         cases,
     })
@@ -94,19 +103,19 @@ fn load(block: &Block, source: &str) -> Result<Document, Issues> {
     })
 }
 
-/// Applies the `set` of the block or step at `path`.
-fn with_settings(
+/// Applies the settings at `path`.
+pub(super) fn with_settings(
     document: &Document,
-    set: &BTreeMap<String, Value>,
+    settings: &[(String, String)],
     path: &Path,
 ) -> Result<Document, Issues> {
-    let planned = |document: Document| runner::plan(&document).map(|_| document);
-    changed(document, set)
-        .and_then(planned)
+    let mut document = document.clone();
+    change(&mut document, settings)
+        .and_then(|()| runner::plan(&document))
+        .map(|_| document)
         .map_err(|mut issues| {
-            let path = path.child("set");
             for issue in &mut issues.0 {
-                if set.contains_key(&issue.path) {
+                if settings.iter().any(|(name, _)| *name == issue.path) {
                     issue.path = format!("{}.{}", path.as_str(), issue.path);
                 } else {
                     issue.problem = issue.to_string();
@@ -131,21 +140,24 @@ fn to_try(step: &Step) -> Value {
 }
 
 /// As on the page, a step's settings apply to the block's scenario, whichever steps came before.
-fn step_case(
+fn step_cases(
     block: &Block,
     document: &Document,
-    index: usize,
-    step: &Try,
-    expect: &[String],
-) -> Result<Case, Issues> {
+    variants: &[Variant],
+    (index, step): (usize, &Try),
+    expect: &Value,
+) -> Result<Vec<Case>, Issues> {
     let list = if block.keys.steps.is_null() {
         "story.tries"
     } else {
         "steps"
     };
     let path = Path::root().child(list).child(&index.to_string());
-    let document = with_settings(document, &step.set, &path)?;
+    let document = with_settings(document, &as_settings(&step.set), &path.child("set"))?;
     let (scenario, mut issues) = (document.scenario()?, Issues::default());
+    for name in step.set.keys() {
+        check_shared(variants, name, &path.child("set").child(name), &mut issues);
+    }
     check_time(step.at, &scenario, &path.child("at"), &mut issues);
     check_figure(step.figure.as_deref(), &document, &path, &mut issues)?;
     let verdicts = runner::catalogue().verdicts;
@@ -160,13 +172,20 @@ fn step_case(
         }
     }
     issues.or(())?;
-    let mut case = Case::new(document, expect, &path, &block.text)?;
-    case.step = Some(index + 1);
-    Ok(case)
+    let mut cases = Case::all(&document, variants, expect, &path, &block.text)?;
+    for case in &mut cases {
+        case.step = Some(index + 1);
+    }
+    Ok(cases)
 }
 
 /// Checks the options that name a part of the scenario. Opening the link checks the others.
-fn check_options(keys: &Keys, document: &Document, issues: &mut Issues) -> Result<(), Issues> {
+fn check_options(
+    keys: &Keys,
+    document: &Document,
+    variants: &[Variant],
+    issues: &mut Issues,
+) -> Result<(), Issues> {
     let (scenario, root) = (document.scenario()?, Path::root());
     for (key, time) in [("t", keys.t), ("from", keys.from), ("to", keys.to)] {
         check_time(time, &scenario, &root.child(key), issues);
@@ -182,13 +201,32 @@ fn check_options(keys: &Keys, document: &Document, issues: &mut Issues) -> Resul
     let known: Vec<_> = own
         .chain(global.iter().map(|state| state.name.as_str()))
         .collect();
-    for name in keys.controls.iter().flatten() {
+    let (key, names) = keys.listed_controls().unwrap_or_default();
+    for name in names {
         if !known.contains(&name.as_str()) {
             issues.add(
-                &root.child("controls"),
+                &root.child(key),
                 unknown("control", name, known.iter().copied()),
             );
         }
+        check_shared(variants, name, &root.child(key), issues);
+    }
+    for part in keys
+        .hide
+        .iter()
+        .filter(|part| !PARTS.contains(&part.as_str()))
+    {
+        issues.add(&root.child("hide"), unknown("part", part, PARTS));
+    }
+    if let Some((min, max)) = keys
+        .height
+        .zip(keys.max_height)
+        .filter(|(min, max)| min > max)
+    {
+        issues.add(
+            &root.child("max_height"),
+            format!("expected at least `height` ({min}), found {max}"),
+        );
     }
     check_figure(keys.figure.as_deref(), document, &root, issues)
 }
@@ -259,7 +297,10 @@ fn link(
     link.seed = keys.seed.unwrap_or(DEFAULT_SEED);
     link.at = keys.t.map(Span::as_secs);
     let options = [
-        ("controls", keys.controls.as_ref().map(|all| all.join(","))),
+        (
+            "controls",
+            keys.listed_controls().map(|(_, all)| all.join(",")),
+        ),
         ("tiles", keys.tiles.as_ref().map(|all| all.join(","))),
         ("from", keys.from.map(|time| time.to_string())),
         ("to", keys.to.map(|time| time.to_string())),

@@ -39,3 +39,95 @@ fn the_scenario_that_steps_start_from_has_the_settings_of_the_block() {
         assert_eq!(first.says == "Look.", keys.contains("Look."));
     }
 }
+
+#[test]
+fn designs_keep_their_order_and_get_their_own_statements() {
+    let block = resolve(
+        "lab: start
+compare:
+  Twice: { attempts: 2 }
+  v1.0: {}
+  Thrice: { calls.lb->app.retry.attempts: 3 }
+expect:
+  - p99 <= 9s
+  - Twice: [availability >= 99%]
+  - 'v1.0: not availability >= 99%'",
+    );
+    let found = block.cases.iter().map(|case| {
+        let texts = case.expectations.iter().map(|one| one.text.as_str());
+        format!(
+            "{}: {}",
+            case.design.as_ref().unwrap(),
+            texts.collect::<Vec<_>>().join(", ")
+        )
+    });
+    assert_eq!(
+        found.collect::<Vec<_>>(),
+        [
+            "Twice: p99 <= 9s, availability >= 99%",
+            "v1.0: p99 <= 9s, not availability >= 99%",
+            "Thrice: p99 <= 9s"
+        ]
+    );
+    assert!(block.variants[2].fixed.contains(&"attempts".to_owned()));
+}
+
+#[test]
+fn a_poster_name_ignores_only_layout() {
+    use poster::poster_name as name;
+    let plain = name("lab: start\nset:\n  attempts: 2", "a");
+    assert_eq!(
+        plain,
+        name(
+            "\u{feff}\r\n\tlab: start \r\n\r\n\tset:\r\n\t  attempts: 2\r\n",
+            "a\n"
+        )
+    );
+    assert_ne!(plain, name("lab: start\nset:\nattempts: 2", "a"));
+    assert_ne!(plain, name("lab: start\nset:\n  attempts: 2", "b"));
+}
+
+#[test]
+fn a_written_block_runs_the_design_of_its_link() {
+    let lab = Link::follow("?lab=start&attempts=2&rate=200/s&seed=7&controls=rate").unwrap();
+    let text = write::block_text(&lab);
+    assert_eq!(
+        text,
+        "lab: start\nset:\n  rate: 200/s\n  attempts: 2\nseed: 7\ncontrols: [rate]\n"
+    );
+    let mut crashed = lab.clone();
+    crashed
+        .document
+        .intervene(serde_json::json!({ "fault": "crash", "at": "2s", "target": "db" }));
+    let own = Link::to(lab.document.clone());
+    for (link, steps) in [(&lab, false), (&crashed, false), (&own, true)] {
+        let block = resolve(&write::block_text(link));
+        for path in ["nodes", "calls", "workload", "faults"] {
+            assert_eq!(
+                block.link.document.get(path),
+                link.document.get(path),
+                "{path}"
+            );
+        }
+        assert_eq!((block.link.seed, block.steps > 0), (link.seed, steps));
+    }
+    let race = resolve(&write::block_text(
+        &lab.clone().compared_with(&lab.original, 7),
+    ));
+    let sizes = race
+        .variants
+        .iter()
+        .map(|one| (one.name.as_str(), one.settings.len()));
+    assert_eq!(sizes.collect::<Vec<_>>(), [("A", 0), ("B", 2)]);
+}
+
+#[test]
+fn every_lab_can_be_written_as_an_own_design() {
+    for lab in presets::all() {
+        let text = write::block_text(&Link::to(lab.document()));
+        let block = Block::parse(&text).and_then(|block| block.resolve(""));
+        let block = block.unwrap_or_else(|errors| panic!("{}: {}", lab.id, errors[0]));
+        let (found, expected) = (block.link.document.scenario(), lab.document().scenario());
+        assert_eq!(found.unwrap(), expected.unwrap(), "{}", lab.id);
+    }
+}

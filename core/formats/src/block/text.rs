@@ -57,17 +57,24 @@ impl Text {
         position_of(&self.json, path).max((self.first_line, 1))
     }
 
-    /// The position of an issue. The keys of `set` may contain dots, so a path leads only to `set` itself.
-    fn issue_position(&self, path: &str) -> (usize, usize) {
-        let dotted = path.split_once("set.").filter(|(_, key)| key.contains('.'));
-        let Some((parent, key)) = dotted else {
-            return self.position(path);
-        };
+    /// Like [`Self::position`], for a key that may contain dots.
+    pub(super) fn key_position(&self, parent: &str, key: &str) -> (usize, usize) {
         let plain = key.replace('.', "_");
-        let json = self
-            .json
-            .replace(&format!("\"{key}\""), &format!("\"{plain}\""));
-        position_of(&json, &format!("{parent}set.{plain}")).max(self.position(path))
+        let [quoted, replacement] = [key, &plain].map(|key| Value::from(key).to_string());
+        let json = self.json.replace(&quoted, &replacement);
+        position_of(&json, &format!("{parent}.{plain}")).max(self.position(parent))
+    }
+
+    /// The position of an issue. The keys of `set` and of a compared design may contain dots.
+    fn issue_position(&self, path: &str) -> (usize, usize) {
+        let design = path
+            .strip_prefix("compare.")
+            .and_then(|rest| rest.find('.'));
+        let end = design.map(|at| at + "compare.".len());
+        match end.or(path.find("set.").map(|at| at + "set".len())) {
+            Some(end) => self.key_position(&path[..end], &path[end + 1..]),
+            None => self.position(path),
+        }
     }
 
     pub(super) fn locate(&self, issues: &Issues) -> Vec<BlockError> {
@@ -99,7 +106,7 @@ fn syntax_error(message: String, first_line: usize) -> BlockError {
 }
 
 /// Removes the indentation that all lines share. HTML is often indented with tabs, which YAML forbids.
-fn dedent(text: &str) -> String {
+pub(super) fn dedent(text: &str) -> String {
     let indentation = |line: &str| line.len() - line.trim_start_matches([' ', '\t']).len();
     let is_blank = |line: &str| indentation(line) == line.len();
     let filled = text.lines().filter(|line| !is_blank(line));

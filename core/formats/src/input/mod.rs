@@ -11,4 +11,5 @@ pub(crate) mod yaml;
 pub use decode::{Decoder, decode};
 pub use refusal::{Choice, Refusal};
 pub use scenario::{scenario, scenario_json};
+pub(crate) use source::print_map;
 pub use source::{locate_paths, print_source, update_source};

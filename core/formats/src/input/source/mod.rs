@@ -53,7 +53,12 @@ pub fn update_source(text: &str, after: &Document) -> Result<String, Refusal> {
 
 /// A scenario as compact YAML, with its keys in reading order.
 pub fn print_source(document: &Document) -> String {
-    Style::default().document(document.value())
+    print_map(document.value())
+}
+
+/// A map as compact YAML.
+pub(crate) fn print_map(map: &Value) -> String {
+    Style::default().document(map)
 }
 
 /// The value of a text, with its keys as written.

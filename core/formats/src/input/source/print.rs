@@ -12,7 +12,7 @@ const SECTIONS: &str = "$schema v id family title description duration warm_up c
     workload global faults objectives slos controls claims story provenance";
 
 /// The keys that identify a map, and therefore come first.
-const LEADING_KEYS: &str = "kind fault mode loop name label want work call target at for from to rate replicas timeout min least";
+const LEADING_KEYS: &str = "text kind fault mode loop name label want work call target at for from to rate replicas timeout min least";
 
 /// The position of a new value.
 pub(super) struct Place {

@@ -1,0 +1,102 @@
+//! The `compare` key: designs that run side by side.
+
+use std::collections::BTreeMap;
+
+use netsplit_base::params::{Issues, Path, shorten};
+use netsplit_base::sort;
+use netsplit_model::link::LONGEST_NAME;
+use netsplit_model::scenario::{Document, controls, global_controls};
+use serde_json::Value;
+
+use super::Block;
+use super::resolve::with_settings;
+
+/// One of the designs that a block compares.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct Variant {
+    /// The design's key in `compare`.
+    pub name: String,
+    /// The settings that apply last, after those of the block, of a step and of the reader. Each is a control name or parameter path,
+    /// and a value as `--set` takes it.
+    pub settings: Vec<(String, String)>,
+    /// The names of the settings and controls that this design overrides.
+    pub fixed: Vec<String>,
+}
+
+impl Variant {
+    /// Applies the settings. Issues get the path of the design in the block.
+    pub(super) fn apply(&self, document: &Document) -> Result<Document, Issues> {
+        let path = Path::root().child("compare").child(&self.name);
+        with_settings(document, &self.settings, &path)
+    }
+}
+
+/// The values of a `set` as text.
+pub(super) fn as_settings(set: &BTreeMap<String, Value>) -> Vec<(String, String)> {
+    let text = |value: &Value| {
+        value
+            .as_str()
+            .map_or_else(|| value.to_string(), str::to_owned)
+    };
+    set.iter()
+        .map(|(name, value)| (name.clone(), text(value)))
+        .collect()
+}
+
+/// The designs of a block whose settings give `document`, in the order in which they are written.
+pub(super) fn variants(block: &Block, document: &Document) -> Result<Vec<Variant>, Issues> {
+    let Some(compare) = &block.keys.compare else {
+        return Ok(Vec::new());
+    };
+    let (path, mut issues) = (Path::root().child("compare"), Issues::default());
+    if !(2..=4).contains(&compare.len()) {
+        issues.add(
+            &path,
+            format!("expected 2 to 4 designs, found {}", compare.len()),
+        );
+        return Err(issues);
+    }
+    let mut all = Vec::new();
+    for (name, set) in compare {
+        if name.trim().is_empty() || name.chars().count() > LONGEST_NAME {
+            let problem = format!(
+                "expected a name of 1 to {LONGEST_NAME} characters, found \"{}\"",
+                shorten(name)
+            );
+            issues.add(&path, problem);
+        }
+        let mut variant = Variant {
+            name: name.clone(),
+            settings: as_settings(set),
+            fixed: set.keys().cloned().collect(),
+        };
+        match variant.apply(document) {
+            Ok(own) => variant.fixed.extend(changed_controls(&own, document)),
+            Err(own) => issues.0.extend(own.0),
+        }
+        all.push(variant);
+    }
+    sort::by_key(&mut all, |one| {
+        block.text.key_position("compare", &one.name)
+    });
+    issues.or(all)
+}
+
+fn changed_controls(document: &Document, original: &Document) -> Vec<String> {
+    let mut all = controls(document, original);
+    all.extend(global_controls(document, original));
+    all.retain(netsplit_model::scenario::ControlState::is_changed);
+    all.into_iter().map(|control| control.name).collect()
+}
+
+/// Refuses a slider or a step's setting that a design would override.
+pub(super) fn check_shared(variants: &[Variant], name: &String, path: &Path, issues: &mut Issues) {
+    if let Some(variant) = variants.iter().find(|one| one.fixed.contains(name)) {
+        let design = &variant.name;
+        let problem = format!(
+            "expected a setting that all compared designs share, found `{name}`, which \"{design}\" sets"
+        );
+        issues.add(path, problem);
+    }
+}

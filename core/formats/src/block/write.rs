@@ -1,0 +1,145 @@
+//! Writes a link as a block.
+
+use netsplit_model::link::{DEFAULT_SEED, Link};
+use netsplit_model::scenario::Document;
+use serde_json::{Map, Value, json};
+
+use crate::input::print_map;
+
+/// The view settings that are also keys of a block.
+const OPTIONS: [&str; 10] = [
+    "t", "step", "figure", "view", "chart", "controls", "tiles", "theme", "autoplay", "height",
+];
+
+/// The YAML of a block that shows the run of `link`: a lab with its settings if that is enough, and otherwise the whole scenario.
+/// A baseline becomes a `compare`.
+pub fn block_text(link: &Link) -> String {
+    let lab = link
+        .lab
+        .as_ref()
+        .zip(settings(&link.original, &link.document));
+    let base = if lab.is_some() {
+        &link.original
+    } else {
+        &link.document
+    };
+    let baseline = link.baseline();
+    let pinned = baseline.as_ref().filter(|(_, seed)| *seed == link.seed);
+    let pinned = pinned.and_then(|(document, _)| settings(base, document));
+    let is_race = pinned.is_some();
+    let (mut text, mut own) = match &lab {
+        Some((id, set)) => (entry("lab", id.as_str()), set.clone()),
+        None => (scenario(link, !is_race), Map::new()),
+    };
+    if let Some(pinned) = pinned {
+        text += "compare:\n";
+        let names =
+            [("name-a", "A"), ("name-b", "B")].map(|(key, name)| link.shown(key).unwrap_or(name));
+        let names = if names[0] == names[1] {
+            ["A", "B"]
+        } else {
+            names
+        };
+        for (name, set) in names.into_iter().zip([pinned, std::mem::take(&mut own)]) {
+            text.extend(entry(name, set).lines().flat_map(|line| ["  ", line, "\n"]));
+        }
+    } else if baseline.is_some() {
+        text += "# The pinned run is left out: `compare` needs designs that differ only in settings, on one seed.\n";
+    }
+    if !own.is_empty() {
+        text += &entry("set", own);
+    }
+    if link.seed != DEFAULT_SEED {
+        text += &entry("seed", link.seed);
+    }
+    for (key, value) in OPTIONS
+        .iter()
+        .filter_map(|key| Some((*key, link.shown(key)?)))
+    {
+        let list = || {
+            value
+                .split(',')
+                .filter(|name| !name.is_empty())
+                .collect::<Value>()
+        };
+        text += &match key {
+            // A race shows the controls that its designs share.
+            "controls" if is_race => continue,
+            "controls" if lab.is_none() => entry("sliders", list()),
+            "controls" | "tiles" => entry(key, list()),
+            "autoplay" => entry(key, value == "1"),
+            _ => entry(key, scalar(value)),
+        };
+    }
+    text
+}
+
+fn entry(key: &str, value: impl Into<Value>) -> String {
+    print_map(&json!({ key: value.into() }))
+}
+
+/// A number or a boolean needs no quotes.
+fn scalar(text: &str) -> Value {
+    let integer = text
+        .parse::<u32>()
+        .ok()
+        .filter(|number| number.to_string() == text);
+    let flag = text.parse::<bool>().ok();
+    integer
+        .map(Value::from)
+        .or(flag.map(Value::from))
+        .unwrap_or_else(|| text.into())
+}
+
+/// The `set` that turns `base` into `document`, if there is one.
+fn settings(base: &Document, document: &Document) -> Option<Map<String, Value>> {
+    let link = Link {
+        lab: Some(String::new()),
+        original: base.clone(),
+        ..Link::to(document.clone())
+    };
+    let address = link.address();
+    let (query, fragment) = Link::parts(&address);
+    let mut set = Map::new();
+    for (name, value) in form_urlencoded::parse(query.as_bytes()) {
+        match &*name {
+            "lab" | "e" => {}
+            "x" => return None,
+            name => _ = set.insert(name.to_owned(), scalar(&value)),
+        }
+    }
+    fragment.is_empty().then_some(set)
+}
+
+/// The whole scenario, followed by its steps. The text of a lab is left out, because it describes the lab's own runs.
+fn scenario(link: &Link, has_steps: bool) -> String {
+    let mut keys = link
+        .document
+        .value()
+        .as_object()
+        .cloned()
+        .unwrap_or_default();
+    let mut story = keys
+        .remove("story")
+        .and_then(|story| story.as_object().cloned())
+        .unwrap_or_default();
+    if link.lab.is_some() {
+        keys.retain(|key, _| !["id", "family", "claims", "question"].contains(&key.as_str()));
+        story.retain(|key, _| {
+            ["figure", "tiles", "embed_controls", "opens_at"].contains(&key.as_str())
+        });
+    }
+    let tries = story.remove("tries").filter(|_| has_steps);
+    let mut steps = tries
+        .and_then(|tries| tries.as_array().cloned())
+        .unwrap_or_default();
+    for step in steps.iter_mut().filter_map(Value::as_object_mut) {
+        let text = step.remove("says").unwrap_or_default();
+        step.insert("text".to_owned(), text);
+    }
+    if !story.is_empty() {
+        keys.insert("story".to_owned(), story.into());
+    }
+    let steps = (!steps.is_empty()).then(|| entry("steps", steps));
+    print_map(&keys.into()) + &steps.unwrap_or_default()
+}
