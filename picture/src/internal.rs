@@ -9,6 +9,7 @@ use crate::layout::Layout;
 use crate::layout::fitted::fitted;
 pub use crate::layout::fitted::{CLOSER, compact_canvas, is_cramped};
 use crate::number::print;
+pub use crate::poster::Poster;
 use crate::scene::Scene;
 
 /// The names in a figure that have a colour, each with its CSS class, such as `("App 2", "f-text-bad")`. The class colours HTML text

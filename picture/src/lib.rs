@@ -58,6 +58,7 @@ mod waterfall;
 pub mod why;
 
 mod curve;
+mod poster;
 mod spans;
 mod steps;
 

@@ -11,6 +11,7 @@
 //! labs/<id>.svg         its figure, for embeds and the gallery; also <id>.narrow.svg
 //! labs/<id>.png         its link preview, in release builds
 //! labs/<id>/index.html  the page of a lab
+//! posters/<id>.svg      its moving poster; also <id>.narrow.svg
 //! labs.json             every lab and revision, which netsplit.js loads at import
 //! docs/                 the manual, rendered from docs/*.md
 //! ```
@@ -25,6 +26,7 @@ mod lab;
 mod manual;
 mod markup;
 mod page;
+mod posters;
 mod preview;
 #[cfg(feature = "preview-images")]
 mod preview_image;
@@ -97,6 +99,7 @@ fn write_labs(folder: &Path, template: &Path, site: &SiteUrl) -> Result<(), Stri
     let index = folder.join("index.html");
     let template = read(template)?;
     save(&index, page::first(&template, &labs[0], site)?)?;
+    posters::write(&folder.join("posters"), labs)?;
     let bundle = folder.join("labs.json");
     let folder = folder.join("labs");
     let entry = |lab: &Lab| {

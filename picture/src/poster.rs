@@ -1,0 +1,269 @@
+//! Posters: the opening scene of a block as an SVG animation, which a page shows until the engine runs.
+
+use std::fmt::Write as _;
+
+use netsplit_base::params::{Issue, Issues};
+use netsplit_base::time::Span;
+use netsplit_formats::block::Resolved;
+use netsplit_model::figures::{self, DIAGRAM};
+use netsplit_model::internal::question;
+use netsplit_model::link::Link;
+use netsplit_model::runner::{self, Run};
+use netsplit_model::scenario::{Document, Scenario, Shown, Try, change, changed};
+use netsplit_session::internal::{default_metrics, scene_range};
+use netsplit_session::session::{Opened, SpeedProfile};
+
+use crate::export::{Renderer, scale_to_fit};
+use crate::geometry::Point;
+use crate::lettering::Face;
+use crate::scene::{Anchor, Element, Scene};
+use crate::svg;
+
+/// Six seconds of animation.
+const FRAMES: usize = 48;
+
+/// Sizes in pixels. A race has a narrow panel for each design.
+const WIDE: (f64, f64) = (680.0, 300.0);
+const NARROW: (f64, f64) = (340.0, 260.0);
+const CAPTION_HEIGHT: f64 = 28.0;
+
+/// The largest factor by which a small diagram is enlarged.
+const MAX_SCALE: f64 = 1.15;
+
+/// The runs that a block opens with, and the times to draw.
+pub struct Poster {
+    panels: Vec<Panel>,
+    instants: Vec<f64>,
+    /// The index of the instant that is shown without motion.
+    still: usize,
+    has_captions: bool,
+}
+
+struct Panel {
+    name: String,
+    /// The headline metric with its value.
+    number: String,
+    document: Document,
+    run: Run,
+    subject: Subject,
+}
+
+enum Subject {
+    Figure(String),
+    Chart(String),
+}
+
+impl Poster {
+    /// Runs each design of a block, as the embed does when it opens.
+    ///
+    /// # Errors
+    /// If a design cannot be planned.
+    pub fn of(block: &Resolved) -> Result<Self, Issues> {
+        let link = &block.link;
+        let scenario = link.document.scenario()?;
+        let step = opening_step(block, &scenario);
+        let document = match step {
+            Some(step) => changed(&link.document, &step.set)?,
+            None => link.document.clone(),
+        };
+        let mut panels = Vec::new();
+        for variant in &block.variants {
+            let mut own = document.clone();
+            change(&mut own, &variant.settings)?;
+            panels.push(Panel::new(&variant.name, own, link, step)?);
+        }
+        if panels.is_empty() {
+            panels.push(Panel::new("", document.clone(), link, step)?);
+        }
+        let design = Opened::of(&Link::to(document))?.first.0;
+        let key = step.and_then(|step| step.at);
+        let key = key.map_or_else(|| scenario.first_moment(), Span::as_secs);
+        let (from, to) = link.window().unwrap_or_else(|| scene_range(&design, key));
+        let to = to.min(design.outline.duration);
+        let plays = link
+            .shown("autoplay")
+            .map_or(link.at.is_none(), |on| on == "1");
+        let instants = if plays && from < to {
+            SpeedProfile::of(&design.outline).instants((from, to), FRAMES)
+        } else {
+            vec![link.at.unwrap_or(key.max(from).min(to))]
+        };
+        Ok(Self {
+            panels,
+            still: instants
+                .partition_point(|at| *at < key)
+                .min(instants.len() - 1),
+            instants,
+            has_captions: true,
+        })
+    }
+
+    /// Leaves out the names and numbers above the figures.
+    #[must_use]
+    pub fn without_captions(mut self) -> Self {
+        self.has_captions = false;
+        self
+    }
+
+    /// The poster for a text column and for a phone, each with the end of its file name. With `#still` in its address, it
+    /// does not move.
+    ///
+    /// # Errors
+    /// If a run was truncated, or lacks the block's chart.
+    pub fn files(&self) -> Result<[(&'static str, String); 2], Issue> {
+        let wide = match self.panels.len() {
+            1 => self.draw(WIDE, 1),
+            _ => self.draw(NARROW, 2),
+        };
+        Ok([(".svg", wide?), (".narrow.svg", self.draw(NARROW, 1)?)])
+    }
+
+    fn draw(&self, size: (f64, f64), columns: usize) -> Result<String, Issue> {
+        let has_captions = self.has_captions
+            && self
+                .panels
+                .iter()
+                .any(|one| one.name.len() + one.number.len() > 0);
+        let top = if has_captions { CAPTION_HEIGHT } else { 0.0 };
+        let rows = self.panels.len().div_ceil(columns);
+        let (width, height) = (size.0 * columns as f64, (top + size.1) * rows as f64);
+        let mut out = format!(
+            "<svg xmlns=\"http://www.w3.org/2000/svg\" id=\"still\" width=\"{width}\" height=\"{height}\" viewBox=\"0 0 {width} {height}\">\
+             <style>#still:target * {{ animation: none }}</style>\
+             <rect class=\"p-ground\" width=\"{width}\" height=\"{height}\"/>\n"
+        );
+        let mut place = |(x, y): (f64, f64), svg: &str| {
+            let _ = writeln!(out, "<g transform=\"translate({x:.1} {y:.1})\">{svg}</g>");
+        };
+        for (index, panel) in self.panels.iter().enumerate() {
+            let (x, y) = (
+                size.0 * (index % columns) as f64,
+                (top + size.1) * (index / columns) as f64,
+            );
+            if has_captions {
+                place((x, y), &svg::to_text(&panel.caption(size.0)));
+            }
+            let frames = panel.frames(size, &self.instants)?;
+            let Scene { width, height, .. } = frames[self.still];
+            let scale = scale_to_fit((width, height), Some(size.0), Some(size.1)).min(MAX_SCALE);
+            let corner = (
+                x + (size.0 - width * scale) / 2.0,
+                y + top + (size.1 - height * scale) / 2.0,
+            );
+            place(corner, &svg::file(&frames, self.still, None, scale));
+        }
+        Ok(out + "</svg>\n")
+    }
+}
+
+/// The step that the block names, or else the first if no introduction comes before it.
+fn opening_step<'a>(block: &Resolved, scenario: &'a Scenario) -> Option<&'a Try> {
+    let has_introduction =
+        !scenario.story.claim.is_empty() || !question(&block.link.document).is_empty();
+    let named = block
+        .link
+        .shown("step")
+        .and_then(|step| step.parse::<usize>().ok());
+    let number = named.or((block.steps > 0 && !has_introduction).then_some(1))?;
+    scenario.story.tries.0.get(number.checked_sub(1)?)
+}
+
+impl Panel {
+    fn new(
+        name: &str,
+        document: Document,
+        link: &Link,
+        step: Option<&Try>,
+    ) -> Result<Self, Issues> {
+        let (scenario, run) = (document.scenario()?, runner::run(&document, link.seed)?);
+        let summary = &run.summary;
+        let metric = if let Some(ids) = link.shown("tiles") {
+            ids.split(',').find_map(|id| summary.metric(id))
+        } else {
+            let shown = step.iter().flat_map(|step| &step.shows);
+            let shown = shown.filter_map(|shown| match shown {
+                Shown::Metric(id) => Some(id),
+                _ => None,
+            });
+            let preferred: Vec<_> = shown.chain(&scenario.story.tiles).cloned().collect();
+            default_metrics(summary, &preferred).first().copied()
+        };
+        let number =
+            metric.and_then(|one| Some(format!("{} {}", one.name, one.unit.print(one.value?))));
+        let figure = step
+            .and_then(|step| step.figure.as_deref())
+            .or(link.shown("figure"));
+        let subject = match link.shown("view") {
+            Some("charts") => {
+                let first = summary.charts.first().map(|chart| chart.id.as_str());
+                Subject::Chart(link.shown("chart").or(first).unwrap_or_default().to_owned())
+            }
+            Some("diagram") if figure.is_none() => Subject::Figure(DIAGRAM.to_owned()),
+            _ => Subject::Figure(offered(figure.unwrap_or(&scenario.story.figure), &run)),
+        };
+        Ok(Self {
+            name: name.to_owned(),
+            number: number.unwrap_or_default(),
+            document,
+            run,
+            subject,
+        })
+    }
+
+    fn frames(&self, size: (f64, f64), instants: &[f64]) -> Result<Vec<Scene>, Issue> {
+        let renderer = Renderer::new(&self.document, &self.run, Some(size.0), Some(size.1))?;
+        let frame = |at: &f64| match &self.subject {
+            Subject::Figure(id) => renderer.figure(id, *at),
+            Subject::Chart(id) => renderer.chart(id, Some(*at)),
+        };
+        instants.iter().map(frame).collect()
+    }
+
+    /// The name on the left and the number on the right.
+    fn caption(&self, width: f64) -> Scene {
+        const MARGIN: f64 = 12.0;
+        let mut scene = Scene::new("", width, CAPTION_HEIGHT);
+        let at = |x| Point::new(x, CAPTION_HEIGHT / 2.0);
+        if self.name.is_empty() {
+            scene.push(Element::words(
+                "",
+                Face::Title,
+                at(MARGIN),
+                Anchor::Start,
+                &self.number,
+            ));
+        } else {
+            let number = Face::Detail.fit(&self.number, width * 0.6);
+            let name = Face::Title.fit(
+                &self.name,
+                width - 3.0 * MARGIN - Face::Detail.width(&number),
+            );
+            scene.push(Element::words(
+                "",
+                Face::Title,
+                at(MARGIN),
+                Anchor::Start,
+                name,
+            ));
+            scene.push(Element::words(
+                "",
+                Face::Detail,
+                at(width - MARGIN),
+                Anchor::End,
+                number,
+            ));
+        }
+        scene
+    }
+}
+
+/// As on the page, the most specific figure stands in for one that the design lacks.
+fn offered(wanted: &str, run: &Run) -> String {
+    let names = figures::names(&run.plan);
+    let found = names
+        .iter()
+        .find(|name| name.matches(wanted))
+        .or(names.first());
+    let found = found.filter(|_| wanted != DIAGRAM);
+    found.map_or(DIAGRAM, |name| &name.id).to_owned()
+}
