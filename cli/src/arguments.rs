@@ -282,7 +282,7 @@ In a block, each `expect` must hold on every seed. Results and errors start with
 
 Exit codes: 0 if all claims passed, 1 if a claim failed or is inconclusive, 2 if the input is invalid.")]
 pub(crate) struct Claims {
-    /// A lab, a file, a link or - for standard input; or Markdown files (.md, .markdown, .mdx, .qmd). Defaults to all labs.
+    /// A lab, a file, a link or - for standard input; or documents (.md, .markdown, .mdx, .qmd, .html). Defaults to all labs.
     #[arg(value_name = "LAB")]
     pub(crate) sources: Vec<String>,
     /// Tests seeds 1 to N. Defaults to each claim's own seed count. A block starts at its own `seed`, and defaults to 5 seeds.

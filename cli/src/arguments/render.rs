@@ -12,17 +12,24 @@ use super::Selection;
 #[command(after_help = "\
 The SVG needs no script, font or other file. A link's figure, chart, step, times and theme apply unless a flag overrides them.
 
+For Markdown files, it writes a poster of each block into the runtime folder that --output names. A page shows the poster while the
+engine loads, and in print.
+
 Examples:
   netsplit render mine.json > design.svg
   netsplit render start --figure diagram --at 15s -o crash.svg
   netsplit render start --set attempts=2 --chart latency -o latency.svg
   netsplit render raft-election --animate --from 4s --to 6s -o election.svg
+  netsplit render docs/*.md -o docs/netsplit
 
 Exit codes: 0 if the picture was written, 2 if the input is invalid, 3 if the run was truncated.")]
 pub(crate) struct Render {
     /// The scenario.
     #[command(flatten)]
     pub(crate) selection: Selection,
+    /// Further Markdown files, if the first argument is one.
+    #[arg(value_name = "MARKDOWN")]
+    pub(crate) documents: Vec<String>,
     /// Draws a figure, such as "queue:app", or "diagram" for the architecture. Defaults to the figure that the page opens with.
     #[arg(long, value_name = "ID")]
     pub(crate) figure: Option<String>,
@@ -60,9 +67,30 @@ pub(crate) struct Render {
     /// The height in pixels. Defaults to 380, or to the diagram's own height.
     #[arg(long, value_name = "N", value_parser = pixels::<250>, allow_negative_numbers = true)]
     pub(crate) height: Option<f64>,
-    /// Writes to a file instead of standard output.
+    /// Writes to a file instead of standard output. For Markdown files: the runtime folder.
     #[arg(long, short, value_name = "FILE")]
     pub(crate) output: Option<PathBuf>,
+}
+
+impl Render {
+    /// The first flag that was given and applies only to a single picture.
+    pub(crate) fn picture_flag(&self) -> Option<&'static str> {
+        let flags = [
+            ("--set", !self.selection.set.is_empty()),
+            ("--seed", self.selection.seed.is_some()),
+            ("--figure", self.figure.is_some()),
+            ("--chart", self.chart.is_some()),
+            ("--at", self.at.is_some()),
+            ("--from", self.from.is_some()),
+            ("--to", self.to.is_some()),
+            ("--theme", self.theme.is_some()),
+            ("--width", self.width.is_some()),
+            ("--height", self.height.is_some()),
+        ];
+        flags
+            .into_iter()
+            .find_map(|(flag, is_given)| is_given.then_some(flag))
+    }
 }
 
 fn pixels<const MIN: u32>(text: &str) -> Result<f64, String> {

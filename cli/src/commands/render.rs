@@ -1,5 +1,7 @@
 //! `render`: draws the diagram, a figure or a chart as SVG.
 
+mod posters;
+
 use netsplit_core::experiment::Run;
 use netsplit_core::figures::{self, DIAGRAM};
 use netsplit_core::internal::opening_figure;
@@ -40,6 +42,9 @@ struct Times {
 /// # Errors
 /// The problems of the scenario or of a flag, or if the file cannot be written.
 pub(super) fn render(asked: &Render) -> Result<Holds, Issues> {
+    if !asked.documents.is_empty() || posters::is_document(&asked.selection.source) {
+        return posters::write(asked);
+    }
     let file = asked
         .output
         .as_deref()

@@ -93,6 +93,30 @@ fn blocks_are_found_in_every_container() {
         (":::{code-block} netsplit\nSRC\n:::\nText", 2),
         ("Text\n\n````{note}\n```netsplit\nSRC\n```\n````", 5),
         (":::tip\n```netsplit\nSRC\n```\n:::", 3),
+        ("```{ #id .netsplit }\nSRC\n```", 2),
+        (
+            "```{code-block} netsplit\n---\ncaption: A\n---\nSRC\n```",
+            5,
+        ),
+        ("- :::{code-block} netsplit\n  SRC\n  :::", 2),
+        ("> :::{code-block} netsplit\n> SRC\n> :::", 2),
+        ("Term\n:   ```netsplit\n    SRC\n    ```", 3),
+        ("<details>\n```netsplit\nSRC\n```", 3),
+        (
+            "{{< highlight netsplit \"linenos=table\" >}}\nSRC\n{{< /highlight >}}",
+            2,
+        ),
+        ("{% highlight netsplit %}\nSRC\n{% endhighlight %}", 2),
+        (
+            "<netsplit-lab id=a>\n  <script type=\"text/yaml\">\n    SRC\n\n  </script>\n</netsplit-lab>",
+            3,
+        ),
+        ("Text <netsplit-lab>\nSRC\n</netsplit-lab>", 2),
+        ("<netsplit-lab source=\"\nSRC\"></netsplit-lab>", 2),
+        (
+            "```{raw} html\n<netsplit-lab><pre>\nSRC</pre></netsplit-lab>\n```",
+            3,
+        ),
     ] {
         let said = claims("post-fences", post, &["--json"]);
         assert_eq!(
@@ -110,7 +134,8 @@ fn quoted_blocks_do_not_run_and_doubtful_ones_are_reported() {
         ("<!--\n```netsplit\nSRC\n```\n-->", false),
         ("```netsplit-output\nSRC\n```", false),
         ("\n    ```netsplit\n    SRC\n    ```", true),
-        ("<details>\n```netsplit\nSRC\n```", true),
+        ("Use `<netsplit-lab>`. We expect: nothing.", false),
+        ("```yaml\nSRC\nexpect: [a]\n```", false),
     ] {
         let said = claims("post-quoted", post, &[]);
         assert!(said.code == 2 && said.err.contains("found none"), "{post}");
@@ -138,6 +163,24 @@ fn errors_have_the_line_in_the_file() {
         ("SRC\nexpect:\n- conservation\n- p99 < 1s", 7, "<= or >="),
         ("SRC\nsteps:\n- text: A\n  at: 9s", 7, "(3s), found 9s"),
         ("SRC\nsteps:\n- text: A\n  figure: diagam", 7, "`diagram`?"),
+        ("SRC\ncompare: { A: {} }", 5, "2 to 4 designs, found 1"),
+        (
+            "SRC\ncompare:\n  A: {}\n  B:\n    global.loss: lots",
+            8,
+            "lots",
+        ),
+        (
+            "SRC\ncompare: { A: {}, B: {} }\nexpect:\n  C: recovers",
+            7,
+            "design",
+        ),
+        (
+            "SRC\ncompare: { A: {}, B: { replicas: 3 } }\ncontrols: [replicas]",
+            6,
+            "which \"B\" sets",
+        ),
+        ("SRC\nhide: [titel]", 5, "did you mean `title`?"),
+        ("SRC\nheight: 500\nmax_height: 400", 6, "at least `height`"),
         ("SRC\nsteps: true", 5, "found none"),
         ("SRC\nstep: 2", 5, "found \"2\""),
         ("SRC\ntheme: pink", 5, "auto, light, dark"),
@@ -180,4 +223,102 @@ fn several_documents_are_checked_together() {
         said.err
     );
     assert_eq!(claims("post-several", &post, &["start"]).code, 2);
+}
+
+#[test]
+fn a_lookalike_with_an_expectation_is_inconclusive_unless_it_is_an_example() {
+    for form in [
+        "    ```netsplit\n    SRC\n    expect: [p50 <= 1ms]\n    ```",
+        "<pre><code class=\"language-netsplit\">SRC\nexpect: [p50 &lt;= 1ms]</code></pre>",
+        "<netsplit-lab seed=\"2\">\nSRC\nexpect: [p50 <= 1ms]\n</netsplit-lab>",
+        "<netsplit-lab source={`SRC\nexpect: [p50 <= 1ms]`} />",
+        "<netsplit-lab src=\"/blocks/a.yaml\"></netsplit-lab>",
+        "<Code lang=\"netsplit\" code='{\"lab\": \"start\", \"expect\": []}' />",
+        "    lab: start\n    expect: [p50 <= 1ms]",
+        ".. code-block:: netsplit\n\n   SRC\n   expect: [p50 <= 1ms]",
+    ] {
+        let post = |mark| format!("```netsplit\nSRC\n```\n\n{mark}\n\n{form}\n");
+        let said = claims("post-net", &post("Text"), &["--json"]);
+        let found = (said.code, column(&said, "line"), column(&said, "outcome"));
+        assert_eq!(
+            found,
+            (1, json!([2, 7]), json!(["yes", "undecided"])),
+            "{form}"
+        );
+        let said = claims("post-net", &post("<!-- netsplit: example -->"), &[]);
+        assert_eq!(said.code, 0, "{form}");
+    }
+}
+
+#[test]
+fn mdx_has_no_indented_code_and_its_own_comments() {
+    let block = "```netsplit\n    lab: start\n    expect: p50 <= 1ms\n    ```";
+    let post = format!(
+        ":::tip\n    {block}\n:::\n\n{{/*\n{}\n*/}}\n",
+        block.replace("    ", "")
+    );
+    let said = netsplit(&[
+        "claims",
+        &file("post.mdx", post.as_bytes()),
+        "--seeds",
+        "1",
+        "--json",
+    ]);
+    assert_eq!(
+        (column(&said, "line"), column(&said, "outcome")),
+        (json!([4]), json!(["no"]))
+    );
+}
+
+const RACE: &str = "```netsplit
+SRC
+compare:
+  Near: {}
+  Far: { global.latency: 200ms }
+expect:
+  Near: p50 <= 100ms
+  Far: [p50 >= 400ms, p50 <= 100ms]
+steps:
+  - { text: Less load., set: { global.load: 0.5 }, expect: p50 <= 100ms }
+```";
+
+#[test]
+fn an_expectation_addresses_one_design_or_all() {
+    let said = claims("post-race", RACE, &["--json", "--seeds", "1"]);
+    assert_eq!(
+        column(&said, "design"),
+        json!(["Near", "Far", "Far", "Near", "Far"])
+    );
+    assert_eq!(column(&said, "line"), json!([7, 8, 8, 10, 10]));
+    assert_eq!(
+        column(&said, "holds"),
+        json!([true, true, false, true, false])
+    );
+}
+
+#[test]
+fn render_writes_a_poster_whose_name_changes_with_the_run() {
+    let design = file("post-poster.json", scenario().to_string().as_bytes());
+    let folder = std::path::Path::new(&design).with_file_name("post-poster");
+    let _ = std::fs::remove_dir_all(&folder);
+    let text = RACE
+        .replace("SRC", "src: post-poster.json\nsteps: false\ntiles: p50")
+        .replace("steps:\n  - ", "# ");
+    let post = file("post-poster.md", text.as_bytes());
+    let render = |flags: &[&str]| {
+        netsplit(&[&["render", &post, "-o", folder.to_str().unwrap()], flags].concat())
+    };
+    let read = |name: &str| std::fs::read_to_string(folder.join("posters").join(name)).unwrap();
+    let names = || serde_json::from_str::<Vec<String>>(&read("index.json")).unwrap();
+    assert_eq!(render(&[]).code, 0);
+    let poster = read(&format!("{}.narrow.svg", names()[0]));
+    let far = netsplit(&["run", &design, "--set", "global.latency=200ms", "--json"]).json();
+    let p50 = netsplit_core::unit::Unit::Seconds.print(far["summary"]["p50"].as_f64().unwrap());
+    for part in [">Near<", ">Far<", &p50, "@keyframes"] {
+        assert!(poster.contains(part), "{part}");
+    }
+    file("post-poster.json", format!("{:#}", scenario()).as_bytes());
+    assert_eq!((render(&[]).code, names().len()), (0, 2));
+    assert_eq!(render(&["--seed", "2"]).code, 2);
+    assert_eq!(render(&["--max-events", "100"]).code, 3);
 }

@@ -1,11 +1,8 @@
 //! Runs the `netsplit` blocks of Markdown files and checks their expectations.
 
-use std::path::Path;
-
-use netsplit_core::block::{Block, BlockError, Case, Resolved, Source};
+use netsplit_core::block::{Case, Resolved};
 use netsplit_core::internal::{Caveats, pooled_warnings, run_case};
-use netsplit_core::params::{Issue, Issues, unknown};
-use netsplit_core::presets;
+use netsplit_core::params::{Issues, unknown};
 use netsplit_core::scenario::RunLimits;
 use netsplit_core::summary::{Holds, ObjectiveResult, Summary};
 use rayon::prelude::*;
@@ -13,10 +10,9 @@ use serde::Serialize;
 
 use super::{outcome_word, warning_lines};
 use crate::arguments::{Claims, run_limits};
-use crate::markdown::Fences;
 use crate::progress::Progress;
 use crate::report::counted;
-use crate::{output, source};
+use crate::{markdown, output};
 
 /// The number of seeds without `--seeds`.
 const SEEDS: u32 = 5;
@@ -27,6 +23,8 @@ struct Checked<'a> {
     file: &'a str,
     line: usize,
     step: Option<usize>,
+    /// The name of the design, if the block compares several.
+    design: Option<&'a str>,
     says: String,
     holds: bool,
     outcome: Holds,
@@ -45,19 +43,28 @@ struct Checked<'a> {
 /// # Errors
 /// The errors of all blocks, before any of them runs.
 pub(super) fn check(claims: &Claims) -> Result<bool, Issues> {
-    let blocks = read_all(&claims.sources)?;
+    let markdown::Document { blocks, unchecked } = &markdown::load(&claims.sources)?;
     let seeds = claims.seeds.unwrap_or(SEEDS);
-    let cases = blocks
-        .iter()
-        .flat_map(|(file, block)| block.cases.iter().map(move |case| (*file, block, case)));
+    let cases = blocks.iter().flat_map(|block| {
+        block
+            .resolved
+            .cases
+            .iter()
+            .map(move |case| (block.file.as_str(), &block.resolved, case))
+    });
     let cases: Vec<_> = cases.collect();
     let (progress, limits) = (
         Progress::bar("claims", cases.len(), "designs"),
         run_limits(),
     );
     let run = |&(file, block, case)| progress.step(|| check_case(file, block, case, seeds, limits));
-    let all: Vec<_> = cases.par_iter().flat_map_iter(run).collect();
+    let mut all: Vec<_> = cases.par_iter().flat_map_iter(run).collect();
     drop(progress);
+    all.extend(
+        unchecked
+            .iter()
+            .map(|(file, line)| not_checked(file, *line)),
+    );
     let passed = all.iter().filter(|checked| checked.holds).count();
     if claims.json {
         output::print_json(&all)?;
@@ -71,59 +78,28 @@ pub(super) fn check(claims: &Claims) -> Result<bool, Issues> {
     Ok(passed == all.len())
 }
 
-fn read_all(files: &[String]) -> Result<Vec<(&str, Resolved)>, Issues> {
-    let (mut blocks, mut issues) = (Vec::new(), Issues::default());
-    for file in files {
-        let fences = Fences::of(&read(Path::new(file))?);
-        for line in fences.skipped {
-            output::note(&format!(
-                "{file}:{line}: this block is not checked, because Markdown reads it as HTML or indented code. Use an unindented code fence after a blank line."
-            ));
-        }
-        for (line, text) in fences.blocks {
-            // With the blank lines, every position in the block is a position in the file.
-            match resolve(file, &("\n".repeat(line) + &text)) {
-                Ok(block) => blocks.push((file.as_str(), block)),
-                Err(errors) => issues.0.extend(errors.into_iter().map(|error| Issue {
-                    path: format!("{file}:{}", error.line),
-                    problem: error.message,
-                })),
-            }
-        }
+fn not_checked(file: &str, line: usize) -> Checked<'_> {
+    Checked {
+        file,
+        line,
+        step: None,
+        design: None,
+        says: "this looks like a block with an `expect`, but was not checked".to_owned(),
+        holds: false,
+        outcome: Holds::Undecided,
+        seeds: 0,
+        passed: 0,
+        seed: 0,
+        found: "Write it as an unindented ```netsplit fence. If no page runs it, put <!-- netsplit: example --> above it.".to_owned(),
+        warnings: Vec::new(),
     }
-    if blocks.is_empty() && issues.is_empty() {
-        let files = netsplit_core::params::listed(files.iter().map(String::as_str));
-        return Err(Issue::whole(format!(
-            "expected a ```netsplit block in {files}, found none"
-        ))
-        .into());
-    }
-    issues.or(blocks)
-}
-
-fn resolve(file: &str, text: &str) -> Result<Resolved, Vec<BlockError>> {
-    let block = Block::parse(text)?;
-    let source = match block.source() {
-        Source::Lab(id) => presets::named(id).map(|lab| lab.text.to_owned()),
-        Source::File(path) if path.contains("://") || path.starts_with('/') => Err(Issue::whole(
-            format!("expected a path relative to this file, found {path}"),
-        )
-        .into()),
-        Source::File(path) => read(&Path::new(file).with_file_name(path)),
-        _ => Ok(String::new()),
-    };
-    block.resolve(&source.map_err(|issues| block.source_error(issues.to_string()))?)
-}
-
-fn read(path: &Path) -> Result<String, Issues> {
-    source::file_text(&path.to_string_lossy())
 }
 
 /// Runs a block or step on consecutive seeds, starting with the seed that readers see.
 fn check_case<'a>(
     file: &'a str,
     block: &Resolved,
-    case: &Case,
+    case: &'a Case,
     seeds: u32,
     limits: RunLimits,
 ) -> Vec<Checked<'a>> {
@@ -149,6 +125,7 @@ fn check_case<'a>(
             file,
             line,
             step: case.step,
+            design: case.design.as_deref(),
             says: results[worst].want.clone(),
             holds: results[worst].holds == Holds::Yes,
             outcome: results[worst].holds,
@@ -203,16 +180,22 @@ fn line(checked: &Checked<'_>) -> String {
     let step = checked
         .step
         .map_or_else(String::new, |step| format!("step {step}: "));
+    let design = checked
+        .design
+        .map_or_else(String::new, |name| format!("{name}: "));
     let (word, seeds) = (
         outcome_word(checked.outcome),
         counted(checked.seeds, "seed"),
     );
     let detail = if checked.holds {
-        format!("({seeds})")
+        format!(" ({seeds})")
+    } else if checked.seeds == 0 {
+        format!(". {found}")
     } else {
-        format!("(true on {passed} of {seeds}). Seed {seed}: {found}")
+        format!(" (true on {passed} of {seeds}). Seed {seed}: {found}")
     };
-    output::one_line(&format!("{file}:{line}: {word}: {step}{says} {detail}"))
-        + "\n"
+    output::one_line(&format!(
+        "{file}:{line}: {word}: {step}{design}{says}{detail}"
+    )) + "\n"
         + &warning_lines(&checked.warnings)
 }

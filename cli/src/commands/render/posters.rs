@@ -1,0 +1,107 @@
+//! Writes the posters of the blocks in Markdown files into a runtime folder.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::Path;
+
+use netsplit_core::params::{Issue, Issues};
+use netsplit_core::summary::Holds;
+use netsplit_picture::internal::Poster;
+use rayon::prelude::*;
+
+use crate::arguments::{Render, run_limits};
+use crate::markdown::{self, LoadedBlock, is_markdown};
+use crate::progress::Progress;
+use crate::report::counted;
+use crate::{files, output, source};
+
+pub(super) fn is_document(name: &str) -> bool {
+    source::is_file(name) && is_markdown(name)
+}
+
+/// Writes two files for each block, and adds their name to `index.json`, where the page looks it up. The result is inconclusive if a
+/// block has no poster.
+///
+/// # Errors
+/// The errors of the arguments and of all blocks, or if a file cannot be written.
+pub(super) fn write(asked: &Render) -> Result<Holds, Issues> {
+    let documents = [
+        std::slice::from_ref(&asked.selection.source),
+        &asked.documents,
+    ]
+    .concat();
+    let folder = runtime_folder(asked, &documents)
+        .map_err(Issue::whole)?
+        .join("posters");
+    let blocks = markdown::load(&documents)?.blocks;
+    fs::create_dir_all(&folder).map_err(|cause| {
+        Issue::whole(format!(
+            "--output: cannot create {}: {cause}",
+            folder.display()
+        ))
+    })?;
+    let progress = Progress::bar("posters", blocks.len(), "blocks");
+    let limits = run_limits();
+    let draw = |block: &LoadedBlock| {
+        let mut block = block.resolved.clone();
+        block.link.document = block.link.document.with_limits(limits);
+        progress.step(|| Ok(Poster::of(&block)?.files()?))
+    };
+    let drawn: Vec<Result<_, Issues>> = blocks.par_iter().map(draw).collect();
+    drop(progress);
+    let index = folder.join("index.json");
+    let known = fs::read(&index)
+        .ok()
+        .and_then(|bytes| serde_json::from_slice(&bytes).ok());
+    let (mut names, mut written): (BTreeSet<String>, _) = (known.unwrap_or_default(), 0);
+    for (block, poster) in blocks.iter().zip(drawn) {
+        match poster {
+            Ok(poster) => {
+                for (ending, text) in poster {
+                    files::write(
+                        &folder.join(format!("{}{ending}", block.poster_name)),
+                        &text,
+                    )?;
+                }
+                names.insert(block.poster_name.clone());
+                written += 1;
+            }
+            Err(issues) => {
+                let line = block.resolved.cases.first().map_or(1, |case| case.line);
+                output::note(&format!(
+                    "{}:{line}: this block has no poster: {issues}",
+                    block.file
+                ));
+            }
+        }
+    }
+    files::write(&index, &serde_json::json!(names).to_string())?;
+    output::note(&format!(
+        "Wrote {} to {}.",
+        counted(written, "poster"),
+        folder.display()
+    ));
+    Ok(if written == blocks.len() {
+        Holds::Yes
+    } else {
+        Holds::Undecided
+    })
+}
+
+fn runtime_folder<'a>(asked: &'a Render, documents: &[String]) -> Result<&'a Path, String> {
+    if let Some(name) = documents.iter().find(|name| !is_document(name)) {
+        return Err(format!(
+            "expected one scenario or only Markdown files, found {name} among several arguments"
+        ));
+    }
+    if let Some(flag) = asked.picture_flag() {
+        return Err(format!(
+            "{flag}: expected a scenario, found a Markdown file. A poster takes its settings from its block"
+        ));
+    }
+    let folder = asked
+        .output
+        .as_deref()
+        .filter(|path| path.as_os_str() != "-");
+    folder.ok_or_else(|| "--output: expected the folder that has embed.js, found none".to_owned())
+}

@@ -1,0 +1,133 @@
+//! Reads `<netsplit-lab>` elements, as `web/element/attributes.js` does.
+
+use super::{Content, Embed, between, blank, line_at, unchecked};
+
+const OPEN: &str = "<netsplit-lab";
+const CLOSE: &str = "</netsplit-lab>";
+
+/// Attributes that leave the block's runs as they are.
+const NEUTRAL: &str = "source src id class className style title height max-height hide theme autoplay controls tiles view chart figure t from to";
+
+/// Reads and blanks the elements that have a block.
+pub(super) fn read(rest: &mut String) -> Vec<Embed> {
+    let mut found = Vec::new();
+    let starts: Vec<_> = rest.match_indices(OPEN).map(|(at, _)| at).collect();
+    for (index, &start) in starts.iter().enumerate() {
+        let text = &rest[start..starts.get(index + 1).copied().unwrap_or(rest.len())];
+        let Some((attributes, tag_length)) = attributes(&text[OPEN.len()..]) else {
+            continue;
+        };
+        let inner = &text[OPEN.len() + tag_length..];
+        let inner = inner.find(CLOSE).map_or("", |end| &inner[..end]);
+        let value = |name: &str| attributes.iter().find(|own| own.0 == name).map(|own| own.1);
+        let is_neutral = |name: &str| {
+            NEUTRAL.split(' ').any(|one| one == name)
+                || name.starts_with("data-")
+                || name.starts_with("aria-")
+        };
+        let is_changed = attributes.iter().any(|(name, _)| !is_neutral(name));
+        let (line, end) = (
+            line_at(rest, start),
+            start + OPEN.len() + tag_length + inner.len(),
+        );
+        let content = if value("lab").or(value("link")).is_some() {
+            continue;
+        } else if let Some(path) = value("src") {
+            Content::File(decode(path), is_changed)
+        } else if let Some((block, is_raw)) =
+            value("source").map(|own| (own, false)).or(block_in(inner))
+        {
+            let offset = block.as_ptr().addr() - text.as_ptr().addr();
+            let block = if is_raw {
+                block.to_owned()
+            } else {
+                decode(block)
+            };
+            if is_changed {
+                Content::Unknown(block.lines().any(unchecked::has_expect))
+            } else {
+                // The text starts on the line of the tag, or further down.
+                let skipped = line_at(text, offset) - 1;
+                Content::Text(match skipped.checked_sub(1) {
+                    Some(blank_lines) => "\n".repeat(blank_lines) + &block,
+                    None => block.strip_prefix('\n').unwrap_or(&block).to_owned(),
+                })
+            }
+        } else {
+            continue;
+        };
+        found.push(Embed { line, content });
+        blank(rest, start..end);
+    }
+    found
+}
+
+/// The attributes and the length of the rest of a start tag. `None` if it has an expression of a template or of JSX.
+fn attributes(tag: &str) -> Option<(Vec<(&str, &str)>, usize)> {
+    let (mut all, mut rest) = (Vec::new(), tag);
+    loop {
+        rest = rest.trim_start_matches([' ', '\t', '\n', '/']);
+        if let Some(after) = rest.strip_prefix('>') {
+            return Some((all, tag.len() - after.len()));
+        }
+        let (name, after) = rest.split_at(rest.find([' ', '\t', '\n', '=', '>'])?);
+        let (value, after) = match after.strip_prefix('=') {
+            Some(value) if value.starts_with(['"', '\'']) => value[1..].split_once(&value[..1])?,
+            Some(value) => value.split_at(value.find([' ', '\t', '\n', '>'])?),
+            None => ("", after),
+        };
+        let is_expression = name.starts_with(['{', ':'])
+            || rest[name.len()..].starts_with("={")
+            || value.starts_with("{{");
+        if is_expression {
+            return None;
+        }
+        all.push((name, value));
+        rest = after;
+    }
+}
+
+/// The block in an element's content, and whether it is raw text without character references.
+fn block_in(inner: &str) -> Option<(&str, bool)> {
+    for (open, close) in [
+        ("<script", "</script>"),
+        ("<code", "</code>"),
+        ("<pre", "</pre>"),
+    ] {
+        if let Some(range) = between(inner, open, close).pop() {
+            let (_, text) = inner[range.start..range.end - close.len()].split_once('>')?;
+            let is_expression = text.trim_start().starts_with("{`") || text.contains("<span");
+            return (!is_expression).then_some((text, open == "<script"));
+        }
+    }
+    let has_tag = inner
+        .split('<')
+        .skip(1)
+        .any(|tag| tag.starts_with(|first: char| first.is_ascii_alphabetic()));
+    let has_key = inner.lines().any(|line| {
+        let line = line.trim_start();
+        line.starts_with("{\"")
+            || line == "{"
+            || ["lab:", "src:", "nodes:"]
+                .iter()
+                .any(|key| line.starts_with(key))
+    });
+    (has_key && !has_tag && !inner.contains("{`")).then_some((inner, false))
+}
+
+fn decode(html: &str) -> String {
+    let references = [
+        ("&lt;", "<"),
+        ("&gt;", ">"),
+        ("&quot;", "\""),
+        ("&#34;", "\""),
+        ("&#39;", "'"),
+        ("&#10;", "\n"),
+        ("&amp;", "&"),
+    ];
+    references
+        .iter()
+        .fold(html.to_owned(), |text, (reference, letter)| {
+            text.replace(reference, letter)
+        })
+}

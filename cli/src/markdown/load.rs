@@ -1,0 +1,95 @@
+//! Loads and validates the blocks of documents.
+
+use std::path::Path;
+
+use netsplit_core::block::{Block, BlockError, Resolved, Source};
+use netsplit_core::internal::poster_name;
+use netsplit_core::params::{Issue, Issues, listed};
+use netsplit_core::presets;
+
+use super::{Content, find, unchecked};
+use crate::{output, source};
+
+/// The blocks of all files.
+#[derive(Default)]
+pub(crate) struct Document {
+    pub(crate) blocks: Vec<LoadedBlock>,
+    /// The file and line of everything that looks like a block with an `expect`, but could not be read.
+    pub(crate) unchecked: Vec<(String, usize)>,
+}
+
+pub(crate) struct LoadedBlock {
+    /// The file that has the block's text.
+    pub(crate) file: String,
+    pub(crate) resolved: Resolved,
+    pub(crate) poster_name: String,
+}
+
+/// # Errors
+/// The errors of all blocks, or if there is none.
+pub(crate) fn load(files: &[String]) -> Result<Document, Issues> {
+    let (mut all, mut issues) = (Document::default(), Issues::default());
+    for file in files {
+        for embed in find(file, &source::file_text(file)?) {
+            let line = embed.line;
+            let found = match embed.content {
+                // With the blank lines, every position in the block is a position in the file.
+                Content::Text(text) => Ok((file.clone(), "\n".repeat(line) + &text)),
+                Content::File(path, is_changed) => match read_beside(file, &path) {
+                    Ok((_, text)) if is_changed => Err(text.lines().any(unchecked::has_expect)),
+                    read => read.map_err(|_| true),
+                },
+                Content::Unknown(has_expect) => Err(has_expect),
+            };
+            match found.map(|(file, text)| (resolve(&file, &text), file)) {
+                Ok((Ok(block), _)) => all.blocks.push(block),
+                Ok((Err(errors), file)) => issues.0.extend(errors.into_iter().map(|error| Issue {
+                    path: format!("{file}:{}", error.line),
+                    problem: error.message,
+                })),
+                Err(true) => all.unchecked.push((file.clone(), line)),
+                Err(false) => output::note(&format!(
+                    "{file}:{line}: this block is not checked, because its form is not supported. Use an unindented code fence after a blank line."
+                )),
+            }
+        }
+    }
+    if all.blocks.is_empty() && all.unchecked.is_empty() && issues.is_empty() {
+        let files = listed(files.iter().map(String::as_str));
+        return Err(Issue::whole(format!(
+            "expected a ```netsplit block in {files}, found none"
+        ))
+        .into());
+    }
+    issues.or(all)
+}
+
+fn resolve(file: &str, text: &str) -> Result<LoadedBlock, Vec<BlockError>> {
+    let block = Block::parse(text)?;
+    let source = match block.source() {
+        Source::Lab(id) => presets::named(id).map(|lab| lab.text.to_owned()),
+        Source::File(path) => read_beside(file, path).map(|(_, text)| text),
+        _ => Ok(String::new()),
+    };
+    let source = source.map_err(|issues| block.source_error(issues.to_string()))?;
+    Ok(LoadedBlock {
+        file: file.to_owned(),
+        resolved: block.resolve(&source)?,
+        poster_name: poster_name(text, &source),
+    })
+}
+
+/// The name and the text of the file at a path relative to another.
+fn read_beside(file: &str, path: &str) -> Result<(String, String), Issues> {
+    if path.contains("://") || path.starts_with('/') {
+        return Err(Issue::whole(format!(
+            "expected a path relative to this file, found {path}"
+        ))
+        .into());
+    }
+    let name = Path::new(file)
+        .with_file_name(path)
+        .to_string_lossy()
+        .into_owned();
+    source::file_text(&name).map(|text| (name, text))
+}
