@@ -44,7 +44,10 @@ async function upgrade(cache, current) {
   if ((await stamp?.text()) === BUILD) return;
   // This throws without a connection, when nothing could be replaced. The service worker answers only GET.
   await fetch(address("offline.js"), { method: "HEAD", cache: "no-store" });
-  const urls = (await cache.keys()).map(({ url }) => url).filter((url) => url.startsWith(address("./")));
+  const below = (await cache.keys()).map(({ url }) => url).filter((url) => url.startsWith(address("./")));
+  // A deployment in a subfolder has its own stamp.
+  const others = below.filter((url) => url !== STAMP && url.endsWith("/cached-build")).map((url) => new URL("./", url).href);
+  const urls = below.filter((url) => !others.some((folder) => url.startsWith(folder)));
   const outdated = urls.filter((url) => url !== WANTS_ALL && !current.includes(url) && !/\/netsplit-(web|tools)-[^/]+$/.test(url));
   await Promise.all(outdated.map((url) => cache.delete(url)));
   await add(cache, outdated.filter((url) => /\/labs\/[^/]+\.json$/.test(url)), "no-cache");

@@ -22,9 +22,9 @@ async function keep(request, answer) {
   if (PROGRAM.test(request.url)) await forget(kept, request.url.match(PROGRAM)[1]);
 }
 
-/** Deletes all but the newest builds of one binary, "web" or "tools". */
+/** Deletes all but the newest builds of one binary, "web" or "tools". Other deployments on this host share the cache. */
 async function forget(kept, binary) {
-  const all = (await kept.keys()).filter(({ url }) => url.match(PROGRAM)?.[1] === binary);
+  const all = (await kept.keys()).filter(({ url }) => url.match(PROGRAM)?.[1] === binary && new URL("./", url).href === self.registration.scope);
   const names = [...new Set(all.map(({ url }) => url.match(PROGRAM)[0].replace(/(_bg)?\.\w+$/, "")))];
   const old = names.slice(0, -PROGRAMS);
   await Promise.all(all.filter(({ url }) => old.some((name) => url.includes(name))).map((request) => kept.delete(request)));

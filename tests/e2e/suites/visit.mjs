@@ -90,6 +90,27 @@ export const tests = {
     }
   },
 
+  "a deployment keeps the cached files of others on its host": ({ browser }) =>
+    withServer(browser, SITE, async (world, site) => {
+      const page = await world.fresh({ serviceWorkers: "allow" });
+      await page.goto(world.address("glossary/"));
+      const names = ["../other/netsplit-web-1_bg.wasm", "v2/netsplit-web-2_bg.wasm", "v2/cached-build", "v2/style.css"];
+      const others = names.map((name) => new URL(name, world.address()).href);
+      await page.evaluate(async (urls) => {
+        for (const url of urls) await (await caches.open("netsplit")).put(url, new Response("other"));
+      }, others);
+      await reopens(page, world.address());
+      await idle(page, world, site);
+      // The service worker expires binaries when it stores one.
+      await page.evaluate(async () => {
+        const { href } = new URL(document.querySelector("[data-page-js]").dataset.pageJs, document.baseURI);
+        await (await caches.open("netsplit")).delete(href);
+        await fetch(href);
+      });
+      await idle(page, world, site);
+      for (const url of others) assert.equal(await cached(page, url), "other", url);
+    }),
+
   "a visitor with the service worker of 4c48dd4 gets the current labs": async ({ browser }) => {
     const folder = mkdtempSync(path.join(tmpdir(), "netsplit-site-"));
     process.on("exit", () => rmSync(folder, { recursive: true }));
