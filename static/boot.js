@@ -45,6 +45,17 @@
     if (bar) Object.assign(bar, { max: Number(wasmBytes), value: received });
   };
 
+  /** Until the simulator has drawn, shows the lab's moving poster, unless the link changes the run or its picture. */
+  const showPoster = () => {
+    if (![...asked.keys()].every((name) => /^(lab|e|embed|theme|controls|tiles)$/.test(name))) return;
+    const isHome = !location.search && !/\/labs\/[^/]+\/(index\.html)?$/.test(location.pathname);
+    const still = matchMedia("(prefers-reduced-motion: reduce)").matches ? "#still" : "";
+    const src = address(`./posters/${lab}${isHome ? ".home" : ""}${innerWidth <= 540 ? ".narrow" : ""}.svg${still}`);
+    const poster = Object.assign(document.createElement("img"), { src, className: "c-poster", alt: "A preview of the simulation" });
+    poster.style.colorScheme = root.dataset.theme ?? "light dark";
+    poster.onload = () => document.querySelector(framed ? "#shell" : "#shell .c-pane")?.append(poster);
+  };
+
   /** Another lab is told as its own page tells it, while the program is on its way. */
   const tell = async () => {
     const answer = await fetch(address(`./labs/${lab}/`));
@@ -54,18 +65,11 @@
     shell.replaceWith(page.getElementById("shell"));
     showProgress();
     root.dataset.link = plain ? "" : "changed";
+    showPoster();
   };
   const isLab = !location.hash && /^[a-z0-9-]+$/.test(lab);
   if (isLab && !told && !framed && !opaque) tell().catch(() => {});
-
-  /** Shows the lab's static picture in an embed until the simulator has drawn its own. */
-  const showPoster = () => {
-    const src = address(`./labs/${lab}${innerWidth < 520 ? ".narrow" : ""}.svg`);
-    const poster = Object.assign(document.createElement("img"), { src, className: "c-poster", alt: "Static preview of the lab" });
-    poster.onerror = () => poster.remove();
-    document.getElementById("shell").append(poster);
-  };
-  if (isLab && framed) showPoster();
+  else if (isLab && !elementTheme && location.protocol !== "file:") showPoster();
 
   /** Resolves when any part of this frame is in the viewport of the top page. */
   const visible = () =>

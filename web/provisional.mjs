@@ -36,7 +36,7 @@ export function writeProvisional(site) {
     const text = readFileSync(path.join("core/model/presets", name), "utf8");
     const { id, family, title, story } = JSON.parse(text);
     save(`labs/${id}.json`, text);
-    save(`labs/${id}.svg`, '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 680 300"/>');
+    for (const folder of ["labs", "posters"]) save(`${folder}/${id}.svg`, '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 680 300"/>');
     return { id, family, title, claim: story.claim, keywords: story.keywords, controls: [], metrics: [] };
   });
   save("labs/index.json", JSON.stringify(listed));

@@ -5,6 +5,7 @@ import { cpSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from "nod
 import path from "node:path";
 import { gzipSync } from "node:zlib";
 import { buildSync, transformSync } from "esbuild";
+import { hash } from "./element/poster-name.js";
 import { filesIn } from "./site.mjs";
 
 const json = JSON.stringify;
@@ -19,47 +20,46 @@ function script(contents) {
 }
 
 /**
- * Copies a binary into the runtime folder. It is stored compressed, because many hosts do not compress WebAssembly.
+ * Copies the engine's binary into the runtime folder. It is stored compressed, because many hosts do not compress WebAssembly.
  * @param {string} site
- * @param {string} crate
  */
-function addBinary(site, crate) {
-  const name = readdirSync(site).find((own) => own.startsWith(crate) && own.endsWith("_bg.wasm")) ?? crate;
+function addBinary(site) {
+  const name = readdirSync(site).find((own) => /^netsplit-web.*_bg\.wasm$/.test(own)) ?? "netsplit-web";
   const content = readFileSync(path.join(site, name));
-  writeFileSync(path.join(site, "runtime", `${name}.gz`), gzipSync(content, { level: process.env.TRUNK_PROFILE === "release" ? 9 : 1 }));
-  const file = { name, bytes: content.length, sha256: createHash("sha256").update(content).digest("base64") };
+  const packed = gzipSync(content, { level: process.env.TRUNK_PROFILE === "release" ? 9 : 1 });
+  writeFileSync(path.join(site, "runtime", `${name}.gz`), packed);
+  const file = { name, bytes: content.length, packedBytes: packed.length, sha256: createHash("sha256").update(content).digest("base64") };
   return { file, glue: path.resolve(site, name.replace("_bg.wasm", ".js")) };
 }
 
 /**
- * Copies the labs and their revisions, and returns the ids.
+ * Copies the labs and their revisions, and returns the `labs` of a `Setup`.
  * @param {string} folder
  */
 function addLabs(folder) {
   for (const name of ["revisions", "challenges"]) cpSync(`core/model/${name}`, folder, { recursive: true });
-  return filesIn("core/model/presets").map((name) => {
+  const labs = filesIn("core/model/presets").map((name) => {
     const text = readFileSync(path.join("core/model/presets", name), "utf8");
-    const { id } = JSON.parse(text);
+    const { id, title } = JSON.parse(text);
     writeFileSync(path.join(folder, `${id}.json`), text);
-    return id;
+    return [id, [title, hash(text)]];
   });
+  return Object.fromEntries(labs);
 }
 
 /**
  * @param {ReturnType<typeof addBinary>} engine
- * @param {ReturnType<typeof addBinary>} tools
  * @param {string[]} labs
  */
-function frameScript(engine, tools, labs) {
+function frameScript(engine, labs) {
   const worker = script(`import * as engine from ${json(engine.glue)};
     onmessage = ({ data }) => engine.default({ module_or_path: data.module })
       .then(() => engine[data.start]()).catch((reason) => postMessage({ error: String(reason) }));`);
-  return script(`import initEngine, { openPage } from ${json(engine.glue)};
-    import initTools, { resolveBlock } from ${json(tools.glue)};
+  return script(`import initEngine, { openPage, resolveBlock } from ${json(engine.glue)};
     import { start } from "./frame/index.js";
     start({
-      engine: { file: ${json(engine.file)}, init: initEngine, openPage },
-      tools: { file: ${json(tools.file)}, init: initTools, resolveBlock, labs: ${json(labs)} },
+      engine: { file: ${json(engine.file)}, init: initEngine, openPage, resolveBlock },
+      labs: ${json(labs)},
       worker: ${json(worker)},
     });`);
 }
@@ -75,12 +75,16 @@ function frameStyle() {
 export function writeRuntime(site) {
   const runtime = path.join(site, "runtime");
   mkdirSync(runtime, { recursive: true });
-  const frame = frameScript(addBinary(site, "netsplit-web"), addBinary(site, "netsplit-tools"), addLabs(path.join(runtime, "labs")));
+  const labs = addLabs(path.join(runtime, "labs"));
+  const engine = /pub const ENGINE: &str = "(.*)";/.exec(readFileSync("core/engine/src/lib.rs", "utf8"))?.[1];
+  const frame = frameScript(addBinary(site), Object.keys(labs));
   const style = frameStyle();
   const version = createHash("sha256").update(frame + style).digest("hex").slice(0, 16);
   for (const folder of [site, runtime]) {
-    const options = [folder === runtime, process.env.NETSPLIT_SITE_URL ?? "", version];
-    writeFileSync(path.join(folder, "embed.js"), script(`import { start } from "./index.js"; start(...${json(options)});`));
+    const options = { isRuntime: folder === runtime, site: process.env.NETSPLIT_SITE_URL ?? "", version, engine, labs };
+    writeFileSync(path.join(folder, "embed.js"), script(`import { start } from "./index.js"; start(${json(options)});`));
+    mkdirSync(path.join(folder, "posters"), { recursive: true });
+    writeFileSync(path.join(folder, "posters", "index.json"), "[]");
     writeFileSync(path.join(folder, "embed-frame.js"), frame);
     writeFileSync(path.join(folder, "embed-frame.css"), style);
   }

@@ -304,6 +304,13 @@ export async function labs(page) {
   return [...new Set(ids)];
 }
 
+/** Opens the Share dialog at a form: Link, Embed or Picture. With `more`, also opens More. */
+export async function share(page, form, { more = false } = {}) {
+  await button(page, BUTTON.share).click();
+  await dialog(page).getByRole("button", { name: form, exact: true }).click();
+  if (more) await dialog(page).getByText("More", { exact: true }).click();
+}
+
 /** Opens the dialog, answers with its link, and closes it. */
 export async function shared(page) {
   await button(page, BUTTON.share).click();

@@ -1,7 +1,9 @@
 // Reads the element's attributes and content.
 
+import { PARTS } from "./layout.js";
+
 /** Attributes that are not link parameters. */
-const OWN = /^(link|height|title|class|id|style|slot|hidden|tabindex|lang|(data-|aria-|_).*)$/;
+const OWN = /^(link|height|max-height|title|class|id|style|slot|hidden|tabindex|lang|(data-|aria-|_).*)$/;
 
 /** Tells a block from fallback text such as "Open the lab". */
 const LOOKS_LIKE_BLOCK = /^\s*(\{|["']?[a-z_]+["']?\s*:)/m;
@@ -10,7 +12,7 @@ const LOOKS_LIKE_BLOCK = /^\s*(\{|["']?[a-z_]+["']?\s*:)/m;
 function inlineText(element) {
   const holder = element.querySelector("script, pre");
   const text = (holder ?? element).textContent ?? "";
-  const isBlock = holder || (element.childElementCount === 0 && LOOKS_LIKE_BLOCK.test(text));
+  const isBlock = holder || (!element.querySelector(":not(img, picture, source)") && LOOKS_LIKE_BLOCK.test(text));
   // Line 1 is the line after the opening tag.
   return isBlock ? text.replace(/^[ \t]*\n/, "") : undefined;
 }
@@ -33,13 +35,28 @@ export function readElement(element, home) {
   const src = isLink ? undefined : take("src");
   const source = isLink ? undefined : (take("source") ?? (src === undefined ? inlineText(element) : undefined));
   const steps = /^(|true|false)$/.test(parameters.get("steps") ?? "absent") && take("steps") !== "false";
+  if (hiddenParts(element)) take("hide");
   for (const [name, value] of parameters) url.searchParams.set(name, value);
   url.searchParams.set("embed", "1");
   return { url, src, source, steps };
 }
 
-/** @param {HTMLElement} element */
-export function readHeight(element) {
-  const height = parseFloat(element.getAttribute("height") ?? "");
-  return height > 0 ? height : undefined;
+/**
+ * Any other value of `hide` belongs to a control of that name.
+ * @param {HTMLElement} element
+ */
+function hiddenParts(element) {
+  const parts = element.getAttribute("hide")?.split(/[\s,]+/).filter(Boolean);
+  return parts?.every((part) => PARTS.includes(part)) ? parts : undefined;
+}
+
+/**
+ * Has only the attributes that are set, so that it can be spread over a block's layout.
+ * @param {HTMLElement} element
+ * @returns {import("./protocol").Layout}
+ */
+export function readLayout(element) {
+  const pixels = (/** @type {string} */ name) => Math.max(0, parseFloat(element.getAttribute(name) ?? ""));
+  const all = { height: pixels("height"), maxHeight: pixels("max-height"), hide: hiddenParts(element) };
+  return Object.fromEntries(Object.entries(all).filter(([, value]) => value));
 }

@@ -31,6 +31,21 @@ export async function acquire(key, signal) {
 export const publish = (key, binary) => binaries.get(key)?.resolve(binary);
 
 /**
+ * Reads the encodings that the CLI reads: UTF-8, UTF-16 with or without a byte order mark, and Windows-1252.
+ * @param {Uint8Array} bytes
+ */
+function decode(bytes) {
+  const zero = bytes.subarray(0, 512).indexOf(0);
+  const marked = bytes[0] + bytes[1] === 0xff + 0xfe;
+  if (marked || zero >= 0) return new TextDecoder((marked ? bytes[0] === 0xff : zero % 2) ? "utf-16le" : "utf-16be").decode(bytes);
+  try {
+    return new TextDecoder("utf-8", { fatal: true }).decode(bytes);
+  } catch {
+    return new TextDecoder("windows-1252").decode(bytes);
+  }
+}
+
+/**
  * Fetches a `src` file.
  * @param {string} src
  * @param {string} base
@@ -42,7 +57,8 @@ export async function readFile(src, base = document.baseURI) {
     // MkDocs and Hugo serve post.md as post/, so the files beside it are one folder up.
     const above = new URL(src, new URL("..", base));
     if (response.status === 404 && /\/(index\.html)?$/.test(new URL(base).pathname) && above.href !== response.url) response = await fetch(above);
-    return response.ok ? { text: await response.text(), url: response.url } : { failure: `expected status 200, found ${response.status}` };
+    if (!response.ok) return { failure: `expected status 200, found ${response.status}` };
+    return { text: decode(new Uint8Array(await response.arrayBuffer())), url: response.url };
   } catch {
     return { failure: "the request failed. A file on another origin needs CORS headers" };
   }

@@ -1,16 +1,20 @@
 // <netsplit-lab>: a frame that starts when it is seen. Only the shadow root is ever changed, so React can hydrate the element.
 
-import { readElement, readHeight } from "./attributes.js";
+import { readElement, readLayout } from "./attributes.js";
+import { COVER_STYLE, Cover, showProgress } from "./cover.js";
 import { acquire, publish, readFile } from "./downloads.js";
+import { reservedHeight } from "./layout.js";
+import { peek } from "./peek.js";
+import { authorsPicture, preview } from "./poster.js";
 import { themeAround, watchTheme } from "./theme.js";
 
-/** @import { Problem } from "./protocol" */
-/** @typedef {{ home: URL, isRuntime: boolean, site: string, version: string }} Setup */
+/** @import { Layout, Problem, Setup } from "./protocol" */
 
-/** The same as in web/src/embed/options.rs. */
-const DEFAULT_HEIGHT = 560;
+/** Milliseconds after which a loaded frame that says nothing is uncovered. It has its own error message, or belongs to an older site. */
+const SILENCE = 5000;
 
-const STYLE = `:host{display:block}:host([hidden]),[hidden]{display:none}iframe{display:block;width:100%;border:0}
+const STYLE = `:host{display:block;position:relative}:host([hidden]),[hidden]{display:none!important}iframe{display:block;width:100%;border:0;break-inside:avoid}
+${COVER_STYLE}
 [role=alert]{padding:4px 14px;border:1px solid #d5453c;border-left-width:4px;border-radius:6px;font:14px/1.45 system-ui,sans-serif;overflow-wrap:anywhere}
 p,pre{margin:8px 0;white-space:pre-wrap}p:first-child{font-weight:600}pre{padding:4px 8px;background:#8882;font-size:13px}`;
 
@@ -36,9 +40,20 @@ class NetsplitLab extends HTMLElement {
   #frame = create("iframe");
   #alert = create("div");
   #probe = create("div");
+  #cover = new Cover();
+  /** The content that the cover shows; empty if none. */
+  #covered = "";
+  /** @type {{ image?: string, key?: string }} The author's picture, and the content that it came with. */
+  #authored = {};
+  /** @type {Layout} The block's layout, as far as it is known. */
+  #layout = {};
+  /** The origin of the frame's first message. Later documents in the frame get no message. */
+  #origin = "";
   #connection = new AbortController();
   #frameLifetime = new AbortController();
   #isSeen = false;
+  /** True once the frame has reported its height. */
+  #hasOwnHeight = false;
   /** The frame's address without parameters; empty until the frame is loaded. */
   #page = "";
   /** False until the frame's script has started. A `link` to an older site never starts it. */
@@ -57,7 +72,7 @@ class NetsplitLab extends HTMLElement {
       const [root, sheet] = [this.attachShadow({ mode: "open" }), new CSSStyleSheet()];
       sheet.replaceSync(STYLE);
       root.adoptedStyleSheets = [sheet];
-      root.append(this.#alert, this.#frame, this.#probe);
+      root.append(this.#alert, this.#cover.element, this.#frame, this.#probe);
     }
     const { signal } = (this.#connection = new AbortController());
     const mutations = new MutationObserver((records) => this.#update(records.flatMap((record) => record.attributeName ?? [])));
@@ -67,8 +82,11 @@ class NetsplitLab extends HTMLElement {
       if (!this.#page) this.#update();
     });
     visibility.observe(this);
-    signal.addEventListener("abort", () => [mutations, visibility].forEach((observer) => observer.disconnect()));
-    watchTheme(this.#probe, () => this.#isListening && themeAround(this.#probe) !== this.#theme && this.#update(), signal);
+    const size = new ResizeObserver(() => requestAnimationFrame(() => this.#reserveHeight()));
+    size.observe(this);
+    this.#cover.toggle(true);
+    signal.addEventListener("abort", () => [mutations, visibility, size].forEach((observer) => observer.disconnect()));
+    watchTheme(this.#probe, () => themeAround(this.#probe) !== this.#theme && this.#update(), signal);
     addEventListener("message", (event) => event.source === this.#frame.contentWindow && this.#receive(event), { signal });
     this.#update();
   }
@@ -77,23 +95,73 @@ class NetsplitLab extends HTMLElement {
     this.#connection.abort();
     this.#isSeen = false;
     this.#replaceFrame("", {});
+    this.#cover.toggle(false);
   }
 
   /** @param {string[]} assigned */
   #update(assigned = []) {
     this.#label();
-    if (!this.#page) this.#frame.style.height = `${readHeight(this) ?? DEFAULT_HEIGHT}px`;
     const content = this.#read();
-    if (!content || !(this.#page || this.#isSeen)) return;
+    if (!content) return;
+    this.#theme = themeAround(this.#probe);
+    this.#cover.element.style.colorScheme = this.#shownTheme(content.url);
+    this.#fillCover(content);
+    if (!(this.#page || this.#isSeen)) return;
     const { url, ...block } = content;
     const isOtherPage = this.#page !== url.origin + url.pathname;
     if (isOtherPage || (!this.#isListening && assigned.length > 0 && url.origin !== setup.home.origin)) return this.#load();
     if (!this.#isListening) return;
     const labOfPage = /\/labs\/([a-z0-9-]+)\/(index\.html)?$/.exec(url.pathname)?.[1];
     if (labOfPage && !url.hash && !url.searchParams.has("lab")) url.searchParams.set("lab", labOfPage);
-    this.#theme = themeAround(this.#probe);
-    const config = { ...block, query: url.search, fragment: url.hash, assigned, height: readHeight(this), theme: this.#theme };
-    this.#frame.contentWindow?.postMessage({ netsplit: "config", config }, "*");
+    const layout = readLayout(this);
+    // The frame of an older site reads `height`.
+    const config = { ...block, query: url.search, fragment: url.hash, assigned, layout, height: layout.height, theme: this.#theme };
+    this.#post(this.#frame, { netsplit: "config", config });
+  }
+
+  /**
+   * An opaque origin has no name.
+   * @param {HTMLIFrameElement} frame
+   * @param {object} message
+   */
+  #post(frame, message) {
+    frame.contentWindow?.postMessage(message, /^(null|file:)/.test(this.#origin) ? "*" : this.#origin);
+  }
+
+  /** @param {URL} url */
+  #shownTheme(url) {
+    return /^(light|dark)$/.exec(url.searchParams.get("theme") ?? "")?.[0] ?? this.#theme;
+  }
+
+  /** @param {ReturnType<typeof readElement>} content */
+  async #fillCover(content) {
+    const image = this.querySelector("img")?.src;
+    const key = JSON.stringify([content, image]);
+    if (this.#authored.image !== image) this.#authored = { image, key };
+    if (key === this.#covered || this.#cover.element.hidden) return this.#reserveHeight();
+    this.#covered = key;
+    this.#layout = peek(content.source ?? "").layout;
+    this.#cover.fill("");
+    this.#reserveHeight();
+    const { title, layout, poster } = await preview(content, setup);
+    if (key !== this.#covered) return;
+    this.#layout = layout;
+    const hasTitle = !{ ...layout, ...readLayout(this) }.hide?.includes("title");
+    const picture = (key === this.#authored.key ? authorsPicture(this) : undefined) ?? poster;
+    this.#cover.fill(hasTitle || !picture ? this.title || title || "Netsplit simulation" : "", picture);
+    this.#reserveHeight();
+  }
+
+  #reserveHeight() {
+    if (this.#hasOwnHeight) return;
+    const view = this.getAttribute("view") ?? this.#layout.view;
+    this.#frame.style.height = `${reservedHeight({ ...this.#layout, view, ...readLayout(this) }, this.clientWidth)}px`;
+  }
+
+  #uncover() {
+    this.#cover.toggle(false);
+    this.#cover.fill("");
+    this.#covered = "";
   }
 
   #read() {
@@ -111,11 +179,15 @@ class NetsplitLab extends HTMLElement {
   #load() {
     const content = this.#read();
     if (!content) return;
-    const { url, src, source } = content;
+    this.#cover.toggle(true);
+    this.#fillCover(content);
+    const { src, source } = content;
+    const url = new URL(content.url);
     // A fragment keeps the site from showing the picture of its default lab.
     if ((src ?? source) !== undefined) url.hash = "block";
-    const theme = /^(light|dark)$/.exec(url.searchParams.get("theme") ?? "")?.[0] ?? themeAround(this.#probe);
-    const page = setup.isRuntime ? { srcdoc: runtimePage(theme), onload: () => this.#checkScript() } : { src: url };
+    const theme = this.#shownTheme(url);
+    const wait = (/** @type {Event} */ { target }) => setTimeout(() => target === this.#frame && !this.#isListening && this.#uncover(), SILENCE);
+    const page = setup.isRuntime ? { srcdoc: runtimePage(theme), onload: () => this.#checkScript() } : { src: url, onload: wait };
     // boot.js reads the name.
     this.#replaceFrame(url.origin + url.pathname, { ...page, name: `netsplit-lab:${theme}`, allow: "clipboard-write" });
   }
@@ -139,13 +211,16 @@ class NetsplitLab extends HTMLElement {
     this.#frame = frame;
     this.#page = page;
     this.#isListening = false;
+    this.#hasOwnHeight = false;
+    this.#origin = "";
     this.#showProblems([]);
   }
 
   /** @param {MessageEvent} event */
   async #receive({ data, origin }) {
     const frame = this.#frame;
-    const reply = (/** @type {unknown} */ value) => frame.contentWindow?.postMessage({ netsplit: "reply", id: data.id, value }, "*");
+    if (origin !== (this.#origin ||= origin)) return;
+    const reply = (/** @type {unknown} */ value) => frame === this.#frame && this.#post(frame, { netsplit: "reply", id: data.id, value });
     switch (data?.netsplit) {
       case "listening":
         this.#isListening = true;
@@ -164,9 +239,21 @@ class NetsplitLab extends HTMLElement {
         this.#label();
         return this.#showProblems(data.errors ?? []);
       case "resize":
-        if (data.height > 0 && (this.#isListening || !readHeight(this))) frame.style.height = `${Math.ceil(data.height)}px`;
+        if (!this.#isListening) this.#uncover();
+        this.#hasOwnHeight = data.height > 0 && (this.#isListening || !readLayout(this).height);
+        if (this.#hasOwnHeight) frame.style.height = `${Math.ceil(data.height)}px`;
         return;
+      case "progress":
+        return showProgress(data.ratio);
+      case "drawn":
+        return this.#uncover();
+      case "key":
+        // A frame without the focus has received no key.
+        if (this.shadowRoot?.activeElement !== frame) return;
+        return void this.dispatchEvent(new KeyboardEvent("keydown", { ...data.key, bubbles: true, composed: true, cancelable: true }));
       case "result":
+        // The frame of an older site does not report that it has drawn, and its results have no `designs`.
+        if (!data.result.designs) this.#uncover();
         this.#result = data.result;
         this.dispatchEvent(new CustomEvent("result", { detail: data.result, bubbles: true, composed: true }));
     }
@@ -179,6 +266,7 @@ class NetsplitLab extends HTMLElement {
   #showProblems(problems) {
     this.#frame.hidden = problems.length > 0;
     if (problems.length === 0) return this.#alert.replaceChildren();
+    this.#uncover();
     const alert = create("div", { role: "alert" });
     alert.append(create("p", { textContent: "Netsplit cannot run this block" }));
     for (const { line, message, excerpt } of problems) {

@@ -1,5 +1,28 @@
 // The data that the element and its frame exchange. A message is `{ netsplit: kind, ...fields }`; a reply repeats its request's `id`.
 
+/** The build, and the place where it is served. */
+export interface Setup {
+  home: URL;
+  /** True in the runtime folder, false in the site. */
+  isRuntime: boolean;
+  /** The target of "Open in Netsplit" for the runtime folder; may be empty. */
+  site: string;
+  version: string;
+  engine: string;
+  /** By id: the title, and the hash of the lab's text. */
+  labs: Record<string, [string, string]>;
+}
+
+/** The settings that decide the height. */
+export interface Layout {
+  height?: number;
+  maxHeight?: number;
+  hide?: string[];
+  /** The number of designs in a race. */
+  designs?: number;
+  view?: string;
+}
+
 /** The element's attributes and content, and the theme of its page. */
 export interface Config {
   /** The text of a block. */
@@ -11,6 +34,8 @@ export interface Config {
   fragment: string;
   /** Attributes that were just assigned, possibly to the value that they already had. */
   assigned?: string[];
+  layout?: Layout;
+  /** Only for the `embed.js` of an older release, which has no `layout`. */
   height?: number;
   steps: boolean;
   theme: string;
@@ -28,7 +53,11 @@ export interface Block {
   errors?: Problem[];
   link?: string;
   title?: string;
-  height?: number;
+  height?: number | null;
+  maxHeight?: number | null;
+  hide?: string[];
+  /** The designs of a race: the name, the settings, and the names of the controls that they override. */
+  designs?: [string, [string, string][], string[]][];
   steps?: number;
 }
 
@@ -37,6 +66,8 @@ export interface BinaryFile {
   /** The size and the hash are those of the uncompressed file. */
   bytes: number;
   sha256: string;
+  /** The size of the runtime folder's compressed copy. */
+  packedBytes: number;
 }
 
 export type Binary = Blob | WebAssembly.Module;
@@ -45,8 +76,9 @@ type Init = (options: { module_or_path: WebAssembly.Module }) => Promise<unknown
 
 /** The parts of a build that `web/runtime.mjs` bundles with the frame's script. */
 export interface Build {
-  engine: { file: BinaryFile; init: Init; openPage(): void };
-  tools: { file: BinaryFile; labs: string[]; init: Init; resolveBlock(text: string, source?: string, labIds?: string[]): string };
+  engine: { file: BinaryFile; init: Init; openPage(): void; resolveBlock(text: string, source?: string, labIds?: string[]): string };
+  /** The ids of the labs. */
+  labs: string[];
   /** The source code of a worker. */
   worker: string;
 }

@@ -87,6 +87,31 @@ export const GENERATORS = {
       "static/post/shop.yaml": scenario,
     }),
   },
+  VitePress: {
+    output: ".vitepress/dist",
+    navigatesInPage: true,
+    usesNode: true,
+    files: ({ home, post, scenario }) => ({
+      "package.json": "{}",
+      "index.md": home,
+      "post/index.md": post.replace("```netsplit", "```netsplit:line-numbers"),
+      "public/post/shop.yaml": scenario,
+    }),
+  },
+  Astro: {
+    output: "dist",
+    usesNode: true,
+    files: ({ home, post, scenario }) => ({
+      "package.json": '{ "type": "module" }',
+      "src/content.config.js": `import { docsLoader } from "@astrojs/starlight/loaders";
+import { docsSchema } from "@astrojs/starlight/schema";
+import { defineCollection } from "astro:content";
+export const collections = { docs: defineCollection({ loader: docsLoader(), schema: docsSchema() }) };`,
+      "src/content/docs/index.md": `---\ntitle: Start\n---\n${home.replace("post/index.md", "post/")}`,
+      "src/content/docs/post/index.md": `---\ntitle: Article\n---\n${post}`,
+      "public/post/shop.yaml": scenario,
+    }),
+  },
 };
 
 /**
@@ -98,7 +123,7 @@ export const GENERATORS = {
 export async function execute(cwd, program, ...args) {
   const { NETSPLIT_PROGRAMS, PATH } = process.env;
   assert.ok(NETSPLIT_PROGRAMS, "the site generators are not set up: run `cargo xtask test e2e --only posts`");
-  const offline = { npm_config_offline: "true", npm_config_audit: "false", npm_config_cache: path.join(cwd, "../cache"), NO_UPDATE_NOTIFIER: "1" };
+  const offline = { npm_config_offline: "true", npm_config_audit: "false", npm_config_cache: path.join(cwd, "../cache"), NO_UPDATE_NOTIFIER: "1", ASTRO_TELEMETRY_DISABLED: "1" };
   const env = { ...process.env, ...offline, PATH: NETSPLIT_PROGRAMS + path.delimiter + PATH };
   return (await promisify(execFile)(program, args, { cwd, env })).stdout;
 }

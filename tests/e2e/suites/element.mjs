@@ -1,26 +1,17 @@
 // <netsplit-lab> with blocks, from the site and from a package CDN, and the downloaded HTML file.
 
 import assert from "node:assert/strict";
-import { once } from "node:events";
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { createServer } from "node:http";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { deflateRawSync } from "node:zlib";
-import { FULL, PREFIX, RELEASE, SITE } from "../harness.mjs";
-import { BUTTON, button, cursor, metrics, small, violations } from "../page.mjs";
+import { FULL, RELEASE, SITE } from "../harness.mjs";
+import { BUTTON, button, cursor, metrics, share, small, violations } from "../page.mjs";
+import { HOSTS, assign, block, inside, lab, onPost, resultOf, reveal, started } from "../post.mjs";
 
 /** @typedef {import("../harness.mjs").World} World */
 /** @typedef {import("playwright-core").Page} Page */
-/** @typedef {import("playwright-core").Locator} Locator */
-
-const TYPES = { ".js": "text/javascript", ".css": "text/css", ".svg": "image/svg+xml" };
-const HOSTS = {
-  "a package CDN": { folder: path.join(SITE, "runtime"), types: TYPES, headers: { "access-control-allow-origin": "*" } },
-  "a site without CORS": { folder: SITE, types: { ...TYPES, ".html": "text/html" } },
-};
-const [CDN] = Object.values(HOSTS);
 
 const RELEASED = readFileSync(new URL("../released/2787c05/elements.html", import.meta.url), "utf8");
 const MARKUP = "</script><img src=x onerror=alert(1)>";
@@ -29,71 +20,6 @@ duration: 2s
 nodes: { users: { kind: client }, db: { kind: store } }
 workload: { users: { loop: open, to: db, rate: 50/s } }
 `;
-
-/** @param {import("node:http").RequestListener} handler */
-async function listen(handler) {
-  const server = createServer(handler).listen(0, "127.0.0.1");
-  await once(server, "listening");
-  return { origin: `http://127.0.0.1:${server.address().port}`, close: () => server.close().closeAllConnections() };
-}
-
-/**
- * A test on a post whose script comes from another origin. Nothing may be cached, so `served` lists every download.
- * @param {{ body: string, host?: object, files?: Record<string, string>, options?: object }} post
- * @param {(page: Page, served: { name: string, bytes: number }[], world: World) => Promise<void>} check
- */
-const onPost = ({ body, host = CDN, files = {}, options }, check) => async (world) => {
-  const served = [];
-  const assets = await listen(({ url }, response) => {
-    const name = new URL(url, "http://localhost").pathname.slice(PREFIX.length) || "index.html";
-    const content = existsSync(path.join(host.folder, name)) ? readFileSync(path.join(host.folder, name)) : "";
-    served.push({ name, bytes: content.length });
-    const headers = { "content-type": host.types[path.extname(name)] ?? "text/plain", "cache-control": "no-store", ...host.headers };
-    response.writeHead(content ? 200 : 404, headers).end(content);
-  });
-  const head = `<!doctype html><html lang="en"><title>A post</title><link rel="icon" href="data:,"><script async src="${assets.origin}${PREFIX}embed.js"></script>`;
-  const pages = { "/post/": `${head}<body style="margin:16px">${body}`, ...files };
-  const blog = await listen(({ url }, response) => response.writeHead(url in pages ? 200 : 404, { "content-type": "text/html; charset=utf-8" }).end(pages[url]));
-  try {
-    Object.assign(world, { origin: assets.origin, blog: blog.origin });
-    const page = await world.fresh(options);
-    await page.goto(`${blog.origin}/post/`);
-    await check(page, served, world);
-  } finally {
-    [assets, blog].forEach((server) => server.close());
-  }
-};
-
-const block = (text, attributes = "") => `<netsplit-lab ${attributes}>\n${text.replaceAll("<", "&lt;")}</netsplit-lab>`;
-const lab = (page, index = 0) => page.locator("netsplit-lab").nth(index);
-const inside = (element) => element.locator("iframe").contentFrame();
-const reveal = (element) => element.evaluate((own) => own.scrollIntoView());
-const assign = (element, name, value) => element.evaluate((own, pair) => own.setAttribute(...pair), [name, value]);
-
-/**
- * Scrolls to an element, waits for its run and returns its result.
- * @param {Locator} element
- */
-async function started(element) {
-  await reveal(element);
-  await element.page().waitForFunction((own) => own.result, await element.elementHandle());
-  await inside(element).locator("html[data-state=ready]").waitFor();
-  return element.evaluate((own) => own.result);
-}
-
-/**
- * The detail of the `result` event that an action causes.
- * @param {Page} page
- * @param {() => Promise<unknown>} act
- */
-async function resultOf(page, act) {
-  await page.evaluate(() => {
-    self.latest = null;
-    document.addEventListener("result", ({ detail }) => (self.latest = detail), { once: true });
-  });
-  await act();
-  return (await page.waitForFunction(() => self.latest)).jsonValue();
-}
 
 /** Runs in a frame. Lists text under 11 px, and content that is cut off. */
 async function illegible(root) {
@@ -113,16 +39,16 @@ async function illegible(root) {
 
 const BLOCKS = FULL ? 10 : 3;
 const sharing = Object.entries(HOSTS).map(([name, host]) => [
-  `${BLOCKS} blocks from ${name} start when seen and download each binary once`,
+  `${BLOCKS} blocks from ${name} start when seen and download the engine once`,
   onPost({ host, body: `<p style="height:2000px">Text</p>${block(YAML).repeat(BLOCKS)}` }, async (page, served) => {
     await lab(page).locator("iframe").waitFor();
     await page.waitForTimeout(300);
-    assert.deepEqual(served.map((file) => file.name), ["embed.js"]);
+    assert.deepEqual(served.map((file) => file.name).filter((name) => name !== "posters/index.json"), ["embed.js"]);
     assert.ok(served[0].bytes < 30_000);
     const first = await started(lab(page));
     assert.equal(await lab(page, BLOCKS - 1).evaluate((own) => own.result), null);
     for (let index = 1; index < BLOCKS; index += 1) assert.deepEqual(await started(lab(page, index)), first);
-    assert.deepEqual(served.flatMap((file) => /^netsplit-(\w+)-.*wasm/.exec(file.name)?.[1] ?? []).sort(), ["tools", "web"]);
+    assert.deepEqual(served.flatMap((file) => /^netsplit-(\w+)-.*wasm/.exec(file.name)?.[1] ?? []), ["web"]);
   }),
 ]);
 
@@ -132,7 +58,7 @@ const legible = onPost({ body: "", options: { viewport: { width: 360, height: 70
   await page.addStyleTag({ content: "html { scrollbar-width: none }" });
   const problems = [];
   for (const attributes of LABS.flatMap((id) => [`lab="${id}" view="diagram"`, `lab="${id}" view="both" steps`])) {
-    await page.evaluate((html) => (document.body.innerHTML = html), block("", `${attributes} height="420"`));
+    await page.evaluate((html) => (document.body.innerHTML = html), block("", attributes));
     await started(lab(page));
     for (const problem of await inside(lab(page)).locator("html").evaluate(illegible)) problems.push(`${attributes}: ${problem}`);
   }
@@ -148,7 +74,7 @@ if (FULL) legible.minutes = 12;
 const downloaded = (link, check) => async (world) => {
   const page = await world.open(link);
   const expected = await metrics(page);
-  await button(page, BUTTON.share).click();
+  await share(page, "Link", { more: true });
   // The driver of Firefox does not report downloads.
   await page.evaluate(() => {
     const { createObjectURL } = URL;

@@ -135,14 +135,14 @@ export const tests = {
 
   [`every ${FULL || RELEASE ? "lab" : "third lab"} fits without scrolling`]: everyLabFits,
 
-  "a frame shows its static picture, and downloads the engine only when it is seen": async (world) => {
+  "a frame shows its poster, and downloads the engine only when it is seen": async (world) => {
     const frame = `<iframe title="A lab" width="700" height="420" style="margin-top:3000px" src="${world.address(`?lab=${LAB}&embed=1`)}"></iframe>`;
     await withPost(world, frame, async (page) => {
       const inside = page.frameLocator("iframe");
       const binaries = () =>
         inside.locator("html").evaluate(() => performance.getEntriesByType("resource").filter(({ name }) => name.endsWith(".wasm")).length);
-      const poster = inside.getByRole("img", { name: "Static preview of the lab" });
-      assert.equal(await poster.getAttribute("src"), world.address(`labs/${LAB}.svg`));
+      const poster = inside.getByRole("img", { name: "A preview of the simulation" });
+      assert.ok((await poster.getAttribute("src")).startsWith(world.address(`posters/${LAB}.svg`)));
       // Without the wait for visibility, a frame that has not painted would start after two seconds.
       await page.waitForTimeout(3000);
       assert.equal(await binaries(), 0);
@@ -204,7 +204,6 @@ export const tests = {
   },
 
   "an element in a blog of another origin shows the run, as high as it says": async (world) => {
-    // A chart fits this height. The lab's diagram would make the element grow.
     const page = await posted(world, { lab: LAB, [CONTROL.name]: CONTROL.high, view: "charts", height: 520, title: "A lab" });
     await frameOf(page).waitFor();
     await page.waitForTimeout(500);

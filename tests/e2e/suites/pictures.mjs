@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { firefoxCannot } from "../harness.mjs";
-import { BUTTON, CONTROL, LAB, afterRun, analyse, button, metrics, settled, slider, violations } from "../page.mjs";
+import { BUTTON, CONTROL, LAB, afterRun, analyse, button, metrics, settled, share, slider, violations } from "../page.mjs";
 
 const WIDE = { viewport: { width: 1900, height: 1000 } };
 
@@ -15,11 +15,6 @@ async function saved(page, name) {
   firefoxCannot("see that a blob is saved");
   const [download] = await Promise.all([page.waitForEvent("download"), dialog(page).getByRole("button", { name, exact: true }).click()]);
   return { name: download.suggestedFilename(), bytes: readFileSync(await download.path()) };
-}
-
-async function share(page) {
-  await button(page, BUTTON.share).click();
-  await dialog(page).waitFor();
 }
 
 export const tests = {
@@ -41,7 +36,7 @@ export const tests = {
 
   "what is drawn is saved as SVG and PNG": async (world) => {
     const page = await world.open(`?lab=${LAB}`);
-    await share(page);
+    await share(page, "Picture");
     const svg = await saved(page, "SVG");
     assert.equal(svg.name, "diagram.svg");
     const text = svg.bytes.toString();
@@ -57,7 +52,7 @@ export const tests = {
     const page = await world.open("?lab=raft-election&t=5.16s");
     const description = await page.locator("[data-figure^=consensus] svg").getAttribute("aria-label");
     assert.match(description, /Split vote in term 5/);
-    await share(page);
+    await share(page, "Picture");
     const svg = await saved(page, "SVG");
     assert.match(svg.name, /^raft-.+\.svg$/);
     const text = svg.bytes.toString();
@@ -79,7 +74,7 @@ export const tests = {
 
   "a stretch of the run becomes a film while the page is used": async (world) => {
     const page = await world.open(`?lab=${LAB}`);
-    await share(page);
+    await share(page, "Picture");
     const film = await saved(page, "GIF");
     assert.equal(film.bytes.subarray(0, 6).toString(), "GIF89a");
     assert.ok(film.bytes.length < 3e6, `${film.bytes.length} bytes`);
@@ -88,7 +83,7 @@ export const tests = {
 
   "an embed shows what its writer chose": async (world) => {
     const page = await world.open(`?lab=${LAB}`);
-    await share(page);
+    await share(page, "Embed", { more: true });
     await dialog(page).getByRole("combobox", { name: "View" }).selectOption({ label: "Diagram" });
     for (const name of ["Network latency", "Packet loss", "Error rate"]) await dialog(page).getByRole("group", { name: "Controls" }).getByLabel(name).uncheck();
     await dialog(page).getByRole("group", { name: "Controls" }).getByLabel("App servers").check();
@@ -96,7 +91,7 @@ export const tests = {
     const text = await dialog(page).getByLabel("iframe", { exact: true }).inputValue();
     assert.match(text, /view=diagram/);
     assert.match(text, /controls=/);
-    await dialog(page).getByRole("button", { name: "Preview" }).click();
+    await page.locator("iframe[title=Preview]").scrollIntoViewIfNeeded();
     const frame = page.frameLocator("iframe[title=Preview]");
     await frame.locator('html[data-state="ready"] [data-diagram]').waitFor();
     assert.deepEqual(Object.keys(await metrics(page.frames()[1])), ["availability"], "one tile is left out");
@@ -105,15 +100,14 @@ export const tests = {
     assert.deepEqual(await violations(page), []);
   },
 
-  "an embed of a changed lab is a short snippet with the change and the picture of the lab": async (world) => {
-    const page = await world.open(`?lab=${LAB}&${CONTROL.name}=${CONTROL.high}`);
-    await share(page);
+  "an embed of a changed lab is a block and a short snippet, without the picture of another run": async (world) => {
+    const page = await world.open("?lab=start&attempts=2&seed=7");
+    await share(page, "Embed");
+    assert.equal(await dialog(page).getByLabel("Block", { exact: true }).inputValue(), "```netsplit\nlab: start\nset:\n  attempts: 2\nseed: 7\n```\n");
     const text = await dialog(page).getByLabel("Web component", { exact: true }).inputValue();
-    const [, source] = text.match(/<img src="([^"]+)"/);
-    assert.equal(source, world.address(`labs/${LAB}.svg`));
-    assert.ok(text.length < 800, `the snippet has ${text.length} characters`);
-    for (const name of ["link", "href"]) assert.match(text, new RegExp(` ${name}="[^"]*${CONTROL.name}=${CONTROL.high}`));
-    await page.evaluate((src) => Object.assign(new Image(), { src }).decode(), source);
+    assert.ok(text.length < 800 && !text.includes("<img"), text);
+    for (const name of ["link", "href"]) assert.match(text, new RegExp(` ${name}="[^"]*attempts=2`));
+    assert.equal(await dialog(page).getByRole("checkbox").count(), 0, "the options are under More");
   },
 
   "words of the field explain themselves": async (world) => {

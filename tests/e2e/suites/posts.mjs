@@ -7,7 +7,7 @@ import path from "node:path";
 import ghost from "@tryghost/kg-markdown-html-renderer";
 import { BASE, EXAMPLE, GENERATORS, build, execute } from "../generators/recipes.mjs";
 import { FULL, Skipped, host } from "../harness.mjs";
-import { BUTTON, afterRun, button, dialog, metrics, slider, typed, violations } from "../page.mjs";
+import { afterRun, dialog, metrics, share, slider, typed, violations } from "../page.mjs";
 
 /** Has what a generator might damage: indentation, an empty line, quotes, braces and markup. */
 const SCENARIO = `v: 1
@@ -38,7 +38,7 @@ const PAGES = {
 /** A post with the frame and the element of a lab that was changed. */
 async function written(world) {
   const page = await world.open("?lab=start&attempts=2");
-  await button(page, BUTTON.share).click();
+  await share(page, "Embed");
   const text = (name) => dialog(page).getByLabel(name, { exact: true }).inputValue();
   const element = await text("Web component");
   assert.ok(element.length < 800, `the snippet has ${element.length} characters`);
@@ -131,7 +131,9 @@ function through(name, generator) {
     await withBlog(world, async (page, folder) => {
       const url = `${world.blog}/${BASE}/`;
       await build(name, folder, { ...PAGES, url, snippets: generator.snippets && (await written(world)) });
+      const poster = page.waitForResponse(/\/posters\/[0-9a-f]{16}\.svg/);
       await page.goto(url);
+      assert.ok((await poster).ok());
       await readBlocks(page, folder, generator);
       if (generator.snippets) await read(page, url + generator.snippets);
     });

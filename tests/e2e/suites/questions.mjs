@@ -62,6 +62,7 @@ const QUESTIONS = {
   "how do I get it into my post?": async (world, { press, options }) => {
     const page = await world.open("?lab=start", options);
     await press(button(page, /^share$/i));
+    await press(button(dialog(page), /^Embed$/));
     const frame = await dialog(page).getByLabel("iframe", { exact: true }).inputValue();
     const [, address] = frame.match(/src="([^"]+)"/);
     const embedded = await world.open(address.replaceAll("&amp;", "&"), options);

@@ -1,4 +1,4 @@
-// Loads the WebAssembly binaries, once for all frames of a page.
+// Loads the WebAssembly binary, once for all frames of a page.
 
 import { request, send } from "./parent.js";
 
@@ -19,28 +19,28 @@ export async function decompress(blob) {
   return first === 0x1f ? new Response(blob.stream().pipeThrough(new DecompressionStream("gzip"))).arrayBuffer() : blob.arrayBuffer();
 }
 
-/** @param {number} total */
-function trackProgress(total) {
-  const bar = document.querySelector("progress") ?? document.createElement("progress");
-  bar.max += total;
+/** @param {BinaryFile} file */
+function trackProgress({ bytes, packedBytes }) {
+  let [received, total] = [0, 0];
   return new TransformStream({
     transform(chunk, output) {
-      bar.value += chunk.length;
+      total ||= chunk[0] === 0x1f ? packedBytes : bytes;
+      received += chunk.length;
+      send("progress", { ratio: received / total });
       output.enqueue(chunk);
     },
   });
 }
 
 /** @param {BinaryFile} file */
-async function download({ name, bytes }) {
-  const url = home + name + (isRuntime ? ".gz" : "");
+async function download(file) {
+  const url = home + file.name + (isRuntime ? ".gz" : "");
   const response = await fetch(url).catch(() => {
     const advice = "Check the network connection. A runtime folder must be served over HTTP, and with CORS headers if it is on another origin.";
     throw new Error(`Could not download ${url}. ${advice}`);
   });
   if (!response.ok) throw new Error(`Could not download ${url}: expected status 200, found ${response.status}.`);
-  const total = (isRuntime && Number(response.headers.get("content-length"))) || bytes;
-  return new Response(response.body?.pipeThrough(trackProgress(total))).blob();
+  return new Response(response.body?.pipeThrough(trackProgress(file))).blob();
 }
 
 /**

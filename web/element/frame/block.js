@@ -1,14 +1,11 @@
-// Turns a block into a link. The parser is in the tools binary; this module fetches the files that it needs.
+// Turns a block into a link. The parser is in the engine's binary; this module fetches the files that it needs.
 
-import { compile, home } from "./binaries.js";
+import { home } from "./binaries.js";
 import { request } from "./parent.js";
 
 /** @import { Block, Build, Config } from "../protocol" */
 
 const MAX_EXCERPT = 200;
-
-/** @type {Promise<unknown> | undefined} */
-let loading;
 
 /** @param {string} name */
 async function labFile(name) {
@@ -18,12 +15,12 @@ async function labFile(name) {
 }
 
 /**
- * @param {Build["tools"]} tools
+ * @param {Build} build
  * @param {string} text
  * @param {string} [base] The address of the block's own file.
  * @returns {Promise<Block>}
  */
-async function parse({ resolveBlock, labs }, text, base) {
+async function parse({ engine: { resolveBlock }, labs }, text, base) {
   const { needs, ...block } = JSON.parse(resolveBlock(text));
   if (!needs) return block;
   let source;
@@ -33,17 +30,16 @@ async function parse({ resolveBlock, labs }, text, base) {
 }
 
 /**
- * @param {Build["tools"]} tools
+ * @param {Build} build
  * @param {Config} config
  * @returns {Promise<Block>}
  */
-export async function readBlock(tools, { source, src }) {
+export async function readBlock(build, { source, src }) {
   if ((source ?? src) === undefined) return {};
   if (source !== undefined && src !== undefined) return { errors: [{ message: "Expected either the attribute src or source, found both." }] };
-  await (loading ??= compile(tools.file).then((module) => tools.init({ module_or_path: module })));
   const { text, url, failure } = source === undefined ? await request("read", { src }) : { text: source };
   if (text === undefined) return { errors: [{ message: `Could not load ${src}: ${failure}.` }] };
-  const block = await parse(tools, text, url);
+  const block = await parse(build, text, url);
   const lines = text.split("\n");
   for (const error of block.errors ?? []) {
     error.excerpt = lines[(error.line ?? 0) - 1]?.trim().slice(0, MAX_EXCERPT);

@@ -9,17 +9,17 @@
  * @property {string} home The folder that contains `labs/`.
  * @property {string} site The target of "Open in Netsplit"; empty for none.
  * @property {boolean} steps
+ * @property {string} [designs] The `designs` of a block, as JSON.
+ * @property {boolean} [inElement]
  * @property {(json: string) => void} [report] Receives the result of each run.
  */
 
 /**
- * @param {Build} build
- * @param {WebAssembly.Module} module
+ * @param {Build} build Its engine must have been initialised.
  * @param {Host} host
  * @returns {Promise<Apply>}
  */
-export async function openEmbed({ engine, worker }, module, host) {
-  await engine.init({ module_or_path: module });
+export function openEmbed({ engine, worker }, host) {
   // A worker's script cannot come from another origin or from a file.
   const script = URL.createObjectURL(new Blob([worker], { type: "text/javascript" }));
   return new Promise((connect, reject) => {

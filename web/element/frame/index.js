@@ -1,12 +1,13 @@
 // The entry point of embed-frame.js, which runs in the element's frame and in a downloaded file.
 
+import { reservedHeight } from "../layout.js";
 import { compile, home, isRuntime } from "./binaries.js";
 import { readBlock } from "./block.js";
 import { openEmbed } from "./engine.js";
 import { listen, send } from "./parent.js";
 import { openStandalone } from "./standalone.js";
 
-/** @import { Apply, Block, Build, Config } from "../protocol" */
+/** @import { Apply, Block, Build, Config, Layout } from "../protocol" */
 /** @typedef {ReturnType<typeof combine>} View */
 
 const root = document.documentElement;
@@ -20,7 +21,31 @@ function combine(block, config) {
   const { searchParams: parameters, hash: fragment } = new URL(block.link ?? config.query + config.fragment, home);
   if (block.link) new URLSearchParams(config.query).forEach((value, name) => parameters.set(name, value));
   if ((parameters.get("theme") ?? "auto") === "auto") parameters.set("theme", config.theme);
-  return { parameters, fragment, steps: config.steps || Boolean(block.steps) };
+  return { parameters, fragment, steps: config.steps || Boolean(block.steps), designs: JSON.stringify(block.designs ?? []) };
+}
+
+/** @param {Layout} layout */
+function applyLayout(layout) {
+  root.style.setProperty("--embed-height", `${reservedHeight(layout, innerWidth)}px`);
+  root.style.setProperty("--embed-max-height", layout.maxHeight ? `${layout.maxHeight}px` : null);
+  root.toggleAttribute("data-capped", Boolean(layout.maxHeight));
+  root.dataset.hide = layout.hide?.join(" ") ?? "";
+}
+
+/**
+ * Passes a key that nothing in the frame uses to the page.
+ * @param {KeyboardEvent} event
+ */
+function forwardKey(event) {
+  const { key, code, keyCode, which, repeat, shiftKey, ctrlKey, altKey, metaKey } = event;
+  const within = (/** @type {string} */ selector) => event.target instanceof Element && event.target.closest(selector);
+  const isUsed =
+    key === "Tab" ||
+    within("dialog, select, textarea, input:not([type=range], [type=checkbox])") ||
+    (within("[type=range], .c-scroll, .c-checks ul") && /^(Arrow|Page|Home|End)/.test(key)) ||
+    (within("button, a, summary, [role=button], [type=checkbox]") && /^( |Enter)$/.test(key));
+  // The engine's own listener may come after this one.
+  if (!isUsed) setTimeout(() => event.defaultPrevented || send("key", { key: { key, code, keyCode, which, repeat, shiftKey, ctrlKey, altKey, metaKey } }));
 }
 
 /** Keeps the embed in step with its element. */
@@ -33,28 +58,31 @@ class Frame {
   #hasProblems = false;
   #hasFailed = false;
   #build;
-  #module;
+  #initialised;
 
   /** @param {Build} build */
   constructor(build) {
     this.#build = build;
-    this.#module = compile(build.engine.file);
+    this.#initialised = compile(build.engine.file).then((module) => build.engine.init({ module_or_path: module }));
     // `update` reports the failure.
-    this.#module.catch(() => {});
+    this.#initialised.catch(() => {});
   }
 
   /** @param {Config} config */
   async update(config) {
     if (this.#hasFailed) return send("restart");
     try {
+      await this.#initialised;
       const key = JSON.stringify([config.source, config.src]);
-      if (this.#parsed?.key !== key) this.#parsed = { key, block: await readBlock(this.#build.tools, config) };
+      if (this.#parsed?.key !== key) this.#parsed = { key, block: await readBlock(this.#build, config) };
       const { block } = this.#parsed;
       send("parsed", { title: block.title, errors: block.errors });
       if (block.errors) return;
-      const height = config.height ?? block.height;
-      root.style.setProperty("--embed-height", height ? `${height}px` : null);
       const view = combine(block, config);
+      const own = { height: config.height ?? block.height ?? undefined, maxHeight: block.maxHeight ?? undefined, hide: block.hide };
+      const layout = { ...own, designs: block.designs?.length, view: view.parameters.get("view") ?? undefined, ...config.layout };
+      self.onresize = () => applyLayout(layout);
+      applyLayout(layout);
       if (!this.#running) this.#running = { view, apply: await this.#open(view) };
       else if (this.#change(this.#running, view, config.assigned ?? [])) this.#running.view = view;
       else send("restart");
@@ -65,14 +93,14 @@ class Frame {
   }
 
   /** @param {View} view */
-  async #open({ parameters, fragment, steps }) {
+  #open({ parameters, fragment, steps, designs }) {
     const report = (/** @type {string} */ json) => {
       const result = JSON.parse(json);
       this.#hasProblems = result.problems.length > 0;
       send("result", { result });
     };
     const site = isRuntime ? (root.dataset.site ?? "") : home;
-    return openEmbed(this.#build, await this.#module, { query: `?${parameters}`, fragment, steps, home, site, report });
+    return openEmbed(this.#build, { query: `?${parameters}`, fragment, steps, designs, home, site, report, inElement: true });
   }
 
   /**
@@ -83,7 +111,8 @@ class Frame {
    */
   #change({ view, apply }, next, assigned) {
     const isRemoved = (/** @type {string} */ name) => !next.parameters.has(name);
-    if (view.fragment !== next.fragment || view.steps !== next.steps || [...view.parameters.keys()].some(isRemoved)) return false;
+    if (view.fragment !== next.fragment || view.steps !== next.steps || view.designs !== next.designs) return false;
+    if ([...view.parameters.keys()].some(isRemoved)) return false;
     return [...next.parameters].every(([name, value]) => {
       if (!view.parameters.getAll(name).includes(value)) return !this.#hasProblems && apply(name, value);
       // The reader may have moved the slider away from the attribute's value.
@@ -101,5 +130,12 @@ export function start(build) {
   const frame = new Frame(build);
   let updates = Promise.resolve();
   listen("config", ({ config }) => (updates = updates.then(() => frame.update(config))));
+  addEventListener("keydown", forwardKey);
+  const loading = new MutationObserver(() => {
+    if (root.dataset.state === "loading") return;
+    loading.disconnect();
+    send("drawn");
+  });
+  loading.observe(root, { attributeFilter: ["data-state"] });
   send("listening");
 }

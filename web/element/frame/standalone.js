@@ -12,7 +12,8 @@ export async function openStandalone(build, json) {
     const { engine, files, ...link } = JSON.parse(json);
     const bytes = Uint8Array.from(atob(engine), (character) => character.charCodeAt(0));
     self.fetch = async (name) => new Response(files[String(name)], { status: String(name) in files ? 200 : 404 });
-    await openEmbed(build, await WebAssembly.compile(await decompress(new Blob([bytes]))), { ...link, home: "", steps: true });
+    await build.engine.init({ module_or_path: await WebAssembly.compile(await decompress(new Blob([bytes]))) });
+    await openEmbed(build, { ...link, home: "", steps: true });
   } catch (error) {
     const textContent = `Netsplit could not start. The file may be incomplete, or the browser may not support WebAssembly. ${error}`;
     document.body.append(Object.assign(document.createElement("p"), { role: "alert", className: "dead", textContent }));

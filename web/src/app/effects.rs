@@ -23,8 +23,10 @@ use crate::playback::player::Player;
 use crate::playback::requests::{step, use_figure, use_frames, use_playing};
 use crate::share::address_bar::use_link;
 use crate::share::files;
+use crate::store::race::Variant;
 use crate::store::{Action, Dialog, Dispatch, EvidenceAction, Handle, State, Step};
 use crate::ui::listener::use_listener;
+use crate::ui::shared::Shared;
 use crate::workers::session::{Report, SessionClient};
 
 /// Subscribes to the simulation worker and installs the hooks that send it requests.
@@ -103,7 +105,9 @@ pub(crate) fn use_keys(state: &Handle, client: &SessionClient) {
     let client = client.clone();
     use_listener("keydown", move |event: &KeyboardEvent| {
         let command = KeyPress::read(event).and_then(|press| press.command());
-        if let Some(command) = command {
+        if let Some(command) =
+            command.filter(|one| !latest.borrow().view.is_embed() || one.works_in_embeds())
+        {
             event.prevent_default();
             execute(command, &latest.borrow(), &client);
         }
@@ -148,7 +152,10 @@ fn execute(command: Command, state: &Handle, client: &SessionClient) {
 pub(crate) fn use_root(state: &Handle, drawn: bool) {
     let status = if state.errors.broken || state.is_stale() {
         "error"
-    } else if state.drawn_run() == 0 || !drawn {
+    } else if state.drawn_run() == 0
+        || !drawn
+        || state.comparison.race.iter().any(|one| one.result.is_none())
+    {
         "loading"
     } else if state.drawn_run() == state.runs.newest && !state.is_pending() {
         "ready"
@@ -180,6 +187,8 @@ pub(crate) fn opened(opening: InitialLink) -> State {
     state.theme = state.view.options.theme.unwrap_or_else(Theme::stored);
     state.view.prefers_calm = !header::prefers_explore();
     state.view.prefers_stills = browser::matches_media("(prefers-reduced-motion: reduce)");
+    let designs = browser::host::text("designs").unwrap_or_default();
+    state.comparison.race = Shared::new(Variant::read_all(&designs));
     state.choose_view();
     let is_home =
         state.view.is_calm && state.lab.as_deref() == Some(DEFAULT_LAB) && address::is_home();

@@ -79,7 +79,7 @@ pub(crate) fn App(props: &AppProps) -> Html {
     use_drop(&state, !is_embed);
     let glossary = use_glossary(is_drawn && !is_calm);
     use_embed(&state, height);
-    prefetch::use_hint(&state, &client, is_in_sight);
+    prefetch::use_hint(&state, &client, is_in_sight && !state.is_race());
     use_default_curves(&state);
     story::use_progress(&state);
     let is_outdated = pending::use_outdated(&state);

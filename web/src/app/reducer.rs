@@ -99,6 +99,9 @@ impl State {
             Action::Name(run, name) => self.name(run, &name),
             Action::Swap => self.enqueue(PendingChange::Swap),
             Action::Compare(a, b) => self.request_change(Intention::Compare(a, b)),
+            Action::Raced(index, result) => {
+                self.comparison.race.change()[index].result = Some(result);
+            }
             Action::Study(topic) => self.enqueue(PendingChange::Study(topic)),
             Action::Problem(sentence) => self.errors.problems.change().push(sentence),
             Action::Dismiss => self.dismiss(),

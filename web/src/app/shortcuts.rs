@@ -44,6 +44,19 @@ pub(crate) enum Command {
     Redo,
 }
 
+impl Command {
+    /// An embed leaves all other keys to the page around it, such as the arrows of a slide deck.
+    pub(crate) fn works_in_embeds(self) -> bool {
+        let is_standalone =
+            !crate::browser::host::get("inElement").is_some_and(|flag| flag.is_truthy());
+        match self {
+            Self::Play | Self::Cue { .. } | Self::Control(_) | Self::Undo | Self::Redo => true,
+            Self::Share | Self::Labs | Self::Help | Self::Remove => false,
+            _ => is_standalone,
+        }
+    }
+}
+
 /// A shortcut and its row in the help dialog.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Binding {

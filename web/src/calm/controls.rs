@@ -19,7 +19,7 @@ use crate::ui::shared::Shared;
 pub(super) fn draw(state: &Handle) -> Html {
     html! {
         <Controls controls={state.shown_controls()} original={state.original.clone()} entries={state.edits.entries.clone()} target={state.target()}
-            curves={[state.sliders.curves.clone(), state.sliders.ghosts.clone()]} metric={state.shown_metrics().first().copied().cloned()}
+            curves={[state.sliders.curves.clone(), state.sliders.ghosts.clone()]} metric={state.shown_metrics().first().copied().cloned()} is_race={state.is_race()}
             dispatch={state.dispatcher()} />
     }
 }
@@ -34,6 +34,8 @@ struct ControlsProps {
     curves: [Shared<Vec<Curve>>; 2],
     /// The headline metric.
     metric: Option<Metric>,
+    /// A race has no curves, because each would describe only one design.
+    is_race: bool,
     dispatch: Dispatch,
 }
 
@@ -42,6 +44,9 @@ fn Controls(props: &ControlsProps) -> Html {
     let mut is_first = true;
     let fields = props.controls.iter().map(|control| {
         let curve = coarse_scale(&props.original, control).map(|(kind, scale)| {
+            if props.is_race {
+                return (scale, html! { <div class="c-curve"><div class="c-track" /></div> });
+            }
             let samples = |curves: &'_ [Curve]| curves.iter().position(|curve| curve.control == control.name);
             let [now, ghost] = props.curves.each_ref().map(|curves| Samples::of(samples(curves).map(|index| &curves[index]), kind, &scale));
             let position = match control.editor {
@@ -65,7 +70,9 @@ fn Controls(props: &ControlsProps) -> Html {
 #[hook]
 pub(crate) fn use_default_curves(state: &Handle) {
     let (lab, dispatch) = (
-        state.unchanged_lab().filter(|_| state.view.is_calm),
+        state
+            .unchanged_lab()
+            .filter(|_| state.view.is_calm && !state.is_race()),
         state.dispatcher(),
     );
     use_effect_with(lab.map(str::to_owned), move |lab| {

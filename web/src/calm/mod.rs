@@ -4,6 +4,7 @@
 pub(crate) mod controls;
 mod curve;
 mod plot;
+mod race;
 mod results;
 mod stage;
 mod state;
@@ -27,9 +28,9 @@ pub(crate) fn draw(state: &Handle, lead: Html, paint_stage: PaintStage) -> Html 
         <main class="calm" aria-busy={state.is_pending().then_some("true")}>
             { lead }
             <div class="c-card">
-                { results::draw(state) }
+                if !state.is_race() { { results::draw(state) } }
                 <div class="c-alerts">{ banner::draw(state) }{ errors(state) }{ preview_notice(state) }</div>
-                { stage::draw(state, paint_stage) }
+                if state.is_race() { { race::draw(state) } } else { { stage::draw(state, paint_stage) } }
                 { timeline::draw(state) }
             </div>
             if let Some(baseline) = &state.comparison.baseline {
@@ -82,12 +83,12 @@ fn errors(state: &State) -> Html {
             lines.push(format!("{}: {problem}", entry.name));
         }
     }
-    if let Some(summary) = &state.summary {
-        lines.extend(summary.truncated.clone());
-        for id in state.view.options.tiles.iter().flatten() {
-            if summary.metric(id).is_none() {
-                lines.push(format!("This run has no metric \"{id}\"."));
-            }
+    let summaries = state.shown_summaries();
+    lines.extend(summaries.iter().find_map(|one| one.truncated.clone()));
+    for id in state.view.options.tiles.iter().flatten() {
+        let is_known = summaries.iter().any(|one| one.metric(id).is_some());
+        if !is_known && !summaries.is_empty() && !state.is_race_pending() {
+            lines.push(format!("This run has no metric \"{id}\"."));
         }
     }
     html! {

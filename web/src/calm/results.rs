@@ -1,7 +1,7 @@
 //! The numbers of the calm view, its sentence, and the outcome of all checks in one line.
 
 use netsplit_base::internal::other_notices;
-use netsplit_base::summary::{Holds, Summary};
+use netsplit_base::summary::{Holds, Metric, Summary};
 use netsplit_base::time::Span;
 use netsplit_model::scenario::Editor;
 use netsplit_session::internal::{Check, Point, checks};
@@ -31,7 +31,7 @@ pub(super) fn draw(state: &State) -> Html {
         <section class="c-results" aria-label="Results">
             { numbers(state, summary) }
             { change::draw(state, prompt(state)) }
-            { outcome(summary, baseline, is_open) }
+            { outcome(state, summary, baseline, is_open) }
         </section>
     }
 }
@@ -70,16 +70,44 @@ fn numbers(state: &State, summary: &Summary) -> Html {
         reference.map(|before| &*before.summary)
     };
     let numbers = metrics.iter().map(|metric| {
-        let value = ahead.and_then(|point| point.metric(&metric.id)).map_or(metric.value, |value| *value);
-        let fails = |check: &Check<'_>| ahead.map_or(check.holds == Holds::No, |point| point.failed.contains(&check.name));
-        let is_failing = checks.iter().any(|check| check.subject() == metric.id && fails(check));
-        html! {
-            <p class={classes!("c-number", is_failing.then_some("is-failing"))} data-metric={metric.id.clone()} title={format!("{}: {}", metric.name, metric.definition)}>
-                <span>{ &metric.name }</span><b>{ old_and_new(metric, before, value) }</b>
-            </p>
-        }
+        let value = ahead
+            .and_then(|point| point.metric(&metric.id))
+            .map_or(metric.value, |value| *value);
+        let fails = |check: &Check<'_>| {
+            ahead.map_or(check.holds == Holds::No, |point| {
+                point.failed.contains(&check.name)
+            })
+        };
+        let is_failing = checks.iter().any(|check| {
+            check.subject() == metric.id && fails(check) && !is_later(state, summary, check)
+        });
+        number(metric, old_and_new(metric, before, value), is_failing)
     });
     html! { <div class={classes!("c-numbers", state.view.options.tiles.is_none().then_some("is-default"), ahead.is_some().then_some("is-ahead"))}>{ for numbers }</div> }
+}
+
+pub(super) fn number(metric: &Metric, value: Html, is_failing: bool) -> Html {
+    html! {
+        <p class={classes!("c-number", is_failing.then_some("is-failing"))} data-metric={metric.id.clone()} title={format!("{}: {}", metric.name, metric.definition)}>
+            <span>{ &metric.name }</span><b>{ value }</b>
+        </p>
+    }
+}
+
+/// True if an embed's step shows a time before the violation of a check, or else before the first fault.
+pub(super) fn is_later(state: &State, summary: &Summary, check: &Check<'_>) -> bool {
+    let Some(at) = state.current_try().and_then(|step| step.at) else {
+        return false;
+    };
+    let faults = summary.faults.iter().filter(|fault| fault.is_ever_active());
+    let first_fault = || faults.map(|fault| fault.from).reduce(f64::min);
+    // A verdict on the final state, such as recovery, has its evidence at the end.
+    let violation = check
+        .evidence
+        .filter(|evidence| check.holds == Holds::No && evidence.at < 0.9 * summary.duration);
+    let decided = violation.map(|evidence| evidence.at).or_else(first_fault);
+    let now = at.max(state.playback.key_moment).max(state.playback.cursor);
+    state.view.is_embed() && decided.is_some_and(|decided| now < decided)
 }
 
 /// The sentence before any change: what the step asks for, else the story's cue for this scene, else an invitation.
@@ -130,22 +158,33 @@ fn prompt(state: &State) -> Html {
 }
 
 /// The worst outcome. It opens the list of all checks and notices.
-fn outcome(summary: &Summary, baseline: Option<&Summary>, is_open: bool) -> Html {
+pub(super) fn outcome(
+    state: &State,
+    summary: &Summary,
+    baseline: Option<&Summary>,
+    is_open: bool,
+) -> Html {
     let (all, before) = (checks(summary), baseline.map(checks).unwrap_or_default());
     let notices: Vec<_> = other_notices(summary).collect();
-    let first = |holds| all.iter().find(|check| check.holds == holds);
+    let due: Vec<_> = all
+        .iter()
+        .filter(|check| !is_later(state, summary, check))
+        .collect();
+    let first = |holds| due.iter().find(|check| check.holds == holds);
     let worst = first(Holds::No)
         .or_else(|| first(Holds::Undecided))
-        .or_else(|| all.iter().find(|check| !check.is_plain_pass()));
+        .or_else(|| due.iter().find(|check| !check.is_plain_pass()));
+    let is_early = due.len() < all.len();
     let (class, icon) = match worst.map(|check| check.holds) {
         Some(Holds::No) => ("c-failed", Icon::Bad),
+        None if is_early => ("c-later", Icon::Unknown),
         None if !all.is_empty() => ("c-passed", Icon::Good),
         None if notices.is_empty() => return Html::default(),
         _ => ("c-inconclusive", Icon::Unknown),
     };
     let (name, mut status) = match worst {
         Some(worst) => {
-            let alike = all
+            let alike = due
                 .iter()
                 .filter(|check| check.outcome() == worst.outcome());
             let status = match (alike.count() - 1, worst.outcome()) {
@@ -154,6 +193,7 @@ fn outcome(summary: &Summary, baseline: Option<&Summary>, is_open: bool) -> Html
             };
             (worst.name.as_str(), status)
         }
+        None if is_early => ("Checks are decided later", String::new()),
         None if all.is_empty() => ("No checks", String::new()),
         None => ("All checks", " passed".to_owned()),
     };

@@ -74,16 +74,16 @@ fn detail(state: &Handle, summary: Shared<Summary>) -> Html {
 }
 
 #[derive(Properties, PartialEq)]
-struct FittedDiagramProps {
-    topology: Topology,
-    positions: Positions,
-    frame: Shared<Frame>,
-    selection: Option<Selection>,
+pub(super) struct FittedDiagramProps {
+    pub topology: Topology,
+    pub positions: Positions,
+    pub frame: Shared<Frame>,
+    pub selection: Option<Selection>,
 }
 
 /// The architecture diagram, with compact nodes if detailed ones would be illegible.
 #[component]
-fn FittedDiagram(props: &FittedDiagramProps) -> Html {
+pub(super) fn FittedDiagram(props: &FittedDiagramProps) -> Html {
     let (node_ref, size) = use_size();
     let topology = &props.topology;
     let fitted = use_memo(
@@ -104,17 +104,17 @@ fn FittedDiagram(props: &FittedDiagramProps) -> Html {
 }
 
 #[derive(Properties, PartialEq)]
-struct FittedChartProps {
-    summary: Shared<Summary>,
-    baseline: Option<Shared<Baseline>>,
-    cursor: f64,
+pub(super) struct FittedChartProps {
+    pub summary: Shared<Summary>,
+    pub baseline: Option<Shared<Baseline>>,
+    pub cursor: f64,
     /// Id of the chart to show first.
-    wanted: Option<String>,
+    pub wanted: Option<String>,
 }
 
 /// One chart with its legend, and a list of the others.
 #[component]
-fn FittedChart(props: &FittedChartProps) -> Html {
+pub(super) fn FittedChart(props: &FittedChartProps) -> Html {
     let (node_ref, (width, height)) = use_size();
     let wanted = use_state(|| props.wanted.clone());
     let summary = &props.summary;

@@ -35,14 +35,16 @@ pub(super) fn draw(state: &Handle) -> Html {
         return html! { <section class="c-time" /> };
     };
     let (cursor, duration) = (state.playback.cursor, summary.duration);
-    let metric = charted(summary, &state.shown_metrics()).map(|(metric, ..)| metric);
+    let runs: Vec<_> = state.shown_summaries().into_iter().cloned().collect();
+    let metric =
+        charted(runs.first().unwrap_or(summary), &state.shown_metrics()).map(|(metric, ..)| metric);
     let earlier = state
         .reference()
-        .filter(|before| before.run != state.runs.shown)
+        .filter(|before| before.run != state.runs.shown && !state.is_race())
         .map(|before| before.summary.clone());
     // The name of one fault fits: the nearest to the key moment.
     let key = state.playback.key_moment;
-    let faults = summary.faults.iter().filter(|fault| fault.is_ever_active());
+    let faults = active_faults(&runs).into_iter();
     let distance = |fault: &&FaultSpan| {
         (key - key.max(fault.from).min(fault.to)).abs() + (fault.to - fault.from) * 1e-3
     };
@@ -50,7 +52,7 @@ pub(super) fn draw(state: &Handle) -> Html {
     let chart = html! {
         <>
             <div class="c-course">
-                <Course summary={summary.clone()} {earlier} metric={metric.cloned()} />
+                <Course runs={runs.clone()} {duration} {earlier} metric={metric.cloned()} />
                 <i class="c-cursor" style={format!("--at:{:.4}", cursor / duration)} />
             </div>
             <div class="c-axis">
@@ -68,9 +70,22 @@ pub(super) fn draw(state: &Handle) -> Html {
     }
 }
 
+/// The faults of all runs, each once.
+fn active_faults(runs: &[Shared<Summary>]) -> Vec<&FaultSpan> {
+    let mut all: Vec<&FaultSpan> = Vec::new();
+    for fault in runs.iter().flat_map(|run| &run.faults) {
+        if all.len() < MAX_FAULTS && fault.is_ever_active() && !all.contains(&fault) {
+            all.push(fault);
+        }
+    }
+    all
+}
+
 #[derive(Properties, PartialEq)]
 struct CourseProps {
-    summary: Shared<Summary>,
+    /// One run, or the runs of a race.
+    runs: Vec<Shared<Summary>>,
+    duration: f64,
     earlier: Option<Shared<Summary>>,
     metric: Option<Metric>,
 }
@@ -78,7 +93,7 @@ struct CourseProps {
 /// The part of the timeline that does not move.
 #[component]
 fn Course(props: &CourseProps) -> Html {
-    let duration = props.summary.duration;
+    let duration = props.duration;
     let lines = props.metric.as_ref().map(|metric| {
         let series = |summary: &Summary| {
             let (chart, line) = summary.line_of(metric)?;
@@ -87,20 +102,15 @@ fn Course(props: &CourseProps) -> Html {
                 .map(|(bin, value)| (f64::from(bin) * chart.bin / duration, *value));
             Some(points.filter(|(x, _)| *x <= 1.0).collect::<Series>())
         };
-        let [now, ghost] = [Some(&props.summary), props.earlier.as_ref()]
-            .map(|run| run.and_then(|run| series(run)).unwrap_or_default());
-        plot::draw(
-            &now,
-            &ghost,
-            Range::over(metric.unit, metric.better, [&now, &ghost]),
-        )
+        let series = |run: &Shared<Summary>| series(run).unwrap_or_default();
+        let all: Vec<_> = props.runs.iter().map(series).collect();
+        let ghost = props.earlier.as_ref().map(series).unwrap_or_default();
+        let range = Range::over(metric.unit, metric.better, [&all.concat(), &ghost]);
+        all.iter()
+            .map(|now| plot::draw(now, &ghost, range))
+            .collect::<Html>()
     });
-    let faults = props
-        .summary
-        .faults
-        .iter()
-        .filter(|fault| fault.is_ever_active())
-        .take(MAX_FAULTS);
+    let faults = active_faults(&props.runs).into_iter();
     html! {
         <>
             <>{ for faults.map(|fault| html! { <i class="c-span" title={fault.label.clone()} style={plot::between(fault.from / duration, fault.to / duration)} /> }) }</>

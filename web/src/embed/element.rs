@@ -5,6 +5,7 @@ use netsplit_base::summary::Summary;
 use netsplit_base::time::Span;
 use netsplit_model::link::{RESERVED_NAMES, VIEW_NAMES};
 use netsplit_session::internal::{all_controls, outcome_word};
+use netsplit_session::session::Design;
 use serde_json::Value;
 use wasm_bindgen::prelude::Closure;
 use yew::prelude::*;
@@ -26,12 +27,15 @@ pub(super) fn use_element(state: &Handle) {
         host::call("connect", &apply.into_js_value());
     });
     let reported = use_mut_ref(|| 0);
-    let is_final = state.is_current() && !state.is_changing() && !state.runs.is_preview();
+    let is_final = state.is_current()
+        && !state.is_changing()
+        && !state.runs.is_preview()
+        && !state.is_race_pending();
     if let Some(summary) = state.summary.as_ref().filter(|_| is_final)
         && reported.replace(state.runs.shown) != state.runs.shown
         && host::is_present()
     {
-        host::call("report", &result(state, summary).to_string().into());
+        host::call("report", &detail(state, summary).to_string().into());
     }
 }
 
@@ -55,8 +59,24 @@ fn action(name: String, text: String) -> Option<Action> {
     })
 }
 
-/// The `detail` of the `result` event.
-fn result(state: &State, summary: &Summary) -> Value {
+/// The `detail` of the `result` event. In a race, it describes the first design, and `designs` describes each.
+fn detail(state: &State, summary: &Summary) -> Value {
+    let (mut first, mut designs) = (None, serde_json::Map::new());
+    for variant in state.comparison.race.iter() {
+        let own = variant
+            .run()
+            .map(|run| result(state, &run.design, &run.summary));
+        first.get_or_insert_with(|| own.clone());
+        designs.insert(variant.name.clone(), own.unwrap_or_default());
+    }
+    let mut detail = first
+        .flatten()
+        .unwrap_or_else(|| result(state, state.design(), summary));
+    detail["designs"] = designs.into();
+    detail
+}
+
+fn result(state: &State, design: &Design, summary: &Summary) -> Value {
     let mut result = Value::Null;
     for key in ["metrics", "verdicts", "objectives", "warnings", "controls"] {
         result[key] = Value::Object(serde_json::Map::new());
@@ -74,7 +94,7 @@ fn result(state: &State, summary: &Summary) -> Value {
         result["objectives"][slo.want.as_str()] = outcome_word(slo.holds).into();
         result["warnings"][slo.want.as_str()] = slo_warnings(summary, &slo.want).collect();
     }
-    for control in all_controls(state.design()) {
+    for control in all_controls(design) {
         result["controls"][control.name.as_str()] = control.text.as_str().into();
     }
     result["seed"] = state.seed().into();

@@ -21,7 +21,7 @@ pub(crate) fn lead(state: &Handle) -> Html {
             { header(state) }
             if shows_steps(state) {
                 { steps::draw(state, &Shared::default(), Html::default()) }
-            } else if !question.is_empty() && state.view.options.is_unchanged() {
+            } else if !question.is_empty() && state.view.options.is_unchanged() && !state.is_race() {
                 <p class="c-question">{ question }</p>
             }
         </>

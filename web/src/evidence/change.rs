@@ -13,7 +13,8 @@ const REST_MS: u32 = 120;
 
 /// The reference, once a run of other settings is complete.
 fn compared(state: &State) -> Option<&Baseline> {
-    let is_final = state.is_current() && !state.is_changing() && !state.runs.is_preview();
+    let is_final =
+        !state.is_race() && state.is_current() && !state.is_changing() && !state.runs.is_preview();
     state
         .reference()
         .filter(|before| is_final && before.run != state.runs.shown)

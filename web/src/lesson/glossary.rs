@@ -43,12 +43,12 @@ pub(crate) struct ExplainedProps {
 /// Text with tooltips. As a component, it searches the glossary only when the text changes.
 #[component]
 pub(crate) fn Explained(props: &ExplainedProps) -> Html {
-    explained(props)
+    super::inline::draw(&props.text, |text| explained(text, props))
 }
 
 /// Adds a tooltip to the first occurrence of each term. `place` is a unique prefix for element ids.
-fn explained(props: &ExplainedProps) -> Html {
-    let (text, place, glossary) = (&props.text, props.place, &props.glossary);
+fn explained(text: &str, props: &ExplainedProps) -> Html {
+    let (place, glossary) = (props.place, &props.glossary);
     let mut parts = Vec::new();
     let mut end = 0;
     for (from, to, index) in uses(text, glossary) {

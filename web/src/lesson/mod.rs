@@ -4,6 +4,7 @@ pub(crate) mod banner;
 pub(crate) mod challenge;
 pub(crate) mod gallery;
 pub(crate) mod glossary;
+pub(crate) mod inline;
 pub(crate) mod loading;
 pub(crate) mod path;
 pub(crate) mod progress;

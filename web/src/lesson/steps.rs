@@ -135,7 +135,7 @@ fn details(state: &Handle, number: u32) -> Html {
             if !answer.is_empty() {
                 <details class={(!is_true).then_some("other-run")}>
                     <summary>{ if state.view.is_calm { "Answer" } else { "Show the answer" } }</summary>
-                    <div class="answer">if is_true { <p>{ answer }</p>{ inside } }</div>
+                    <div class="answer">if is_true { <p>{ super::inline::draw(answer, |text| html! { { text } }) }</p>{ inside } }</div>
                 </details>
             }
             { beside }

@@ -13,3 +13,4 @@ pub(crate) mod rerun;
 pub(crate) mod stage;
 pub(crate) mod state;
 pub(crate) mod timeline;
+pub(crate) mod variant;

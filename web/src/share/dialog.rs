@@ -9,7 +9,7 @@ use wasm_bindgen::JsCast;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use super::embed_code::Embedding;
+use super::embed_code::{self, EmbedSettings, Embedding};
 use super::export::Export;
 use super::files;
 use super::html_file::HtmlFile;
@@ -36,36 +36,92 @@ const FORMATS: [(&str, Format); 5] = [
     ("Diagram (Mermaid)", Format::Mermaid),
 ];
 
+#[derive(Clone, Copy, PartialEq)]
+enum Form {
+    Link,
+    Embed,
+    Picture,
+}
+
 #[component]
 pub(crate) fn Share(props: &ShareProps) -> Html {
-    let moment = use_state(|| true);
-    let close = {
-        let dispatch = props.dispatch.clone();
-        Callback::from(move |()| dispatch.dispatch(Action::ShowDialog(None)))
+    let (state, dispatch) = (&props.state, props.dispatch.clone());
+    let (form, moment) = (use_state_eq(|| Form::Link), use_state(|| true));
+    let settings = use_state(|| EmbedSettings::initial(state));
+    let close = Callback::from(move |()| dispatch.dispatch(Action::ShowDialog(None)));
+    let link = state.link(*moment, &[]);
+    let choice = |(name, own): (&'static str, Form)| {
+        let setter = form.setter();
+        html! { <button type="button" aria-pressed={(*form == own).to_string()} onclick={move |_| setter.set(own)}>{ name }</button> }
     };
-    let toggle = {
-        let moment = moment.clone();
-        Callback::from(move |_: Event| moment.set(!*moment))
-    };
-    let link = props.state.link(*moment, &[]);
-    let length = link.chars().count();
-    let title = run_export::markdown_text(&props.state.outline.title);
+    let forms = [
+        ("Link", Form::Link),
+        ("Embed", Form::Embed),
+        ("Picture", Form::Picture),
+    ];
     html! {
         <Modal title="Share" on_close={close}>
-            <label class="check">
-                <input type="checkbox" checked={*moment} onchange={toggle} />
-                { "Link to the current view" }
-                if props.state.is_paused_by_reader() { { format!(" and time ({})", crate::ui::moment(props.state.playback.cursor)) } }
-            </label>
+            if state.is_stale() {
+                <p class="caution" role="alert">{ stale_warning(state) }</p>
+            }
+            { embed_code::preview(state, &settings, *moment) }
+            <div class="seg share-forms" role="group" aria-label="Share as">{ for forms.map(choice) }</div>
+            <div>{ match *form {
+                Form::Link => links(state, &link),
+                Form::Embed => html! { <Embedding state={state.clone()} settings={(*settings).clone()} moment={*moment} /> },
+                Form::Picture => html! { <Export state={state.clone()} /> },
+            } }</div>
+            <details class="share-more">
+                <summary>{ "More" }</summary>
+                { moment_checkbox(state, &moment) }
+                { embed_code::options(state, &settings) }
+                <HtmlFile state={state.clone()} moment={*moment} />
+                { downloads(props, &link) }
+            </details>
+        </Modal>
+    }
+}
+
+fn stale_warning(state: &State) -> &'static str {
+    if state.invalid_draft().is_some() {
+        "Your text has an error, so this shares the last valid design, without your latest edits."
+    } else {
+        "The current settings have an error, so a reader would see that error instead of a run."
+    }
+}
+
+fn links(state: &State, link: &str) -> Html {
+    let (length, title) = (
+        link.chars().count(),
+        run_export::markdown_text(&state.outline.title),
+    );
+    html! {
+        <>
             if length > TOO_LONG {
                 <p class="caution">{ "This link is too long for many browsers and chat apps. Save the scenario as a file instead." }</p>
             } else if length > LONG {
                 <p class="caution">{ format!("This link is {length} characters long. Some apps truncate long links.") }</p>
             }
-            <Snippet name="Link" text={link.clone()} />
+            <Snippet name="Link" text={link.to_owned()} />
             <Snippet name="Markdown" text={format!("[{title}]({link})")} />
-            <HtmlFile state={props.state.clone()} moment={*moment} />
-            <Embedding state={props.state.clone()} moment={*moment} />
+        </>
+    }
+}
+
+fn moment_checkbox(state: &State, moment: &UseStateHandle<bool>) -> Html {
+    let (checked, setter) = (**moment, moment.setter());
+    html! {
+        <label class="check">
+            <input type="checkbox" {checked} onchange={move |_| setter.set(!checked)} />
+            { "Link to the current view" }
+            if state.is_paused_by_reader() { { format!(" and time ({})", crate::ui::moment(state.playback.cursor)) } }
+        </label>
+    }
+}
+
+fn downloads(props: &ShareProps, link: &str) -> Html {
+    html! {
+        <>
             <h3>{ "Scenario file" }</h3>
             <div class="buttons">
                 if props.state.source().is_some() {
@@ -75,14 +131,13 @@ pub(crate) fn Share(props: &ShareProps) -> Html {
                 { open(props) }
             </div>
             <p class="source">{ "You can also drop a scenario file anywhere on the page." }</p>
-            <Export state={props.state.clone()} />
             <h3>{ "Export the run" }</h3>
             <div class="buttons">{ for FORMATS.iter().map(|(name, format)| html! {
                 <button key={*name} type="button" onclick={props.on_write.reform(|_| *format)}>{ *name }</button>
             }) }
-                <button type="button" onclick={report(props, &link)}>{ "Report (Markdown)" }</button>
+                <button type="button" onclick={report(props, link)}>{ "Report (Markdown)" }</button>
             </div>
-        </Modal>
+        </>
     }
 }
 

@@ -1,7 +1,8 @@
-//! The embed builder: options, preview and HTML snippets.
+//! The embed builder: options, preview, the block and HTML snippets.
 
 use std::rc::Rc;
 
+use netsplit_base::time::Span;
 use yew::prelude::*;
 
 use crate::browser::address;
@@ -9,10 +10,12 @@ use crate::store::State;
 use crate::store::options::Options;
 use crate::ui::chosen;
 use crate::ui::copy::Snippet;
+use crate::workers::block_text;
 
 #[derive(Properties, PartialEq)]
-pub(crate) struct EmbeddingProps {
+pub(super) struct EmbeddingProps {
     pub state: Rc<State>,
+    pub settings: EmbedSettings,
     /// True to include the current view and time in the link.
     pub moment: bool,
 }
@@ -35,7 +38,7 @@ const HEIGHTS: [u32; 4] = [420, 560, 720, 900];
 const OFFERED_METRICS: usize = 6;
 
 #[derive(Clone, PartialEq)]
-struct EmbedSettings {
+pub(super) struct EmbedSettings {
     pictures: usize,
     theme: usize,
     height: u32,
@@ -48,7 +51,7 @@ struct EmbedSettings {
 
 impl EmbedSettings {
     /// The choices that need no link parameter.
-    fn initial(state: &State) -> Self {
+    pub(super) fn initial(state: &State) -> Self {
         let embed = Options::of(state.design());
         let controls = embed.shown_controls(state.design(), Vec::new(), state.lab.is_some());
         let summary = state.summary.as_ref();
@@ -64,35 +67,82 @@ impl EmbedSettings {
     }
 }
 
+/// The block, and then the snippets for pages without Markdown or without scripts.
 #[component]
-pub(crate) fn Embedding(props: &EmbeddingProps) -> Html {
-    let settings = use_state(|| EmbedSettings::initial(&props.state));
-    let shows_preview = use_state_eq(|| false);
-    let open = {
-        let shows_preview = shows_preview.clone();
-        move |_: MouseEvent| shows_preview.set(!*shows_preview)
-    };
-    let view = view(&settings, &props.state, props.moment);
-    let link = |extra: &[(&str, String)]| {
-        let view = [extra, &view].concat();
-        props.state.link(props.moment, &view)
-    };
-    let (plain, framed) = (link(&[]), link(&[("embed", "1".to_owned())]));
-    let [frame, element] = snippets(&props.state, &settings, &plain, &framed);
+pub(super) fn Embedding(props: &EmbeddingProps) -> Html {
+    let (state, settings) = (&props.state, &props.settings);
+    let view = view(settings, state, props.moment);
+    let [frame, element] = snippets(
+        state,
+        settings,
+        &state.link(props.moment, &view),
+        &framed(state, settings, props.moment),
+    );
     html! {
         <>
-            <h3>{ "Embed in a page" }</h3>
-            { choices(&settings) }
-            { controls(&props.state, &settings) }
-            { checkboxes("Metrics", &tiles(&props.state, &settings), &settings, |settings| &mut settings.tiles) }
-            <Snippet name="iframe" text={frame} />
+            <Snippet name="Block" is_code=true text={block(state, settings, props.moment, view)} />
+            <p class="source">
+                { "Paste it into Markdown. Your site needs " }<a href={format!("{}docs/embedding/", address::base())} target="_blank">{ "one script" }</a>{ "." }
+            </p>
             <Snippet name="Web component" text={element} />
-            <div class="buttons"><button type="button" aria-expanded={shows_preview.to_string()} onclick={open}>{ "Preview" }</button></div>
-            if *shows_preview {
-                <iframe class="preview" key={framed.clone()} src={framed.clone()} title="Preview" height={settings.height.to_string()} />
-            }
+            <Snippet name="iframe" text={frame} />
         </>
     }
+}
+
+/// The embed as a reader gets it.
+pub(super) fn preview(state: &State, settings: &EmbedSettings, moment: bool) -> Html {
+    let link = framed(state, settings, moment);
+    // A new frame adds no entry to the browser's history.
+    html! { <div><iframe class="preview" key={link.clone()} src={link.clone()} title="Preview" /></div> }
+}
+
+pub(super) fn options(state: &State, settings: &UseStateHandle<EmbedSettings>) -> Html {
+    html! {
+        <>
+            <h3>{ "Embed options" }</h3>
+            { choices(settings) }
+            { controls(state, settings) }
+            { checkboxes("Metrics", &tiles(state, settings), settings, |settings| &mut settings.tiles) }
+        </>
+    }
+}
+
+fn framed(state: &State, settings: &EmbedSettings, moment: bool) -> String {
+    let embed = vec![("embed", "1".to_owned())];
+    state.link(moment, &[embed, view(settings, state, moment)].concat())
+}
+
+/// The fenced block. Its fence is longer than any in the design's text.
+fn block(
+    state: &State,
+    settings: &EmbedSettings,
+    moment: bool,
+    mut view: Vec<(&str, String)>,
+) -> String {
+    if settings.height != EmbedSettings::initial(state).height {
+        view.push(("height", settings.height.to_string()));
+    }
+    if moment && state.is_paused_by_reader() {
+        view.push((
+            "t",
+            Span::from_secs((state.playback.cursor * 1e3).ceil() / 1e3).to_string(),
+        ));
+    }
+    let view = view
+        .into_iter()
+        .map(|(name, value)| (name.to_owned(), value));
+    let seen = state.view_params().into_iter().filter(|_| moment);
+    let text = block_text(
+        &state.compared_link(),
+        state.seed(),
+        view.chain(seen).chain(state.named()),
+    );
+    let mut fence = "```".to_owned();
+    while text.contains(&fence) {
+        fence.push('`');
+    }
+    format!("{fence}netsplit\n{text}{fence}\n")
 }
 
 /// The link parameters for settings that differ from the defaults.
@@ -228,13 +278,13 @@ fn snippets(state: &State, settings: &EmbedSettings, plain: &str, framed: &str) 
     [frame, element]
 }
 
-/// The fallback where scripts do not run: the site's picture of the lab, or the title of any other design.
+/// The fallback where scripts do not run: the poster of an unchanged lab, or else the title.
 fn fallback(state: &State, title: &str) -> String {
-    let Some(lab) = &state.lab else {
+    let Some(lab) = state.unchanged_lab() else {
         return title.to_owned();
     };
     let home = address::base();
-    format!("<img src=\"{home}labs/{lab}.svg\" alt=\"{title}\" width=\"100%\" />")
+    format!("<img src=\"{home}posters/{lab}.svg\" alt=\"{title}\" width=\"100%\" />")
 }
 
 fn escaped(text: &str) -> String {

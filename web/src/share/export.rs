@@ -100,7 +100,6 @@ pub(crate) fn Export(props: &ExportProps) -> Html {
     let choose = Callback::from(move |text: String| setter.set(text.parse().unwrap_or(0)));
     html! {
         <>
-            <h3>{ "Export a picture" }</h3>
             <div class="buttons film">
                 { choice("Picture", &index.to_string(), names.collect(), &choose) }
                 { button("SVG", Format::Svg) }

@@ -1,14 +1,35 @@
 //! Download as HTML. `web/element/download.js` assembles the file.
 
+use std::rc::Rc;
+
 use js_sys::futures::spawn_local;
 use yew::prelude::*;
 
-use super::embed_code::EmbeddingProps;
 use crate::browser::{self, scripts};
+use crate::store::State;
 use netsplit_session::internal::all_controls;
 
+#[derive(Properties, PartialEq)]
+pub(super) struct HtmlFileProps {
+    pub state: Rc<State>,
+    /// True to include the current view and time.
+    pub moment: bool,
+}
+
+/// The id of the lab, or else the words of the title.
+fn file_stem(state: &State) -> String {
+    let title = state.outline.title.to_lowercase();
+    let words = title.split(|letter: char| !letter.is_alphanumeric());
+    let words: Vec<_> = words.filter(|word| !word.is_empty()).take(8).collect();
+    match &state.lab {
+        Some(id) => id.clone(),
+        None if words.is_empty() => "scenario".to_owned(),
+        None => words.join("-").chars().take(80).collect(),
+    }
+}
+
 #[component]
-pub(super) fn HtmlFile(props: &EmbeddingProps) -> Html {
+pub(super) fn HtmlFile(props: &HtmlFileProps) -> Html {
     let status = use_state(|| None::<String>);
     let (state, moment, set_status) = (props.state.clone(), props.moment, status.setter());
     let onclick = move |_: MouseEvent| {
@@ -21,7 +42,7 @@ pub(super) fn HtmlFile(props: &EmbeddingProps) -> Html {
         ];
         view.extend(state.step_param().map(|(_, number)| ("step", number)));
         let link = state.link(moment, &view);
-        let name = format!("{}.html", state.lab.as_deref().unwrap_or("scenario"));
+        let name = format!("{}.html", file_stem(&state));
         let set_status = set_status.clone();
         set_status.set(Some("Preparing the file\u{2026}".to_owned()));
         spawn_local(async move {

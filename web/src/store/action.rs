@@ -113,6 +113,8 @@ pub enum Action {
     Swap,
     /// The first scenario becomes the baseline of the second; both are JSON.
     Compare(String, String),
+    /// The design of a race with this index has run.
+    Raced(usize, Shared<super::race::VariantResult>),
     /// Starts a study; `None` closes it.
     Study(Option<Topic>),
     /// Shows an error message.

@@ -7,6 +7,7 @@ use netsplit_model::link::LONGEST_NAME;
 use netsplit_session::session::Design;
 
 use super::State;
+use super::race::Variant;
 use crate::ui::shared::Shared;
 
 /// A run that others are compared with.
@@ -35,6 +36,8 @@ pub(crate) struct Comparison {
     pub pending: Option<(Shared<Design>, u32)>,
     /// The run that was shown when the last gesture began.
     pub earlier: Option<Shared<Baseline>>,
+    /// The designs of a race; empty outside one.
+    pub race: Shared<Vec<Variant>>,
     /// The last explanation, with the numbers of its two runs.
     pub change: Option<((u32, u32), Shared<Change>)>,
 }

@@ -75,14 +75,18 @@ impl State {
 
     /// The worker request that encodes the current settings as a link.
     pub fn wanted_link(&self) -> Reading {
-        let baseline = self.comparison.baseline.as_ref();
-        let wanted = WantedLink {
-            baseline: baseline.map(|baseline| (baseline.design.text().to_owned(), baseline.seed)),
-            ..self.link_to(self.design())
-        };
         Reading::Link {
             run: self.runs.newest,
-            wanted,
+            wanted: self.compared_link(),
+        }
+    }
+
+    /// The link request for the current design and its baseline.
+    pub(crate) fn compared_link(&self) -> WantedLink {
+        let baseline = self.comparison.baseline.as_ref();
+        WantedLink {
+            baseline: baseline.map(|baseline| (baseline.design.text().to_owned(), baseline.seed)),
+            ..self.link_to(self.design())
         }
     }
 

@@ -12,6 +12,7 @@ pub(crate) mod link;
 pub(crate) mod options;
 pub(crate) mod pending;
 pub mod playback;
+pub mod race;
 pub(crate) mod runs;
 pub(crate) mod sliders;
 pub mod source;

@@ -135,7 +135,11 @@ impl Options {
         if !shown.iter().any(|one| is_slider(one)) {
             shown.truncate(OWN_CONTROLS - 1);
         }
-        default_controls(design, shown)
+        let mut shown = default_controls(design, shown);
+        if is_authored {
+            shown.truncate(OWN_CONTROLS);
+        }
+        shown
     }
 
     /// The metrics that the link lists, or else two, beginning with `preferred`.

@@ -72,6 +72,7 @@ impl State {
             || self.selected_node().is_some();
         let is_behind = self.is_changing()
             || self.runs.shown != self.runs.newest
+            || self.is_race_pending()
             || shows_details && self.runs.details != self.runs.shown;
         is_behind
             && self.summary.is_some()

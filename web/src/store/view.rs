@@ -1,6 +1,6 @@
 //! The choice between the calm view and Explore, and what the calm view shows.
 
-use netsplit_base::summary::Metric;
+use netsplit_base::summary::{Metric, Summary};
 use netsplit_model::scenario::ControlState;
 use netsplit_session::session::Opened;
 
@@ -66,15 +66,21 @@ impl State {
             self.view
                 .options
                 .shown_controls(self.design(), in_step.iter().collect(), is_lab);
-        shown.into_iter().cloned().collect()
+        let race = &self.comparison.race;
+        let is_shared = |one: &&ControlState| race.iter().all(|own| !own.fixed.contains(&one.name));
+        shown.into_iter().filter(is_shared).cloned().collect()
     }
 
     /// The numbers of the calm view. The first is the headline metric.
     pub(crate) fn shown_metrics(&self) -> Vec<&Metric> {
+        let summaries = self.shown_summaries();
+        summaries
+            .first()
+            .map_or_else(Vec::new, |summary| self.metrics_of(summary))
+    }
+
+    pub(crate) fn metrics_of<'a>(&self, summary: &'a Summary) -> Vec<&'a Metric> {
         let preferred = [&self.lesson.highlighted[..], &self.outline.tiles].concat();
-        let summary = self.summary.as_ref();
-        summary.map_or_else(Vec::new, |summary| {
-            self.view.options.shown_metrics(summary, &preferred)
-        })
+        self.view.options.shown_metrics(summary, &preferred)
     }
 }

@@ -44,6 +44,9 @@ pub(crate) fn Copy(props: &CopyProps) -> Html {
 pub(crate) struct SnippetProps {
     pub(crate) name: AttrValue,
     pub(crate) text: String,
+    /// Shows all lines of the text.
+    #[prop_or_default]
+    pub(crate) is_code: bool,
 }
 
 /// A text, and a button that copies it.
@@ -59,10 +62,14 @@ pub(crate) fn Snippet(props: &SnippetProps) -> Html {
         }
     });
     html! {
-        <div class="snippet">
+        <div class={classes!("snippet", props.is_code.then_some("is-code"))}>
             <label>
                 <span>{ &props.name }</span>
-                <input type="text" readonly=true value={props.text.clone()} onfocus={select} />
+                if props.is_code {
+                    <textarea readonly=true wrap="off" aria-label={props.name.clone()} rows={props.text.lines().count().min(12).to_string()} value={props.text.clone()} />
+                } else {
+                    <input type="text" readonly=true value={props.text.clone()} onfocus={select} />
+                }
             </label>
             <Copy label="Copy" name={format!("Copy {}", props.name)} text={Callback::from(move |()| text.clone())} />
         </div>

@@ -1,12 +1,12 @@
 //! Browser tools that few visitors need. They are a separate WebAssembly binary, so opening a lab does not download them.
 
-pub mod block;
 pub mod challenge;
 pub mod completion;
 pub mod guidance;
 pub mod histories;
 pub mod inputs;
 pub mod policies;
+pub mod poster;
 pub mod source;
 pub mod stress;
 pub mod system;

@@ -19,7 +19,7 @@ pub(crate) fn for_generators(full: bool) -> Outcome<Vec<PathBuf>> {
         }
         let package = places::root().join(FOLDER);
         folders.push(package.join("node_modules/.bin"));
-        npm::install_locked(package, "Docusaurus")?;
+        npm::install_locked(package, "Docusaurus, VitePress and Astro")?;
     }
     Ok(folders)
 }

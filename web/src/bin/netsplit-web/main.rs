@@ -3,6 +3,7 @@
 //! Everything that an export reaches is part of the first download. Features that a lab does not need belong in the tools binary.
 
 pub mod api;
+pub mod block;
 pub mod references;
 
 use js_sys::{Function, Promise};

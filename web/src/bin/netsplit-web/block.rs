@@ -1,11 +1,11 @@
 //! Resolves the `netsplit` blocks of a document for the `<netsplit-lab>` element.
 
-use netsplit_core::block::{Block, BlockError, Source};
-use netsplit_core::presets;
+use netsplit_formats::block::{Block, BlockError, Source, Variant};
+use netsplit_model::presets;
 use serde_json::{Value, json};
 use wasm_bindgen::prelude::wasm_bindgen;
 
-/// Resolves a block to JSON: `{ link, lab, title, height, steps }`, `{ errors }` or `{ needs }`.
+/// Resolves a block to JSON: a `Block` of `web/element/protocol.d.ts`, `{ errors }` or `{ needs }`.
 ///
 /// `needs` names a `lab` or a `src` file. Call again with its text as `source`, or with `lab_ids` if it could not be loaded.
 #[wasm_bindgen(js_name = resolveBlock, skip_typescript)]
@@ -35,14 +35,14 @@ fn resolve(
         }
         (_, source, _) => block.resolve(&source.unwrap_or_default())?,
     };
+    let design = |one: &Variant| json!([one.name, one.settings, one.fixed]);
     Ok(json!({
         "link": resolved.link.address(),
-        "lab": match block.source() {
-            Source::Lab(id) => Some(id),
-            _ => None,
-        },
         "title": resolved.title,
         "height": resolved.height,
+        "maxHeight": resolved.max_height,
+        "hide": resolved.hide,
+        "designs": resolved.variants.iter().map(design).collect::<Value>(),
         "steps": resolved.steps,
     }))
 }

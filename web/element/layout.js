@@ -1,0 +1,22 @@
+// The height of an embed. The element reserves it before the engine runs, and the frame keeps it.
+
+/** @import { Layout } from "./protocol" */
+
+/** The parts that `hide` names. */
+export const PARTS = ["title", "timeline", "verdict", "sentence"];
+
+/**
+ * The widths are those at which static/calm.css changes the layout.
+ * @param {Layout} layout
+ * @param {number} width
+ */
+export function reservedHeight({ height, maxHeight = Infinity, hide = [], designs = 0, view }, width) {
+  const isNarrow = width <= 540;
+  const rows = width < 640 ? designs : width >= 320 * designs ? 1 : 2;
+  const race = width < 640 ? (isNarrow ? 270 : 180) + 290 * rows : 180 + (rows === 1 ? 320 : 540);
+  const single = (isNarrow ? 640 : 560) + (view === "both" && width < 670 ? 160 : 0);
+  /** @type {Record<string, number>} */
+  const saved = { title: 40, timeline: 50, sentence: designs ? 0 : 40 };
+  const natural = hide.reduce((sum, part) => sum - (saved[part] ?? 0), designs ? race : single);
+  return Math.min(height ?? natural, maxHeight);
+}

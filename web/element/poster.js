@@ -1,0 +1,68 @@
+// Finds the title and the poster of an element without the engine. A poster is used only if it shows the element's own run.
+
+import { readFile } from "./downloads.js";
+import { peek } from "./peek.js";
+import { hash, posterName } from "./poster-name.js";
+
+/** @import { Layout, Setup } from "./protocol" */
+/** @typedef {ReturnType<typeof import("./attributes.js").readElement>} Content */
+
+/** The keys and attributes that change neither the run nor its picture. */
+const NEUTRAL = ["lab", "embed", "theme", "controls", "sliders", "tiles", "title", "height", "max_height", "hide", "expect"];
+
+/** @type {Promise<string[]> | undefined} */
+let index;
+
+/**
+ * The names that `netsplit render` has written. A site on another origin need not send CORS headers.
+ * @param {Setup} setup
+ */
+function renderedNames({ home, isRuntime }) {
+  if (!isRuntime && home.origin !== self.origin) return [];
+  return (index ??= fetch(`${home}posters/index.json`, { cache: "no-cache" }).then((response) => response.json()).catch(() => []));
+}
+
+/**
+ * @param {string} address Without extension.
+ */
+function picture(address) {
+  const own = document.createElement("picture");
+  // Not every browser tells an image about this preference.
+  const ending = matchMedia("(prefers-reduced-motion: reduce)").matches ? ".svg#still" : ".svg";
+  own.append(Object.assign(document.createElement("source"), { media: "(max-width: 540px)", srcset: `${address}.narrow${ending}` }));
+  own.appendChild(document.createElement("img")).src = address + ending;
+  return own;
+}
+
+/**
+ * The author's picture. The released Share dialog put the picture of the unchanged lab into every element, so that one does not count.
+ * @param {HTMLElement} element
+ */
+export function authorsPicture(element) {
+  const image = element.querySelector("img");
+  if (!image || /\/labs\/[a-z0-9-]+\.svg$/.test(image.src)) return;
+  return /** @type {HTMLElement} */ ((image.closest("picture") ?? image).cloneNode(true));
+}
+
+/**
+ * @param {Content} content
+ * @param {Setup} setup
+ * @returns {Promise<{ title?: string, layout: Layout, poster?: HTMLElement }>}
+ */
+export async function preview({ url, src, source, steps }, setup) {
+  const { engine, home, labs } = setup;
+  const isNeutral = (/** @type {string} */ name) => NEUTRAL.includes(name) || (name === "e" && url.searchParams.get(name) === engine);
+  const isUnchanged = !url.hash && !steps && [...url.searchParams.keys()].every(isNeutral);
+  const file = src === undefined ? { text: source, url: undefined } : await readFile(src);
+  const linked = url.searchParams.get("lab") ?? /\/labs\/([a-z0-9-]+)\//.exec(url.pathname)?.[1] ?? (url.hash || src ? "" : "start");
+  const block = peek(file.text ?? `lab: ${linked}`);
+  const [labTitle, labHash] = Object.hasOwn(labs, block.lab ?? "") ? labs[block.lab ?? ""] : [];
+  const scenario = block.src ? (await readFile(block.src, file.url)).text : undefined;
+  const found = { title: block.title ?? labTitle ?? peek(scenario ?? "").title, layout: block.layout };
+  if (!isUnchanged) return found;
+  if (file.text !== undefined) {
+    const name = posterName(engine, file.text, labHash ?? hash(scenario ?? ""));
+    if ((await renderedNames(setup)).includes(name)) return { ...found, poster: picture(`${home}posters/${name}`) };
+  }
+  return labHash && block.keys.every(isNeutral) ? { ...found, poster: picture(`${home}posters/${block.lab}`) } : found;
+}

@@ -1,0 +1,129 @@
+//! A race: the designs of a block side by side, each with its number and its picture at the shared cursor.
+
+use netsplit_base::summary::{Holds, Summary};
+use netsplit_model::figures::Figure;
+use netsplit_picture::figure;
+use netsplit_session::internal::checks;
+use netsplit_session::session::Design;
+use yew::prelude::*;
+
+use super::results;
+use super::stage::{FittedChart, FittedDiagram};
+use crate::evidence::tiles::old_and_new;
+use crate::playback::variant::{Picture, use_variant};
+use crate::store::options::Pictures;
+use crate::store::race::Variant;
+use crate::store::{Dispatch, Handle, State};
+use crate::ui::shared::Shared;
+use crate::ui::size::use_size;
+use crate::ui::{quantize_cursor, scene};
+
+pub(super) fn draw(state: &Handle) -> Html {
+    // A link's step changes the settings before anything is shown.
+    if state.summary.is_none() && state.is_changing() {
+        return html! { <div class="c-race" /> };
+    }
+    let options = &state.view.options;
+    let shows_chart = options.pictures == Pictures::Charts;
+    let figure = options
+        .allows_figure()
+        .then(|| state.wanted_figure().to_owned());
+    let panel = |(index, variant): (usize, &Variant)| {
+        let summary = variant.run().map(|run| &*run.summary);
+        html! {
+            <section class="c-design" aria-label={variant.name.clone()}>
+                <div class="c-results">
+                    <h2><i class={format!("swatch s{}", index + 1)} />{ &variant.name }</h2>
+                    { for summary.map(|summary| numbers(state, summary)) }
+                    { for summary.map(|summary| results::outcome(state, summary, None, false)) }
+                </div>
+                <Pane {index} variant={variant.clone()} shared={(state.design().clone(), state.seed())} cursor={state.playback.cursor}
+                    figure={figure.clone()} chart={shows_chart.then(|| state.panel.chart.clone())} dispatch={state.dispatcher()} />
+            </section>
+        }
+    };
+    let race = &state.comparison.race;
+    html! { <div class="c-race" data-designs={race.len().to_string()}>{ for race.iter().enumerate().map(panel) }</div> }
+}
+
+/// The metrics that the block lists, or else the headline metric of the first design.
+fn numbers(state: &State, summary: &Summary) -> Html {
+    let metrics = match state.view.options.tiles {
+        Some(_) => state.metrics_of(summary),
+        None => state
+            .shown_metrics()
+            .iter()
+            .take(1)
+            .filter_map(|one| summary.metric(&one.id))
+            .collect(),
+    };
+    let mut failed = checks(summary);
+    failed.retain(|check| check.holds == Holds::No && !results::is_later(state, summary, check));
+    let numbers = metrics.into_iter().map(|metric| {
+        let is_failing = failed.iter().any(|check| check.subject() == metric.id);
+        results::number(metric, old_and_new(metric, None, metric.value), is_failing)
+    });
+    html! { <div class="c-numbers">{ for numbers }</div> }
+}
+
+#[derive(Properties, PartialEq)]
+#[expect(clippy::option_option, reason = "a chart need not be named")]
+struct PaneProps {
+    index: usize,
+    variant: Variant,
+    /// The design and the seed that all share.
+    shared: (Shared<Design>, u32),
+    cursor: f64,
+    /// The figure; `None` for the architecture diagram.
+    figure: Option<String>,
+    /// The chart that takes the figure's place, with its id.
+    chart: Option<Option<String>>,
+    dispatch: Dispatch,
+}
+
+#[component]
+fn Pane(props: &PaneProps) -> Html {
+    let wanted = props
+        .chart
+        .is_none()
+        .then(|| (props.cursor, props.figure.clone()));
+    let picture = use_variant(
+        props.index,
+        &props.variant,
+        &props.shared,
+        wanted,
+        &props.dispatch,
+    );
+    let content = match (
+        props.variant.result.as_ref().map(|result| &result.run),
+        &props.chart,
+        picture,
+    ) {
+        (Some(Err(problem)), ..) => html! { <p class="c-errors" role="alert">{ problem }</p> },
+        (Some(Ok(run)), Some(wanted), _) => {
+            let cursor = quantize_cursor(props.cursor, run.summary.duration);
+            html! { <FittedChart summary={run.summary.clone()} baseline={None} {cursor} wanted={wanted.clone()} /> }
+        }
+        (_, _, Some(Picture::Figure(figure))) => html! { <FittedFigure {figure} /> },
+        (_, _, Some(Picture::Diagram(run, frame))) => html! {
+            <FittedDiagram topology={run.summary.topology.clone()} positions={run.design.positions().to_vec()} {frame} selection={None} />
+        },
+        _ => Html::default(),
+    };
+    html! { <div class="c-pane">{ content }</div> }
+}
+
+#[derive(Properties, PartialEq)]
+struct FittedFigureProps {
+    figure: Shared<Figure>,
+}
+
+#[component]
+fn FittedFigure(props: &FittedFigureProps) -> Html {
+    let (node_ref, (width, height)) = use_size();
+    html! {
+        <div class="figure" data-figure={props.figure.name.id.clone()} ref={node_ref}>
+            if width > 0.0 { { scene::draw(&figure::draw(&props.figure, width, height), Vec::new()) } }
+        </div>
+    }
+}

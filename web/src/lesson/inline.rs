@@ -1,0 +1,161 @@
+//! The inline Markdown of step text: bold, italics, code and http(s) links. Everything else stays text.
+//!
+//! A Markdown library would add more to the download than all of this folder.
+
+use yew::prelude::*;
+
+#[derive(PartialEq, Debug)]
+enum Span<'a> {
+    Text(&'a str),
+    Code(&'a str),
+    Bold(&'a str),
+    Italic(&'a str),
+    Link { text: &'a str, address: &'a str },
+}
+
+/// Draws `text`. `plain` draws a text that has no markup.
+pub(crate) fn draw(text: &str, plain: impl FnOnce(&str) -> Html) -> Html {
+    match spans(text).as_slice() {
+        [] | [Span::Text(_)] if !text.contains('\\') => plain(text),
+        _ => nested(text, 0),
+    }
+}
+
+fn nested(text: &str, depth: u32) -> Html {
+    const MAX_DEPTH: u32 = 3;
+    if depth > MAX_DEPTH {
+        return html! { { text } };
+    }
+    let draw = |span| match span {
+        Span::Text(text) => html! { { text } },
+        Span::Code(text) => html! { <code>{ text }</code> },
+        Span::Bold(text) => html! { <strong>{ nested(text, depth + 1) }</strong> },
+        Span::Italic(text) => html! { <em>{ nested(text, depth + 1) }</em> },
+        Span::Link { text, address } => {
+            html! { <a href={address.to_owned()} target="_blank" rel="noopener noreferrer">{ nested(text, depth + 1) }</a> }
+        }
+    };
+    spans(text).into_iter().map(draw).collect()
+}
+
+fn spans(text: &str) -> Vec<Span<'_>> {
+    let (mut all, mut start, mut at) = (Vec::new(), 0, 0);
+    while let Some(offset) = text[at..].find(['*', '_', '`', '[', '\\']) {
+        at += offset;
+        let follows_word = text[..at].ends_with(char::is_alphanumeric);
+        if let Some((span, length)) = span_at(&text[at..], follows_word) {
+            all.extend((start < at).then(|| Span::Text(&text[start..at])));
+            all.push(span);
+            start = at + length;
+        }
+        at = start.max(at + 1);
+    }
+    all.extend((start < text.len()).then(|| Span::Text(&text[start..])));
+    all
+}
+
+/// The span that starts a text, and its length. Marks inside a word, as in `hit_ratio` or `2*3*4`, are text.
+fn span_at(text: &str, follows_word: bool) -> Option<(Span<'_>, usize)> {
+    if let Some(rest) = text.strip_prefix('\\') {
+        return rest
+            .starts_with(['*', '_', '`', '[', '\\'])
+            .then(|| (Span::Text(&rest[..1]), 2));
+    }
+    if let Some(rest) = text.strip_prefix('`') {
+        let (code, _) = rest.split_once('`').filter(|(code, _)| !code.is_empty())?;
+        return Some((Span::Code(code), code.len() + 2));
+    }
+    if let Some(rest) = text.strip_prefix('[') {
+        let (text, rest) = rest.split_once(']')?;
+        let address = address(rest.strip_prefix('(')?)?;
+        return Some((Span::Link { text, address }, text.len() + address.len() + 4));
+    }
+    let count = text
+        .bytes()
+        .take(2)
+        .take_while(|mark| *mark == text.as_bytes()[0])
+        .count();
+    let (marks, rest) = text.split_at(count);
+    if follows_word || rest.starts_with(char::is_whitespace) {
+        return None;
+    }
+    let closes = |end: &usize| {
+        let (inner, after) = (&rest[..*end], &rest[*end..]);
+        let is_last = after.strip_prefix(marks).is_some_and(|after| {
+            !after.starts_with(char::is_alphanumeric) && !after.starts_with(&marks[..1])
+        });
+        // The marks of a span inside come in pairs.
+        is_last
+            && !inner.ends_with(char::is_whitespace)
+            && (marks.starts_with('_') || inner.matches('*').count().is_multiple_of(2))
+    };
+    let end = rest
+        .match_indices(&marks[..1])
+        .map(|(end, _)| end)
+        .filter(|end| *end > 0)
+        .take(20)
+        .find(closes)?;
+    let span = if count == 2 { Span::Bold } else { Span::Italic };
+    Some((span(&rest[..end]), end + 2 * count))
+}
+
+/// The address before the closing parenthesis. It may have balanced parentheses, as those of Wikipedia do.
+fn address(text: &str) -> Option<&str> {
+    if !text.starts_with("https://") && !text.starts_with("http://") {
+        return None;
+    }
+    let mut depth = 0;
+    let end = text.find(|letter: char| {
+        depth += i32::from(letter == '(') - i32::from(letter == ')');
+        depth < 0 || letter.is_whitespace()
+    })?;
+    text[end..].starts_with(')').then(|| &text[..end])
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Span::{Bold, Code, Italic, Link, Text};
+    use super::*;
+
+    #[test]
+    fn markup_is_found() {
+        assert_eq!(
+            spans("**a *b***, _é_ `*x*`"),
+            [
+                Bold("a *b*"),
+                Text(", "),
+                Italic("é"),
+                Text(" "),
+                Code("*x*")
+            ]
+        );
+        assert_eq!(spans("*a **b** c*"), [Italic("a **b** c")]);
+        assert_eq!(
+            spans("[A](https://a.org/B_(c))."),
+            [
+                Link {
+                    text: "A",
+                    address: "https://a.org/B_(c)"
+                },
+                Text(".")
+            ]
+        );
+        assert_eq!(spans("\\*a*"), [Text("*"), Text("a*")]);
+    }
+
+    #[test]
+    fn everything_else_stays_text() {
+        for text in [
+            "hit_ratio and warm_up",
+            "2*3*4",
+            "a * b * c",
+            "[a](javascript:alert(1))",
+            "[a](//a.org)",
+            "<b>a</b> `",
+            "**",
+            "[a](https://a b)",
+        ] {
+            assert_eq!(spans(text), [Text(text)]);
+        }
+    }
+}

@@ -1,0 +1,187 @@
+//! Runs one design of a race in its own worker, and fetches its picture at the cursor.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use netsplit_base::frame::Frame;
+use netsplit_model::figures::{DIAGRAM, Figure, FigureName};
+use netsplit_session::session::{Amended, Design, Intention, Reading, Request, Response};
+use yew::prelude::*;
+
+use crate::store::race::{Variant, VariantResult};
+use crate::store::{Action, Baseline, Dispatch};
+use crate::ui::shared::Shared;
+use crate::workers::session::{Report, SessionClient};
+
+#[derive(Clone, PartialEq)]
+pub(crate) enum Picture {
+    Figure(Shared<Figure>),
+    /// A frame and its run.
+    Diagram(Shared<Baseline>, Shared<Frame>),
+}
+
+/// The worker has one job at a time, so that every response belongs to it.
+#[derive(Default)]
+struct Worker {
+    /// The shared design and seed of the job in progress.
+    job: Option<(Shared<Design>, u32)>,
+    /// Those of the last job that has ended.
+    done: Option<(Shared<Design>, u32)>,
+    /// The job's design with the variant's settings, before and during its run.
+    design: Option<Shared<Design>>,
+    running: Option<Shared<Design>>,
+    /// The number of the last run that was requested.
+    run: u32,
+    /// The last completed run, and its figures once they are known.
+    completed: Option<Shared<Baseline>>,
+    figures: Option<Vec<FigureName>>,
+}
+
+/// Keeps the variant's result in step with the `shared` design and seed. `wanted` is the time and the figure of the picture.
+#[hook]
+pub(crate) fn use_variant(
+    index: usize,
+    variant: &Variant,
+    shared: &(Shared<Design>, u32),
+    wanted: Option<(f64, Option<String>)>,
+    dispatch: &Dispatch,
+) -> Option<Picture> {
+    let (worker, picture, refresh) = (
+        use_mut_ref(Worker::default),
+        use_state(|| None),
+        use_force_update(),
+    );
+    let client = use_memo((), |()| {
+        let (worker, picture, dispatch) = (Rc::clone(&worker), picture.setter(), dispatch.clone());
+        let on_report = move |report| {
+            let (result, drawn) = receive(&worker, report);
+            if let Some(result) = result {
+                dispatch.dispatch(Action::Raced(index, Shared::new(result)));
+            }
+            match drawn {
+                Some(drawn) => picture.set(Some(drawn)),
+                None => refresh.force_update(),
+            }
+        };
+        SessionClient::start(None, Callback::from(on_report))
+    });
+    let request = worker.borrow_mut().next_request(variant, shared);
+    if let Some(request) = request {
+        client.request(request);
+    }
+    let request =
+        wanted.and_then(|(at, figure)| worker.borrow().picture_request(at, figure.as_deref()));
+    use_memo(request, |request| {
+        request.clone().map(|own| client.request(own))
+    });
+    (*picture).clone()
+}
+
+/// Returns the result that a report completes, and the picture that it brings.
+fn receive(worker: &RefCell<Worker>, report: Report) -> (Option<VariantResult>, Option<Picture>) {
+    let mut worker = worker.borrow_mut();
+    let response = match report {
+        Report::Response(response) => *response,
+        Report::Failed(why) => return (worker.finish(Err(why)), None),
+        Report::Update(_) => return (None, None),
+    };
+    match response {
+        Response::Amended(Amended::Changed(design)) => worker.design = Some(design.into()),
+        Response::Amended(Amended::Refused(issues)) | Response::Refused { issues, .. } => {
+            return (worker.finish(Err(issues.to_string())), None);
+        }
+        Response::Ran {
+            run,
+            summary,
+            frame,
+        } => {
+            if let Some(((_, seed), design)) = worker.job.clone().zip(worker.running.take()) {
+                let (summary, frame) = (Shared::new(*summary), Shared::new(frame));
+                return (
+                    worker.finish(Ok(Shared::new(Baseline {
+                        run,
+                        summary,
+                        frame,
+                        design,
+                        seed,
+                    }))),
+                    None,
+                );
+            }
+        }
+        Response::Figure { names, figure, .. } => {
+            worker.figures = Some(names);
+            return (
+                None,
+                figure.map(|figure| Picture::Figure(Shared::new(*figure))),
+            );
+        }
+        Response::Frames { run, mut frames } => {
+            let own = worker.completed.clone().filter(|own| own.run == run);
+            return (
+                None,
+                own.zip(frames.pop())
+                    .map(|(own, frame)| Picture::Diagram(own, Shared::new(frame))),
+            );
+        }
+        _ => {}
+    }
+    (None, None)
+}
+
+impl Worker {
+    /// Applies the variant's settings if its result is outdated, and then runs the design.
+    fn next_request(
+        &mut self,
+        variant: &Variant,
+        shared: &(Shared<Design>, u32),
+    ) -> Option<Request> {
+        if let Some((design, (_, seed))) = self.design.take().zip(self.job.as_ref()) {
+            self.run += 1;
+            let scenario = self.running.insert(design).text().to_owned();
+            return Some(Request::Run {
+                run: self.run,
+                scenario,
+                seed: *seed,
+                at: 0.0,
+            });
+        }
+        let is_done = self
+            .done
+            .as_ref()
+            .is_some_and(|(design, seed)| **design == *shared.0 && *seed == shared.1);
+        if self.job.is_some() || is_done {
+            return None;
+        }
+        self.job = Some(shared.clone());
+        Some(Request::Read(Reading::Amend {
+            intention: Intention::Change(variant.settings.clone()),
+            scenario: shared.0.text().to_owned(),
+            original: shared.0.text().to_owned(),
+            seed: shared.1,
+        }))
+    }
+
+    /// If the design lacks the figure, its most specific one stands in.
+    fn picture_request(&self, at: f64, figure: Option<&str>) -> Option<Request> {
+        let run = self.completed.as_ref()?.run;
+        let id = figure
+            .filter(|id| *id != DIAGRAM)
+            .and_then(|id| match &self.figures {
+                Some(names) if !names.iter().any(|name| name.matches(id)) => {
+                    names.first().map(|name| name.id.clone())
+                }
+                _ => Some(id.to_owned()),
+            });
+        Some(match id {
+            Some(id) => Request::Figure { run, at, id },
+            None => Request::Frames { run, at: vec![at] },
+        })
+    }
+
+    fn finish(&mut self, run: Result<Shared<Baseline>, String>) -> Option<VariantResult> {
+        let shared = self.job.take()?;
+        (self.done, self.completed, self.figures) = (Some(shared.clone()), run.clone().ok(), None);
+        Some(VariantResult { shared, run })
+    }
+}

@@ -1,0 +1,31 @@
+//! Draws the poster of a block for the remark plugin.
+
+use netsplit_core::block::{Block, BlockError, Source};
+use netsplit_core::internal::poster_name;
+use netsplit_picture::internal::Poster;
+use serde_json::json;
+use wasm_bindgen::prelude::wasm_bindgen;
+
+/// Returns JSON: `{ name, title, files }` with pairs of a name's ending and an SVG text, or `{ needs }` for a `lab` or a `src` file.
+/// Call again with its text as `source`.
+///
+/// # Errors
+/// The block's first error, or the reason why its run has no picture.
+#[wasm_bindgen(js_name = drawPoster, skip_typescript)]
+pub fn draw_poster(text: &str, source: Option<String>) -> Result<String, String> {
+    let first =
+        |errors: Vec<BlockError>| errors.first().map(ToString::to_string).unwrap_or_default();
+    let block = Block::parse(text).map_err(first)?;
+    let source = match (block.source(), source) {
+        (Source::Lab(id), None) => return Ok(json!({ "needs": { "lab": id } }).to_string()),
+        (Source::File(path), None) => return Ok(json!({ "needs": { "src": path } }).to_string()),
+        (_, source) => source.unwrap_or_default(),
+    };
+    let block = block.resolve(&source).map_err(first)?;
+    let poster = Poster::of(&block).map_err(|issues| issues.to_string())?;
+    let files = poster.files().map_err(|issue| issue.to_string())?;
+    Ok(
+        json!({ "name": poster_name(text, &source), "title": block.title, "files": files })
+            .to_string(),
+    )
+}
