@@ -510,16 +510,20 @@ export type Scenario = {
       enabled?: boolean;
       /** Number of failed trial calls (probes) that reopen a half-open circuit breaker. Range: 1 to 100. Default: `1`. */
       failed_probes?: number;
-      /** Failure threshold: the number of consecutive failures that opens the breaker. If `rate` is set, the circuit breaker ignores the consecutive failure threshold (`failures`). Range: 1 to 1000. Default: `5`. */
+      /** Alias of `failures`. Default: `5`. */
+      failure_threshold?: number;
+      /** Failure threshold: the number of consecutive failures that opens the breaker. If `rate` is set, the circuit breaker ignores the consecutive failure threshold (`failures`). Range: 1 to 1000. It has no effect beside `rate`, which replaces it. Default: `5`. */
       failures?: number;
       /** Backoff multiplier: the circuit breaker stays open this many times longer each time its half-open trial calls fail. Range: 1 to 100. Default: `1.0`. */
       growth?: number;
-      /** Maximum time that the circuit breaker stays open when `growth` lengthens its open period. Range: 1ms to 86400s. Default: `"3600s"`. */
+      /** Maximum time that the circuit breaker stays open when `growth` lengthens its open period. Range: 1ms to 86400s. It has no effect unless `growth` is above 1. Default: `"3600s"`. */
       longest?: string;
-      /** Maximum time that the circuit breaker stays open when `growth` lengthens its open period. Range: 1ms to 86400s. Default: `"3600s"`. */
+      /** Maximum time that the circuit breaker stays open when `growth` lengthens its open period. Range: 1ms to 86400s. It has no effect unless `growth` is above 1. Default: `"3600s"`. */
       max_duration?: string;
       /** How long the breaker stays open before it becomes half-open. Range: 1ms to 3600s. Default: `"30s"`. */
       open?: string;
+      /** How long the breaker stays open before it becomes half-open. Range: 1ms to 3600s. Default: `"30s"`. */
+      open_duration?: string;
       /** Maximum number of concurrent trial calls (probes) while the circuit breaker is half-open. Range: 1 to 100. Default: `1`. */
       probes?: number;
       /** Opens the breaker when the failure rate in a sliding window reaches a threshold, instead of counting consecutive failures. */
@@ -530,11 +534,13 @@ export type Scenario = {
         failures?: string;
         /** Minimum number of calls in the sliding window before the circuit breaker can open. Range: 1 to 100000. Default: `20`. */
         minimum?: number;
-        /** Slow call rate threshold: the percentage of slow calls at which the circuit breaker opens. If a slow call rate threshold is set, a slow but successful call counts only towards the slow call rate, not the failure rate. Range: 0.1% to 100%. */
+        /** Slow call rate threshold: the percentage of slow calls at which the circuit breaker opens. If a slow call rate threshold is set, a slow but successful call counts only towards the slow call rate, not the failure rate. Range: 0.1% to 100%. It has no effect without the breaker's `slow` threshold. */
         slow?: string | null;
-        /** Length of the sliding time window over which the circuit breaker computes the failure rate. Range: 1ms to 3600s. Default: `"10s"`. */
+        /** Length of the sliding time window over which the circuit breaker computes the failure rate. Range: 1ms to 3600s. It has no effect beside `calls`, which replaces it. Default: `"10s"`. */
         window?: string;
       } | null;
+      /** Alias of `open_duration`. Default: `"30s"`. */
+      reset_timeout?: string;
       /** Slow call threshold: the circuit breaker counts a call that takes longer than this as a failure, even if the call succeeds. Off if omitted. Range: 10us to 3600s. */
       slow?: string | null;
       /** Number of successful trial calls (probes) that close a half-open circuit breaker. Range: 1 to 100. Default: `1`. */
@@ -550,7 +556,7 @@ export type Scenario = {
       queue?: number;
       /** Queues a request at the instance that load balancing picks, even if other instances are below their `instance_permits`, as HAProxy does with hashing. Each instance then has a queue of size `queue`. Default: `false`. */
       sticky?: boolean;
-      /** Maximum time that a request waits for a free slot in the bulkhead. Range: 10us to 3600s. Default: `"1s"`. */
+      /** Maximum time that a request waits for a free slot in the bulkhead. Range: 10us to 3600s. It has no effect without a `queue`. Default: `"1s"`. */
       wait?: string;
     } | null;
     /** Cancellation: the callee stops processing a request when the caller abandons that request. A cancellation reaches services further downstream only if each call along the way sets `cancel`. Default: `false`. */
@@ -563,16 +569,20 @@ export type Scenario = {
       enabled?: boolean;
       /** Number of failed trial calls (probes) that reopen a half-open circuit breaker. Range: 1 to 100. Default: `1`. */
       failed_probes?: number;
-      /** Failure threshold: the number of consecutive failures that opens the breaker. If `rate` is set, the circuit breaker ignores the consecutive failure threshold (`failures`). Range: 1 to 1000. Default: `5`. */
+      /** Alias of `failures`. Default: `5`. */
+      failure_threshold?: number;
+      /** Failure threshold: the number of consecutive failures that opens the breaker. If `rate` is set, the circuit breaker ignores the consecutive failure threshold (`failures`). Range: 1 to 1000. It has no effect beside `rate`, which replaces it. Default: `5`. */
       failures?: number;
       /** Backoff multiplier: the circuit breaker stays open this many times longer each time its half-open trial calls fail. Range: 1 to 100. Default: `1.0`. */
       growth?: number;
-      /** Maximum time that the circuit breaker stays open when `growth` lengthens its open period. Range: 1ms to 86400s. Default: `"3600s"`. */
+      /** Maximum time that the circuit breaker stays open when `growth` lengthens its open period. Range: 1ms to 86400s. It has no effect unless `growth` is above 1. Default: `"3600s"`. */
       longest?: string;
-      /** Maximum time that the circuit breaker stays open when `growth` lengthens its open period. Range: 1ms to 86400s. Default: `"3600s"`. */
+      /** Maximum time that the circuit breaker stays open when `growth` lengthens its open period. Range: 1ms to 86400s. It has no effect unless `growth` is above 1. Default: `"3600s"`. */
       max_duration?: string;
       /** How long the breaker stays open before it becomes half-open. Range: 1ms to 3600s. Default: `"30s"`. */
       open?: string;
+      /** How long the breaker stays open before it becomes half-open. Range: 1ms to 3600s. Default: `"30s"`. */
+      open_duration?: string;
       /** Maximum number of concurrent trial calls (probes) while the circuit breaker is half-open. Range: 1 to 100. Default: `1`. */
       probes?: number;
       /** Opens the breaker when the failure rate in a sliding window reaches a threshold, instead of counting consecutive failures. */
@@ -583,11 +593,13 @@ export type Scenario = {
         failures?: string;
         /** Minimum number of calls in the sliding window before the circuit breaker can open. Range: 1 to 100000. Default: `20`. */
         minimum?: number;
-        /** Slow call rate threshold: the percentage of slow calls at which the circuit breaker opens. If a slow call rate threshold is set, a slow but successful call counts only towards the slow call rate, not the failure rate. Range: 0.1% to 100%. */
+        /** Slow call rate threshold: the percentage of slow calls at which the circuit breaker opens. If a slow call rate threshold is set, a slow but successful call counts only towards the slow call rate, not the failure rate. Range: 0.1% to 100%. It has no effect without the breaker's `slow` threshold. */
         slow?: string | null;
-        /** Length of the sliding time window over which the circuit breaker computes the failure rate. Range: 1ms to 3600s. Default: `"10s"`. */
+        /** Length of the sliding time window over which the circuit breaker computes the failure rate. Range: 1ms to 3600s. It has no effect beside `calls`, which replaces it. Default: `"10s"`. */
         window?: string;
       } | null;
+      /** Alias of `open_duration`. Default: `"30s"`. */
+      reset_timeout?: string;
       /** Slow call threshold: the circuit breaker counts a call that takes longer than this as a failure, even if the call succeeds. Off if omitted. Range: 10us to 3600s. */
       slow?: string | null;
       /** Number of successful trial calls (probes) that close a half-open circuit breaker. Range: 1 to 100. Default: `1`. */
@@ -599,7 +611,7 @@ export type Scenario = {
       connect_timeout?: string | null;
       /** Holds a connection from a request's first call until its handler ends, as an open transaction or an ORM session does. A slow call to another service then exhausts the connection pool. Default: `false`. */
       hold?: boolean;
-      /** Idle timeout: how long a connection may stay unused before it is closed, unless the pool is already at its minimum size. Range: 1ms to 86400s. Default: `"600s"`. */
+      /** Idle timeout: how long a connection may stay unused before it is closed, unless the pool is already at its minimum size. Range: 1ms to 86400s. It has no effect without `reuse`. Default: `"600s"`. */
       idle?: string;
       /** Number of connections that a replica opens at startup. A replica passes its startup probe only after its initial connections are open. Range: 0 to 10000. Default: `0`. */
       initial?: number;
@@ -613,8 +625,10 @@ export type Scenario = {
       min?: number;
       /** How long the pool waits before it reconnects after the server refuses a connection. Range: 1ms to 3600s. Default: `"1s"`. */
       pause?: string;
-      /** Keeps a separate connection pool for each instance of the callee, so that load is balanced per request instead of per connection. Calls to a replicated store, a consumer group or any other node with a leader use one pool per instance, unless they find the leader through `dns`. Calls that use consistent hashing, or that set `reconnect`, `backups`, `bulkhead.instance_permits` or `eject.half_open`, always have one connection pool per callee instance. If `retry.host` sends retries to the same instance or to an untried instance, the caller always keeps one connection pool per instance. Default: `false`. */
+      /** Keeps a separate connection pool for each instance of the callee, so that load is balanced per request instead of per connection. Calls to a replicated store, a consumer group or any other node with a leader use one pool per instance, unless they find the leader through `dns`. Calls that use consistent hashing, or that set `reconnect`, `backups`, `bulkhead.instance_permits` or `outlier_detection.half_open`, always have one connection pool per callee instance. If `retry.host` sends retries to the same instance or to an untried instance, the caller always keeps one connection pool per instance. Default: `false`. */
       per_instance?: boolean;
+      /** How long the pool waits before it reconnects after the server refuses a connection. Range: 1ms to 3600s. Default: `"1s"`. */
+      reconnect_delay?: string;
       /** Keeps connections open for later requests (keep-alive). Without connection reuse, each connection is closed after one request. Default: `true`. */
       reuse?: boolean;
       /** Maximum number of connections in the pool. Range: 1 to 10000. Default: `10`. */
@@ -632,7 +646,7 @@ export type Scenario = {
       connect_timeout?: string | null;
       /** Holds a connection from a request's first call until its handler ends, as an open transaction or an ORM session does. A slow call to another service then exhausts the connection pool. Default: `false`. */
       hold?: boolean;
-      /** Idle timeout: how long a connection may stay unused before it is closed, unless the pool is already at its minimum size. Range: 1ms to 86400s. Default: `"600s"`. */
+      /** Idle timeout: how long a connection may stay unused before it is closed, unless the pool is already at its minimum size. Range: 1ms to 86400s. It has no effect without `reuse`. Default: `"600s"`. */
       idle?: string;
       /** Number of connections that a replica opens at startup. A replica passes its startup probe only after its initial connections are open. Range: 0 to 10000. Default: `0`. */
       initial?: number;
@@ -646,8 +660,10 @@ export type Scenario = {
       min?: number;
       /** How long the pool waits before it reconnects after the server refuses a connection. Range: 1ms to 3600s. Default: `"1s"`. */
       pause?: string;
-      /** Keeps a separate connection pool for each instance of the callee, so that load is balanced per request instead of per connection. Calls to a replicated store, a consumer group or any other node with a leader use one pool per instance, unless they find the leader through `dns`. Calls that use consistent hashing, or that set `reconnect`, `backups`, `bulkhead.instance_permits` or `eject.half_open`, always have one connection pool per callee instance. If `retry.host` sends retries to the same instance or to an untried instance, the caller always keeps one connection pool per instance. Default: `false`. */
+      /** Keeps a separate connection pool for each instance of the callee, so that load is balanced per request instead of per connection. Calls to a replicated store, a consumer group or any other node with a leader use one pool per instance, unless they find the leader through `dns`. Calls that use consistent hashing, or that set `reconnect`, `backups`, `bulkhead.instance_permits` or `outlier_detection.half_open`, always have one connection pool per callee instance. If `retry.host` sends retries to the same instance or to an untried instance, the caller always keeps one connection pool per instance. Default: `false`. */
       per_instance?: boolean;
+      /** How long the pool waits before it reconnects after the server refuses a connection. Range: 1ms to 3600s. Default: `"1s"`. */
+      reconnect_delay?: string;
       /** Keeps connections open for later requests (keep-alive). Without connection reuse, each connection is closed after one request. Default: `true`. */
       reuse?: boolean;
       /** Maximum number of connections in the pool. Range: 1 to 10000. Default: `10`. */
@@ -661,7 +677,7 @@ export type Scenario = {
     } | null;
     /** Deadline for the whole call, including retries. By default, a call has no deadline. Range: 10us to 3600s. */
     deadline?: string | null;
-    /** Deadline propagation: requests carry the caller's remaining time, and the callee stops work when that time runs out. A deadline reaches services further downstream only if each call along the way sets `propagate`. Default: `false`. */
+    /** Deadline propagation: requests carry the caller's remaining time, and the callee stops work when that time runs out. A deadline reaches services further downstream only if each call along the way sets `deadline_propagation`. Default: `false`. */
     deadline_propagation?: boolean;
     /** Service discovery: the caller looks up the callee's instances in a service registry. Without service discovery, the caller uses a static list of all instances, including those that are down. */
     discovery?: {
@@ -685,7 +701,7 @@ export type Scenario = {
       failures?: number;
       /** Sends a single trial request to an instance when its ejection ends, and restores the instance only if that request succeeds. Default: `false`. */
       half_open?: boolean;
-      /** Sweep interval: how often outlier detection checks for ejected instances that are due to return to load balancing. Each sweep that finds an instance healthy shortens that instance's next ejection by the base ejection time (`lasts`). Without a sweep interval, an instance returns as soon as its ejection ends, and staying healthy does not shorten its later ejections. Range: 1ms to 3600s. */
+      /** Sweep interval: how often outlier detection checks for ejected instances that are due to return to load balancing. Each sweep that finds an instance healthy shortens that instance's next ejection by the base ejection time (`duration`). Without a sweep interval, an instance returns as soon as its ejection ends, and staying healthy does not shorten its later ejections. Range: 1ms to 3600s. */
       interval?: string | null;
       /** Base ejection time: the duration of a failing instance's first ejection from load balancing. An instance's nth ejection lasts n times the base ejection time. Range: 1ms to 3600s. Default: `"30s"`. */
       lasts?: string;
@@ -829,7 +845,7 @@ export type Scenario = {
       failures?: number;
       /** Sends a single trial request to an instance when its ejection ends, and restores the instance only if that request succeeds. Default: `false`. */
       half_open?: boolean;
-      /** Sweep interval: how often outlier detection checks for ejected instances that are due to return to load balancing. Each sweep that finds an instance healthy shortens that instance's next ejection by the base ejection time (`lasts`). Without a sweep interval, an instance returns as soon as its ejection ends, and staying healthy does not shorten its later ejections. Range: 1ms to 3600s. */
+      /** Sweep interval: how often outlier detection checks for ejected instances that are due to return to load balancing. Each sweep that finds an instance healthy shortens that instance's next ejection by the base ejection time (`duration`). Without a sweep interval, an instance returns as soon as its ejection ends, and staying healthy does not shorten its later ejections. Range: 1ms to 3600s. */
       interval?: string | null;
       /** Base ejection time: the duration of a failing instance's first ejection from load balancing. An instance's nth ejection lasts n times the base ejection time. Range: 1ms to 3600s. Default: `"30s"`. */
       lasts?: string;
@@ -850,7 +866,7 @@ export type Scenario = {
       /** Failure window: a success resets an instance's failure count only if this much time has passed since the instance's last failure. With a failure window of 0, every success resets the count, so only consecutive failures cause an ejection. Range: 0s to 3600s. Default: `"0s"`. */
       window?: string;
     } | null;
-    /** Deadline propagation: requests carry the caller's remaining time, and the callee stops work when that time runs out. A deadline reaches services further downstream only if each call along the way sets `propagate`. Default: `false`. */
+    /** Deadline propagation: requests carry the caller's remaining time, and the callee stops work when that time runs out. A deadline reaches services further downstream only if each call along the way sets `deadline_propagation`. Default: `false`. */
     propagate?: boolean;
     /** Alias of `limit`. */
     rate_limit?: {
@@ -930,20 +946,24 @@ export type Scenario = {
       cap?: string;
       /** Backoff multiplier applied to the delay after each failed connection attempt. Range: 1 to 100. Default: `1.6`. */
       factor?: number;
+      /** Alias of `base`. Default: `"1s"`. */
+      initial_backoff?: string;
       /** Jitter: the maximum percentage by which each reconnection delay, except the first, is randomly lengthened or shortened. Range: 0% to 100%. Default: `"20%"`. */
       jitter?: string;
+      /** Maximum delay between reconnection attempts, before jitter is added. Range: 1ms to 86400s. Default: `"120s"`. */
+      max_backoff?: string;
       /** Connect timeout: how long a connection attempt waits for a response. Range: 1ms to 3600s. Default: `"20s"`. */
       timeout?: string;
     } | null;
-    /** Size of one request in bytes, which determines its transfer time on a link with limited bandwidth. Range: 0B to 1GB. Default: `"1KB"`. */
+    /** Size of one request in bytes, which determines its transfer time on a link with limited bandwidth. Range: 0B to 1GB. It has no effect without a `bandwidth` in `network`. Default: `"1KB"`. */
     request_size?: string;
-    /** Size of one response in bytes, which determines its transfer time on a link with limited bandwidth. Range: 0B to 1GB. Default: `"1KB"`. */
+    /** Size of one response in bytes, which determines its transfer time on a link with limited bandwidth. Range: 0B to 1GB. It has no effect without a `bandwidth` in `network`. Default: `"1KB"`. */
     response_size?: string;
     /** The retry policy. */
     retry?: {
-      /** Concurrency-based retry budget, as in Envoy: limits concurrent retries to a percentage of the calls in flight. Unlimited if omitted. */
+      /** Concurrency-based retry budget, as in Envoy: limits concurrent retries to a percentage of the calls in flight. Unlimited if omitted. It has no effect unless `attempts` is above 1. */
       active?: {
-        /** Number of concurrent retries that are always allowed, even above the retry budget's percentage limit (`share`). Range: 0 to 100000. Default: `3`. */
+        /** Number of concurrent retries that are always allowed, even above the retry budget's percentage limit (`ratio`). Range: 0 to 100000. Default: `3`. */
         minimum?: number;
         /** Alias of `ratio`. Default: `"20%"`. */
         percentage?: string;
@@ -952,17 +972,19 @@ export type Scenario = {
         /** Maximum number of concurrent retries, as a percentage of the calls in flight. Range: 0% to 100%. Default: `"20%"`. */
         share?: string;
       } | null;
-      /** Whether a retry on `refused` also covers the requests that a crashing instance had already received. HAProxy retries these only with `retry-on empty-response`. Default: `true`. */
+      /** Whether a retry on `refused` also covers the requests that a crashing instance had already received. HAProxy retries these only with `retry-on empty-response`. It has no effect unless `attempts` is above 1. Default: `true`. */
       after_reset?: boolean;
       /** Maximum number of attempts per call, including the first. A value of 1 disables retries. Range: 1 to 100. Default: `1`. */
       attempts?: number;
-      /** Backoff strategy: how the delay between retries grows. Default: `"none"`. */
+      /** Backoff strategy: how the delay between retries grows. It has no effect unless `attempts` is above 1. Default: `"none"`. */
       backoff?: "none" | "exponential";
-      /** The failure types after which a retry waits for the backoff delay. Other failures are retried immediately. If omitted, the backoff applies to every retry. */
+      /** The failure types after which a retry waits for the backoff delay. Other failures are retried immediately. If omitted, the backoff applies to every retry. It has no effect unless `attempts` is above 1. It has no effect without `backoff: exponential`. */
       backoff_on?: ("error" | "rejected" | "refused" | "timeout" | "not leader" | "deposed" | "unavailable" | "breaker open" | "bulkhead full" | "no connection" | "conflict" | "too many requests" | "bad request" | "unauthorized" | "forbidden" | "not found" | "bad gateway" | "service unavailable" | "gateway timeout" | "not-leader" | "breaker-open" | "bulkhead-full" | "no-connection" | "too-many-requests" | "bad-request" | "not-found" | "bad-gateway" | "service-unavailable" | "gateway-timeout")[] | null;
-      /** Delay before the first retry. Range: 100us to 3600s. Default: `"100ms"`. */
+      /** Delay before the first retry. Range: 100us to 3600s. It has no effect unless `attempts` is above 1. It has no effect without `backoff: exponential`. Default: `"100ms"`. */
       base?: string;
-      /** Retry budget: limits retries to a percentage of recent calls. Unlimited if omitted. */
+      /** Alias of `base`. Default: `"100ms"`. */
+      base_delay?: string;
+      /** Retry budget: limits retries to a percentage of recent calls. Unlimited if omitted. It has no effect unless `attempts` is above 1. */
       budget?: {
         /** Number of retries per second that the retry budget always allows, even when there are few calls. Range: 0 to 100000. Default: `10`. */
         minimum?: number;
@@ -971,25 +993,33 @@ export type Scenario = {
         /** Time window over which the retry budget counts calls and retries. Range: 10ms to 3600s. Default: `"10s"`. */
         window?: string;
       } | null;
-      /** Maximum backoff delay between retries. Range: 100us to 3600s. Default: `"10s"`. */
+      /** Maximum backoff delay between retries. Range: 100us to 3600s. It has no effect unless `attempts` is above 1. It has no effect without `backoff: exponential`. Default: `"10s"`. */
       cap?: string;
-      /** Exponential backoff multiplier: each retry delay is this many times the previous delay. Range: 1 to 100. Default: `2.0`. */
+      /** Exponential backoff multiplier: each retry delay is this many times the previous delay. Range: 1 to 100. It has no effect unless `attempts` is above 1. It has no effect without `backoff: exponential`. Default: `2.0`. */
       factor?: number;
-      /** Which instance of the callee receives a retry. Default: `"other"`. */
+      /** Which instance of the callee receives a retry. It has no effect unless `attempts` is above 1. Default: `"other"`. */
       host?: "other" | "any" | "same" | "untried";
-      /** Retries only idempotent requests: reads, and writes to stores that use idempotency keys. With `idempotent_only`, a non-idempotent write is retried only if the failed attempt is known to have had no effect. Default: `false`. */
+      /** Retries only idempotent requests: reads, and writes to stores that use idempotency keys. With `idempotent_only`, a non-idempotent write is retried only if the failed attempt is known to have had no effect. It has no effect unless `attempts` is above 1. Default: `false`. */
       idempotent_only?: boolean;
-      /** Jitter: randomises delays so that callers that failed together do not retry together. Default: `"none"`. */
+      /** Alias of `base`. Default: `"100ms"`. */
+      initial_backoff?: string;
+      /** Jitter: randomises delays so that callers that failed together do not retry together. It has no effect unless `attempts` is above 1. It has no effect without `backoff: exponential`. Default: `"none"`. */
       jitter?: "none" | "full" | "equal" | "decorrelated" | "additive";
       /** Alias of `attempts`. Default: `1`. */
       max_attempts?: number;
-      /** The failure types that trigger a retry. By default, the caller retries all transient failures. */
+      /** Maximum backoff delay between retries. Range: 100us to 3600s. It has no effect unless `attempts` is above 1. It has no effect without `backoff: exponential`. Default: `"10s"`. */
+      max_backoff?: string;
+      /** Alias of `max_backoff`. Default: `"10s"`. */
+      max_delay?: string;
+      /** Alias of `factor`. Default: `2.0`. */
+      multiplier?: number;
+      /** The failure types that trigger a retry. By default, the caller retries all transient failures. It has no effect unless `attempts` is above 1. */
       on?: ("error" | "rejected" | "refused" | "timeout" | "not leader" | "deposed" | "unavailable" | "breaker open" | "bulkhead full" | "no connection" | "conflict" | "too many requests" | "bad request" | "unauthorized" | "forbidden" | "not found" | "bad gateway" | "service unavailable" | "gateway timeout" | "not-leader" | "breaker-open" | "bulkhead-full" | "no-connection" | "too-many-requests" | "bad-request" | "not-found" | "bad-gateway" | "service-unavailable" | "gateway-timeout")[];
-      /** Redispatch interval, as in HAProxy: only every nth retry follows `host`, and is sent without backoff. The other retries go to the instance that just failed, unless that instance is marked down. If omitted, every retry follows `host`. Range: 2 to 100. */
+      /** Redispatch interval, as in HAProxy: only every nth retry follows `host`, and is sent without backoff. The other retries go to the instance that just failed, unless that instance is marked down. If omitted, every retry follows `host`. Range: 2 to 100. It has no effect unless `attempts` is above 1. */
       redispatch?: number | null;
-      /** Honours the Retry-After header: before retrying, the caller waits at least the time that the rate limiter specified. Default: `true`. */
+      /** Honours the Retry-After header: before retrying, the caller waits at least the time that the rate limiter specified. It has no effect unless `attempts` is above 1. Default: `true`. */
       retry_after?: boolean;
-      /** Retry throttling, as in gRPC: failures drain a token bucket, and retries are allowed only while the bucket is more than half full. Off if omitted. */
+      /** Retry throttling, as in gRPC: failures drain a token bucket, and retries are allowed only while the bucket is more than half full. Off if omitted. It has no effect unless `attempts` is above 1. */
       tokens?: {
         /** Capacity of the retry token bucket, which is full at the start of the run. Range: 1 to 1000. Default: `10`. */
         max?: number;
@@ -1008,7 +1038,7 @@ export type Scenario = {
     } | null;
     /** How long the caller waits for the response to one attempt. Without a timeout, the caller waits indefinitely. Range: 10us to 3600s. */
     timeout?: string | null;
-    /** Relative weights of the callee's instances for `weighted` load balancing, listed in instance order. Each weight must be between 0.001 and 1,000. An instance without an entry in `weights` has weight 1. */
+    /** Relative weights of the callee's instances for `weighted` load balancing, listed in instance order. Each weight must be between 0.001 and 1,000. An instance without an entry in `weights` has weight 1. It has no effect without `balance: weighted`. */
     weights?: number[];
   }>;
   /** Makes the scenario a challenge: a solution must meet every SLO on several seeds, and may change only the settings in `editable`. The budget is an SLO too, such as `cost <= $300`. */
@@ -1035,7 +1065,7 @@ export type Scenario = {
   } | null;
   /** Statements about the lab's results, which are tested over many runs with different random seeds. */
   claims?: {
-    /** An SLO that the lab is claimed to meet; `share` sets the minimum percentage of runs that must meet it. */
+    /** An SLO that the lab is claimed to meet; `ratio` sets the minimum percentage of runs that must meet it. */
     holds?: string | null;
     /** IDs of the metrics or pass/fail verdicts that must be better with the settings in `set` than with the baseline settings in `than`. Each comparison runs the changed design and the baseline with the same seed. An `improves` claim fails if a key metric, such as availability, goodput or p99 latency, gets clearly worse and is not listed as an accepted trade-off in `price`. */
     improves?: string[];
@@ -1046,16 +1076,18 @@ export type Scenario = {
     /** Minimum percentage of runs, each with a different random seed, in which the claim must be true. Range: 0% to 100%. Default: `"100%"`. */
     ratio?: string;
     /** The statement about the lab that this claim tests, as a plain-language sentence. */
-    says: string;
+    says?: string;
     /** Number of runs, each with a different random seed, over which the claim is tested. Range: 1 to 10000. Default: `100`. */
     seeds?: number;
     /** Settings to apply before the claim is tested, keyed by control name or parameter path. */
     set?: Record<string, unknown>;
     /** Minimum percentage of runs, each with a different random seed, in which the claim must be true. Range: 0% to 100%. Default: `"100%"`. */
     share?: string;
+    /** The statement about the lab that this claim tests, as a plain-language sentence. */
+    text?: string;
     /** The baseline settings against which an `improves` claim is compared. By default, the baseline is the unchanged scenario. */
     than?: Record<string, unknown>;
-    /** An SLO that the lab is claimed to miss, both in the run with the default seed and in at least `share` (a percentage) of all runs. */
+    /** An SLO that the lab is claimed to miss, both in the run with the default seed and in at least `ratio` (a percentage) of all runs. */
     violates?: string | null;
   }[];
   /** The sliders, switches and choices that the page offers for changing this scenario. */
@@ -1116,7 +1148,7 @@ export type Scenario = {
     fault: "crash";
     /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
     lasts?: string | null;
-    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.lasts`. */
+    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.duration`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.duration`. */
     name?: string | null;
     /** Whether only the process fails or its whole host fails. After a process crash, the host refuses connections, so callers fail fast. After a host failure, requests get no response, so callers wait until they time out. Default: `"process"`. */
     scope?: "process" | "host";
@@ -1131,7 +1163,7 @@ export type Scenario = {
     enabled?: boolean;
     /** Restarts instances: each instance is unavailable until it has booted again. */
     fault: "restart";
-    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.lasts`. */
+    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.duration`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.duration`. */
     name?: string | null;
     /** The instances to restart. */
     target: string;
@@ -1150,7 +1182,7 @@ export type Scenario = {
     fault: "rollout";
     /** Minimum number of instances that must keep serving during the rolling update. Range: 0 to 1000. Default: `1`. */
     min_available?: number;
-    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.lasts`. */
+    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.duration`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.duration`. */
     name?: string | null;
     /** Minimum number of instances that must keep serving during the rolling update. Range: 0 to 1000. Default: `1`. */
     serve?: number;
@@ -1165,7 +1197,7 @@ export type Scenario = {
     enabled?: boolean;
     /** Removes all entries from a cache. */
     fault: "flush";
-    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.lasts`. */
+    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.duration`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.duration`. */
     name?: string | null;
     /** The cache to flush. */
     target: string;
@@ -1184,7 +1216,7 @@ export type Scenario = {
     mttf?: string;
     /** Mean time to repair (MTTR) of an instance, exponentially distributed. Range: 100us to 86400s. Default: `"1s"`. */
     mttr?: string;
-    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.lasts`. */
+    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.duration`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.duration`. */
     name?: string | null;
     /** Whether only the process fails or its whole host fails. After a process crash, the host refuses connections, so callers fail fast. After a host failure, requests get no response, so callers wait until they time out. Default: `"process"`. */
     scope?: "process" | "host";
@@ -1207,7 +1239,9 @@ export type Scenario = {
     kinds?: ("crash" | "host" | "pause" | "slow" | "errors" | "latency" | "cut" | "network-partition" | "partition")[];
     /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. When the chaos test ends, every fault that it injected ends too. Range: 0s to 86400s. */
     lasts?: string | null;
-    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.lasts`. */
+    /** Mean duration of each random fault that chaos testing injects, exponentially distributed. Range: 1ms to 86400s. Default: `"1s"`. */
+    mean_duration?: string;
+    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.duration`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.duration`. */
     name?: string | null;
     /** Random seed from which chaos testing generates its faults. The chaos seed is independent of the run's seed, so runs with different seeds get the same faults. Range: 0 to 1000000. Default: `1`. */
     seed?: number;
@@ -1224,7 +1258,7 @@ export type Scenario = {
     fault: "pause";
     /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
     lasts?: string | null;
-    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.lasts`. */
+    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.duration`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.duration`. */
     name?: string | null;
     /** The instances to pause. */
     target: string;
@@ -1241,7 +1275,7 @@ export type Scenario = {
     fault: "slow";
     /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
     lasts?: string | null;
-    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.lasts`. */
+    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.duration`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.duration`. */
     name?: string | null;
     /** The instances to slow down. */
     target: string;
@@ -1258,7 +1292,7 @@ export type Scenario = {
     from: string[];
     /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
     lasts?: string | null;
-    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.lasts`. */
+    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.duration`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.duration`. */
     name?: string | null;
     /** Makes the partition asymmetric: only messages sent from the `from` side to the `to` side are blocked. Default: `false`. */
     one_way?: boolean;
@@ -1279,7 +1313,7 @@ export type Scenario = {
     from?: string[] | null;
     /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
     lasts?: string | null;
-    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.lasts`. */
+    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.duration`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.duration`. */
     name?: string | null;
     /** The nodes, instances, zones or regions at the other end of the links that get extra latency. By default, the latency is added between the `from` nodes and all other nodes. */
     to?: string[] | null;
@@ -1296,7 +1330,7 @@ export type Scenario = {
     from?: string[] | null;
     /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
     lasts?: string | null;
-    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.lasts`. */
+    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.duration`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.duration`. */
     name?: string | null;
     /** Applies the packet loss in one direction only: to messages sent from the `from` side to the `to` side. Default: `false`. */
     one_way?: boolean;
@@ -1304,9 +1338,9 @@ export type Scenario = {
     percentage?: string;
     /** Alias of `ratio`. Default: `"10%"`. */
     rate?: string;
-    /** Packet loss rate during the fault. A link whose packet loss rate is already higher than `share` keeps its higher rate. Range: 0% to 100%. Default: `"10%"`. */
+    /** Packet loss rate during the fault. A link whose packet loss rate is already higher than `ratio` keeps its higher rate. Range: 0% to 100%. Default: `"10%"`. */
     ratio?: string;
-    /** Packet loss rate during the fault. A link whose packet loss rate is already higher than `share` keeps its higher rate. Range: 0% to 100%. Default: `"10%"`. */
+    /** Packet loss rate during the fault. A link whose packet loss rate is already higher than `ratio` keeps its higher rate. Range: 0% to 100%. Default: `"10%"`. */
     share?: string;
     /** The nodes, instances, zones or regions at the other end of the links that lose packets. By default, packets are lost between the `from` nodes and all other nodes. */
     to?: string[] | null;
@@ -1321,7 +1355,7 @@ export type Scenario = {
     fault: "errors";
     /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
     lasts?: string | null;
-    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.lasts`. */
+    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.duration`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.duration`. */
     name?: string | null;
     /** Alias of `ratio`. Default: `"10%"`. */
     percentage?: string;
@@ -1334,19 +1368,19 @@ export type Scenario = {
     /** The instances that return errors. */
     target: string;
   } | {
-    /** Simulated time at which the fault starts. Range: 0s to 86400s. */
+    /** Simulated time at which the fault starts. Range: 0s to 86400s. It has no effect without an `offset` or a `rate`. */
     at: string;
-    /** If true, the skewed clock is behind the true time by `offset` instead of ahead of it. Default: `false`. */
+    /** If true, the skewed clock is behind the true time by `offset` instead of ahead of it. It has no effect without an `offset`. Default: `false`. */
     behind?: boolean;
-    /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
+    /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. It has no effect without an `offset` or a `rate`. */
     duration?: string | null;
     /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
     /** Clock skew: shifts a host's clock or makes it run fast or slow. A clock that runs fast or slow also makes the host's timers fire early or late. */
     fault: "clock";
-    /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
+    /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. It has no effect without an `offset` or a `rate`. */
     lasts?: string | null;
-    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.lasts`. */
+    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.duration`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.duration`. */
     name?: string | null;
     /** How far the skewed clock is from the true time. The skewed clock is ahead of the true time unless `behind` is true. Range: 0s to 86400s. Default: `"0s"`. */
     offset?: string;
@@ -1361,7 +1395,7 @@ export type Scenario = {
     enabled?: boolean;
     /** Changes a parameter during the run. */
     fault: "set";
-    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.lasts`. */
+    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.duration`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.duration`. */
     name?: string | null;
     /** Path of the parameter that the fault changes, such as `nodes.app.concurrency`. */
     path: string;
@@ -1380,7 +1414,7 @@ export type Scenario = {
     from: string[];
     /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
     lasts?: string | null;
-    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.lasts`. */
+    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.duration`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.duration`. */
     name?: string | null;
     /** Makes the partition asymmetric: only messages sent from the `from` side to the `to` side are blocked. Default: `false`. */
     one_way?: boolean;
@@ -1399,7 +1433,7 @@ export type Scenario = {
     from: string[];
     /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
     lasts?: string | null;
-    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.lasts`. */
+    /** Name of the fault in parameter paths, such as `outage` in `faults.outage.duration`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.duration`. */
     name?: string | null;
     /** Makes the partition asymmetric: only messages sent from the `from` side to the `to` side are blocked. Default: `false`. */
     one_way?: boolean;
@@ -1429,6 +1463,10 @@ export type Scenario = {
     bandwidth?: string | null;
     /** Percentage of messages on datagram (UDP-like) links that are delivered twice. Range: 0% to 100%. Default: `"0%"`. */
     duplicate?: string;
+    /** One-way latency between any two regions that have no entry in `regions`. Default: `"40ms"`. */
+    inter_region?: string;
+    /** Alias of `zones`. Default: `"1ms"`. */
+    inter_zone?: string;
     /** One-way latency between hosts in the same zone. Default: `"500us"`. */
     latency?: string;
     /** Network settings for the link between two specific nodes, keyed by `caller->callee`. A link's settings apply to messages in both directions. */
@@ -1454,7 +1492,7 @@ export type Scenario = {
     regions?: Record<string, string>;
     /** Percentage of messages on datagram (UDP-like) links that are delayed so that they arrive out of order. Range: 0% to 100%. Default: `"0%"`. */
     reorder?: string;
-    /** Extra delay added to each datagram that the network delivers out of order. Range: 0s to 3600s. Default: `"10ms"`. */
+    /** Extra delay added to each datagram that the network delivers out of order. Range: 0s to 3600s. It has no effect without `reorder`. Default: `"10ms"`. */
     reorder_by?: string;
     /** Initial retransmission timeout of a stream (TCP-like) link. The retransmission timeout doubles each time the same message is lost. Range: 1ms to 60s. Default: `"200ms"`. */
     retransmit?: string;
@@ -1481,7 +1519,7 @@ export type Scenario = {
     /** A list of one availability zone, in place of `zone`. */
     zones?: string[];
   } | {
-    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
+    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. It has no effect unless a call to this node has a connection pool (`connections`). */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       max?: number;
@@ -1529,7 +1567,7 @@ export type Scenario = {
         down?: {
           /** Maximum percentage of the current replicas that the autoscaler may add or remove per `period`. Range: 1% to 10000%. */
           percent?: string | null;
-          /** The time period to which the autoscaler's `pods` and `percent` limits apply. Range: 100ms to 1800s. Default: `"15s"`. */
+          /** The time period to which the autoscaler's `pods` and `percent` limits apply. Range: 100ms to 1800s. It has no effect without `pods` or `percent`. Default: `"15s"`. */
           period?: string;
           /** Maximum number of replicas that the autoscaler may add or remove per `period`. Range: 1 to 1000. */
           pods?: number | null;
@@ -1568,7 +1606,7 @@ export type Scenario = {
       min_replicas?: number;
       /** Interval between the autoscaler's scaling decisions. Each scaling decision uses the mean utilisation since the previous decision. Range: 100ms to 3600s. Default: `"15s"`. */
       period?: string;
-      /** The autoscaler's target utilisation, measured as CPU usage relative to `cpu.request`. For a service without `cpu` settings, utilisation is the percentage of busy threads. Range: 1% to 10000%. Default: `"80%"`. */
+      /** The autoscaler's target utilisation, measured as CPU usage relative to `cpu.request`. For a service without `cpu` settings, utilisation is the percentage of busy threads. Range: 1% to 10000%. It has no effect beside `lag`, which replaces it. Default: `"80%"`. */
       target?: string;
       /** Tolerance: the autoscaler scales only if utilisation deviates from the target by more than this percentage of the target. Range: 0% to 100%. Default: `"10%"`. */
       tolerance?: string;
@@ -1577,7 +1615,7 @@ export type Scenario = {
     concurrency?: number;
     /** Alias of `concurrency`. Default: `16`. */
     concurrency_limit?: number;
-    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
+    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. It has no effect unless a call to this node has a connection pool (`connections`). */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       max?: number;
@@ -1601,7 +1639,7 @@ export type Scenario = {
       cores?: number | null;
       /** CPU limit per replica, in cores (CFS quota). A replica that uses up its CPU quota (`limit` times `period`) is throttled until the next period begins. Unlimited if omitted. Range: 0.001 to 1024. */
       limit?: number | null;
-      /** CFS period: the interval at which the Linux scheduler refills a replica's CPU quota. Range: 1ms to 1s. Default: `"100ms"`. */
+      /** CFS period: the interval at which the Linux scheduler refills a replica's CPU quota. Range: 1ms to 1s. It has no effect without `limit`. Default: `"100ms"`. */
       period?: string;
       /** Kubernetes CPU request per replica, in cores (0.2 equals 200m). The autoscaler measures CPU utilisation as a percentage of the CPU request. The CPU request does not affect how fast a replica runs. The CPU request defaults to the CPU limit, or to the number of cores if there is no limit. Range: 0.001 to 1024. */
       request?: number | null;
@@ -1835,15 +1873,17 @@ export type Scenario = {
       back_off?: string;
       /** Initial restart backoff (`CrashLoopBackOff` in Kubernetes): the delay before a failing replica's second restart; the first restart is immediate. The restart delay doubles with each further restart. Range: 0s to 3600s. Default: `"10s"`. */
       backoff?: string;
-      /** Initial delay: the time from the start of a replica to its first startup probe. Range: 0s to 3600s. Default: `"0s"`. */
+      /** Boot time of a replica. A replica opens its pooled connections only after it has booted. A boot that takes longer than `delay` + `period` × `failures` ends in a crash loop. Default: `"2s"`. */
+      boot_time?: string;
+      /** Initial delay: the time from the start of a replica to its first startup probe. Range: 0s to 3600s. It has no effect without the startup `probe`. Default: `"0s"`. */
       delay?: string;
-      /** Failure threshold: the number of failed startup probes after which a replica is restarted. Range: 1 to 10000. Default: `3`. */
+      /** Failure threshold: the number of failed startup probes after which a replica is restarted. Range: 1 to 10000. It has no effect without the startup `probe`. Default: `3`. */
       failures?: number;
       /** Maximum restart backoff: the longest delay before a failing replica is restarted. Range: 0s to 86400s. Default: `"300s"`. */
       longest?: string;
       /** Maximum restart backoff: the longest delay before a failing replica is restarted. Range: 0s to 86400s. Default: `"300s"`. */
       max_backoff?: string;
-      /** Interval between startup probes. Range: 1ms to 3600s. Default: `"10s"`. */
+      /** Interval between startup probes. Range: 1ms to 3600s. It has no effect without the startup `probe`. Default: `"10s"`. */
       period?: string;
       /** Whether the replica has a startup probe. Without a startup probe, the liveness and readiness probes run during the boot and fail, and a replica without a readiness probe receives requests while it boots. Default: `true`. */
       probe?: boolean;
@@ -1890,7 +1930,7 @@ export type Scenario = {
     concurrency?: number;
     /** Alias of `concurrency`. Default: `32`. */
     concurrency_limit?: number;
-    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
+    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. It has no effect unless a call to this node has a connection pool (`connections`). */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       max?: number;
@@ -1940,7 +1980,7 @@ export type Scenario = {
       durability?: "fsync" | "memory";
       /** Idempotency keys, which deduplicate retried writes. Without idempotency keys, the store executes each retry as a new write, so a write can be applied more than once. */
       idempotency?: {
-        /** Stores the first response with the idempotency key and returns that response to retries. If responses are not stored (`answers` is false), retrying a write that has already completed returns a conflict error. Default: `true`. */
+        /** Stores the first response with the idempotency key and returns that response to retries. If responses are not stored (`store_responses` is false), retrying a write that has already completed returns a conflict error. Default: `true`. */
         answers?: boolean;
         /** Stores each idempotency key on disk, atomically with its write. If `durable` is false, idempotency keys are held only in memory and are lost in a crash. Default: `true`. */
         durable?: boolean;
@@ -1950,6 +1990,8 @@ export type Scenario = {
         lasts?: string;
         /** How the store handles a retry that arrives while an earlier attempt with the same idempotency key is still committing. Default: `"wait"`. */
         overlap?: "wait" | "refuse" | "ignore";
+        /** Stores the first response with the idempotency key and returns that response to retries. If responses are not stored (`store_responses` is false), retrying a write that has already completed returns a conflict error. Default: `true`. */
+        store_responses?: boolean;
         /** Alias of `duration`. Default: `"86400s"`. */
         ttl?: string;
       } | null;
@@ -1960,7 +2002,7 @@ export type Scenario = {
       batch?: number;
       /** Check quorum: the leader steps down if it does not hear from a majority of the replicas. Default: `false`. */
       check_quorum?: boolean;
-      /** The clock drift that leader leases tolerate, as the ratio of the fastest clock's speed to the slowest clock's speed. With `lease` reads, a leader's lease lasts `election_timeout` divided by `drift_bound`. Range: 1 to 100. Default: `1.1`. */
+      /** The clock drift that leader leases tolerate, as the ratio of the fastest clock's speed to the slowest clock's speed. With `lease` reads, a leader's lease lasts `election_timeout` divided by `drift_bound`. Range: 1 to 100. It has no effect without lease reads. Default: `1.1`. */
       drift_bound?: number;
       /** Election timeout jitter: the maximum random delay added to each election timeout to make split votes rare. Range: 0s to 60s. Default: `"150ms"`. */
       election_spread?: string;
@@ -1970,7 +2012,7 @@ export type Scenario = {
       heartbeat?: string;
       /** Pipelining limit: the maximum number of unacknowledged log entries per follower. When a follower reaches the pipelining limit, the leader holds back further log entries and later sends them as one batch. Range: 1 to 10000. Default: `256`. */
       in_flight?: number;
-      /** New members join as non-voting learners until they have almost caught up with the leader's log. Default: `true`. */
+      /** New members join as non-voting learners until they have almost caught up with the leader's log. It has no effect unless a `set` fault changes `members`. Default: `true`. */
       learners?: boolean;
       /** The replicas that are voting members of the Raft cluster, listed by number. By default, every replica is a voting member. Changing `members` during a run starts a Raft membership change. */
       members?: ("1" | "2" | "3" | "4" | "5" | "6" | "7" | "8" | "9")[];
@@ -1984,7 +2026,7 @@ export type Scenario = {
       replicas?: number;
       /** Log compaction: the number of log entries between snapshots. If the store has more keys than `snapshot_after`, the number of keys is used as the snapshot interval, because larger snapshots cost more. If `snapshot_after` is omitted, Raft takes no snapshots. Range: 10 to 1000000. */
       snapshot_after?: number | null;
-      /** How Raft changes its membership: by joint consensus, by single-server changes, or by an unsafe direct switch to the new members. Default: `"joint"`. */
+      /** How Raft changes its membership: by joint consensus, by single-server changes, or by an unsafe direct switch to the new members. It has no effect unless a `set` fault changes `members`. Default: `"joint"`. */
       transition?: "joint" | "one-by-one" | "direct" | "joint-consensus" | "single-server-changes";
     } | {
       /** Anti-entropy: the interval at which a replica compares its data with another replica and fetches missing writes. Off if omitted. Range: 1ms to 3600s. */
@@ -1993,26 +2035,30 @@ export type Scenario = {
       coordinators?: number;
       /** Causal dependency tracking: each write records the earlier writes that the writing user had seen, including their transitive dependencies. Once a user has seen a write, that user's later reads wait until the write's causal dependencies are visible. Dependency tracking guarantees read-your-writes, monotonic reads, monotonic writes and writes-follow-reads. Default: `false`. */
       dependencies?: boolean;
-      /** Hinted handoff interval: how often a spare node tries to forward hinted writes to the replica that was unreachable when they were made. If `handoff` is `null`, spare nodes never deliver their hinted writes to the intended replica. Range: 1ms to 3600s. Default: `"1s"`. */
+      /** Hinted handoff interval: how often a spare node tries to forward hinted writes to the replica that was unreachable when they were made. If `hinted_handoff` is `null`, spare nodes never deliver their hinted writes to the intended replica. Range: 1ms to 3600s. It has no effect without `spares`. Default: `"1s"`. */
       handoff?: string | null;
-      /** Hinted handoff interval: how often a spare node tries to forward hinted writes to the replica that was unreachable when they were made. If `handoff` is `null`, spare nodes never deliver their hinted writes to the intended replica. Range: 1ms to 3600s. Default: `"1s"`. */
+      /** Hinted handoff interval: how often a spare node tries to forward hinted writes to the replica that was unreachable when they were made. If `hinted_handoff` is `null`, spare nodes never deliver their hinted writes to the intended replica. Range: 1ms to 3600s. It has no effect without `spares`. Default: `"1s"`. */
       hinted_handoff?: string | null;
       /** Local quorums (`LOCAL_QUORUM`): only replicas in the coordinator's region count towards the write and read quorums. With local quorums, requests never wait for another region, but reads can miss recent writes from other regions. Default: `false`. */
       local?: boolean;
       /** Leaderless replication: a write must be acknowledged by W replicas, and a read needs responses from R replicas. */
       mode: "quorum";
-      /** Replica timeout: how long the coordinator of a sloppy quorum waits for a replica before it uses a spare node instead. Range: 10us to 60s. Default: `"100ms"`. */
+      /** Replica timeout: how long the coordinator of a sloppy quorum waits for a replica before it uses a spare node instead. Range: 10us to 60s. It has no effect without `spares`. Default: `"100ms"`. */
       patience?: string;
       /** Read quorum (R): the number of replicas that must respond to a read. The read quorum must not exceed the replication factor N. If the write quorum plus the read quorum exceeds the replication factor (W + R > N), every read sees all earlier acknowledged writes. Range: 1 to 9. Default: `2`. */
       read?: number;
       /** Before each write, reads the current version from a read quorum and gives the write a higher version, so that clock skew cannot reorder writes. Reading before writing adds a round trip to each write. Default: `false`. */
       read_before_write?: boolean;
+      /** Alias of `read`. Default: `2`. */
+      read_quorum?: number;
       /** Read repair: after a read, the coordinator sends the newest version to the replicas that returned an older version. Default: `true`. */
       read_repair?: boolean;
-      /** Replica timeout: how long the coordinator of a sloppy quorum waits for a replica before it uses a spare node instead. Range: 10us to 60s. Default: `"100ms"`. */
+      /** Replica timeout: how long the coordinator of a sloppy quorum waits for a replica before it uses a spare node instead. Range: 10us to 60s. It has no effect without `spares`. Default: `"100ms"`. */
       replica_timeout?: string;
       /** Replication factor (N): the number of replicas that store each key. Range: 1 to 9. Default: `3`. */
       replicas?: number;
+      /** Alias of `replicas`. Default: `3`. */
+      replication_factor?: number;
       /** Session guarantees (read-your-writes and monotonic reads): a read waits for a replica that has the latest version seen by the user. Session guarantees hold even if the read and write quorums do not overlap (W + R ≤ N). Default: `false`. */
       sessions?: boolean;
       /** Sloppy quorums: the number of spare nodes that serve reads and writes in place of unreachable replicas. With 0 spare nodes, the store uses strict quorums. Availability zones (`zones`) are assigned in list order, first to the replicas and then to the spare nodes. Range: 0 to 9. Default: `0`. */
@@ -2023,10 +2069,12 @@ export type Scenario = {
       write?: number;
       /** Blocking read repair (write-back): a read returns a value only after a write quorum of replicas has stored that value. Blocking read repair can add a round trip to a read. Default: `false`. */
       write_back?: boolean;
+      /** Alias of `write`. Default: `2`. */
+      write_quorum?: number;
     } | {
       /** Replication mode: which replicas must store a write on disk before it is acknowledged. The replication mode determines which writes a failover can lose. Default: `"async"`. */
       acknowledge?: "async" | "semi-sync" | "sync";
-      /** Staleness bound: the maximum replication lag at which a follower may still serve `bounded` reads. Followers measure their replication lag only at each heartbeat, so with a bound below the heartbeat interval they cannot confirm that they are fresh enough and redirect most reads to the leader. Range: 1ms to 3600s. Default: `"500ms"`. */
+      /** Staleness bound: the maximum replication lag at which a follower may still serve `bounded` reads. Followers measure their replication lag only at each heartbeat, so with a bound below the heartbeat interval they cannot confirm that they are fresh enough and redirect most reads to the leader. Range: 1ms to 3600s. It has no effect without `reads: bounded`. Default: `"500ms"`. */
       bound?: string;
       /** Leader lease: the leader steps down if it has not heard from the failover monitor within the failover `timeout`. Without a lease, a leader that is cut off by a network partition keeps accepting writes alongside the new leader (split brain). Default: `false`. */
       fencing?: boolean;
@@ -2034,7 +2082,7 @@ export type Scenario = {
       heartbeat?: string;
       /** Replication lag: how long the leader holds a log entry before sending it to the followers. If the leader fails, any log entries that it has not yet sent to a follower are lost in the failover. Range: 0s to 3600s. Default: `"0s"`. */
       lag?: string;
-      /** Whether callers also send reads to the leader when followers may serve them. Turn it off to read from replicas only, as through a reader endpoint. Default: `true`. */
+      /** Whether callers also send reads to the leader when followers may serve them. Turn it off to read from replicas only, as through a reader endpoint. It has no effect with `reads: leader`. Default: `true`. */
       leader_reads?: boolean;
       /** The minimum number of replicas, including the leader, that store a write before `sync` or `semi-sync` replication acknowledges it. With 2, commits block while no standby is reachable, as with PostgreSQL's `synchronous_standby_names`. Range: 1 to 9. Default: `1`. */
       min_in_sync_replicas?: number;
@@ -2046,9 +2094,9 @@ export type Scenario = {
       replicas?: number;
       /** Failover timeout: how long the leader may be unresponsive before the failover monitor replaces it. A failover promotes the reachable follower with the longest log. Range: 2ms to 3600s. Default: `"2s"`. */
       timeout?: string;
-      /** Maximum number of acknowledged writes that a follower may be missing and still serve `bounded` reads. Unlimited if omitted. When a follower is `versions` writes behind, the leader blocks new writes until that follower catches up or stays unresponsive for the duration set in `bound`. Range: 0 to 1000000. */
+      /** Maximum number of acknowledged writes that a follower may be missing and still serve `bounded` reads. Unlimited if omitted. When a follower is `versions` writes behind, the leader blocks new writes until that follower catches up or stays unresponsive for the duration set in `bound`. Range: 0 to 1000000. It has no effect without `reads: bounded`. */
       versions?: number | null;
-      /** How long a lagging follower waits to catch up before it redirects an `own-writes` or `causal` read to the leader. Range: 0s to 60s. Default: `"0s"`. */
+      /** How long a lagging follower waits to catch up before it redirects an `own-writes` or `causal` read to the leader. Range: 0s to 60s. It has no effect unless `reads` is read-your-writes or causal. Default: `"0s"`. */
       wait?: string;
     } | {
       /** Anti-entropy interval: how often replicas compare which writes they have and fetch the writes that they are missing. Range: 1ms to 3600s. Default: `"1s"`. */
@@ -2073,7 +2121,7 @@ export type Scenario = {
       replicas?: number;
       /** Enables the read-your-writes and monotonic reads session guarantees: a read waits until its replica has the latest version that the user has written or read. Enabling session guarantees also enables hybrid logical clocks. Default: `false`. */
       sessions?: boolean;
-      /** With session guarantees enabled, how long a read waits for a lagging replica to catch up before the read fails. Range: 0s to 60s. Default: `"1s"`. */
+      /** With session guarantees enabled, how long a read waits for a lagging replica to catch up before the read fails. Range: 0s to 60s. It has no effect without `sessions` or `dependencies`. Default: `"1s"`. */
       wait?: string;
     } | {
       /** Maximum random delay before a Paxos proposer retries after a higher ballot has preempted it. Without backoff, competing proposers can keep preempting each other (livelock). Range: 0s to 60s. Default: `"100ms"`. */
@@ -2121,15 +2169,15 @@ export type Scenario = {
   } | {
     /** Number of shards in use: the router assigns keys only to the first `active` entries of `shards`. By default, the router uses all shards. With range partitioning and explicit split points, the number of active shards defaults to the number of key ranges. Range: 1 to 50. */
     active?: number | null;
-    /** Bandwidth for moving keys between shards, in bytes per second. The router migrates one key at a time. Unlimited if omitted. Range: 1KB to 1000GB. */
+    /** Bandwidth for moving keys between shards, in bytes per second. The router migrates one key at a time. Unlimited if omitted. Range: 1KB to 1000GB. It has no effect unless a `set` fault makes keys move. */
     bandwidth?: string | null;
-    /** Split points for range partitioning: the keys at which one shard's range ends and the next shard's range begins. Without split points, the router divides the keys into ranges of equal size. */
+    /** Split points for range partitioning: the keys at which one shard's range ends and the next shard's range begins. Without split points, the router divides the keys into ranges of equal size. It has no effect without range partitioning. */
     borders?: number[];
-    /** Consistent hashing with bounded loads: the maximum number of keys on one shard, as a multiple of the mean per shard. Unbounded if omitted. Range: 1 to 100. */
+    /** Consistent hashing with bounded loads: the maximum number of keys on one shard, as a multiple of the mean per shard. Unbounded if omitted. Range: 1 to 100. It has no effect without consistent hashing. */
     bound?: number | null;
     /** Partitioning strategy: how keys are assigned to shards. Default: `"ring"`. */
     by?: "modulo" | "ring" | "range" | "region" | "modulo-hashing" | "consistent-hashing" | "range-partitioning" | "geo-partitioning";
-    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
+    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. It has no effect unless a call to this node has a connection pool (`connections`). */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       max?: number;
@@ -2144,7 +2192,7 @@ export type Scenario = {
     cross_shard_transaction?: string[];
     /** Cross-shard transactions: request types that read or write two keys atomically. Set a timeout on the router's calls, because a cross-shard transaction keeps both keys locked until the shards respond. For cross-shard transactions, every shard must support compare-and-set and must have no caller other than this router. */
     cross_shard_transactions?: string[];
-    /** Distance between the two keys of a cross-shard transaction: the second key is the first key plus `distance`, modulo `keys`. The default distance is half the number of keys. Range: 1 to 99999. */
+    /** Distance between the two keys of a cross-shard transaction: the second key is the first key plus `distance`, modulo `keys`. The default distance is half the number of keys. Range: 1 to 99999. It has no effect without `cross_shard_transactions`. */
     distance?: number | null;
     /** Scatter-gather: the request types, such as searches, that the router sends to every shard that holds keys. */
     everywhere?: string[];
@@ -2152,7 +2200,7 @@ export type Scenario = {
     fsync?: string;
     /** Alias of `replicas`. Default: `1`. */
     instances?: number;
-    /** Size of the data stored under one key. Migrating a key takes `key_size` divided by `bandwidth`, and requests for that key wait meanwhile. Range: 1B to 10GB. Default: `"1MB"`. */
+    /** Size of the data stored under one key. Migrating a key takes `key_size` divided by `bandwidth`, and requests for that key wait meanwhile. Range: 1B to 10GB. It has no effect without `bandwidth`. Default: `"1MB"`. */
     key_size?: string;
     /** Number of keys that the router distributes over its shards. Keys are numbered from 0, and a request for a key outside the router's key range fails as not found. Range: 1 to 100000. Default: `1000`. */
     keys?: number;
@@ -2160,11 +2208,11 @@ export type Scenario = {
     kind: "router";
     /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
-    /** Migration rate: the number of key migrations that the router starts per second during resharding. A `bandwidth` limit can keep resharding below the configured migration rate. Range: 0.1/s to 100000/s. Default: `"100/s"`. */
+    /** Migration rate: the number of key migrations that the router starts per second during resharding. A `bandwidth` limit can keep resharding below the configured migration rate. Range: 0.1/s to 100000/s. It has no effect unless a `set` fault makes keys move. Default: `"100/s"`. */
     migration_rate?: string;
     /** Range scans: request types that read adjacent keys. A range scan queries one shard under range partitioning, and every shard under any other partitioning strategy. */
     neighbours?: string[];
-    /** Migration rate: the number of key migrations that the router starts per second during resharding. A `bandwidth` limit can keep resharding below the configured migration rate. Range: 0.1/s to 100000/s. Default: `"100/s"`. */
+    /** Migration rate: the number of key migrations that the router starts per second during resharding. A `bandwidth` limit can keep resharding below the configured migration rate. Range: 0.1/s to 100000/s. It has no effect unless a `set` fault makes keys move. Default: `"100/s"`. */
     pace?: string;
     /** Cross-shard transactions: request types that read or write two keys atomically. Set a timeout on the router's calls, because a cross-shard transaction keeps both keys locked until the shards respond. For cross-shard transactions, every shard must support compare-and-set and must have no caller other than this router. */
     pairs?: string[];
@@ -2175,7 +2223,7 @@ export type Scenario = {
       /** The node's row in the architecture diagram, counted from the top. Range: 0 to 100. */
       y: number;
     } | null;
-    /** Virtual nodes per shard on the hash ring. More virtual nodes spread the keys more evenly over the shards. Range: 1 to 1000. Default: `100`. */
+    /** Virtual nodes per shard on the hash ring. More virtual nodes spread the keys more evenly over the shards. Range: 1 to 1000. It has no effect without consistent hashing. Default: `100`. */
     points?: number;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$50"`. */
     price?: string;
@@ -2189,9 +2237,9 @@ export type Scenario = {
     scatter_gather?: string[];
     /** The ordered list of stores or databases that the router uses as shards. */
     shards: string[];
-    /** Split points for range partitioning: the keys at which one shard's range ends and the next shard's range begins. Without split points, the router divides the keys into ranges of equal size. */
+    /** Split points for range partitioning: the keys at which one shard's range ends and the next shard's range begins. Without split points, the router divides the keys into ranges of equal size. It has no effect without range partitioning. */
     split_points?: number[];
-    /** Virtual nodes per shard on the hash ring. More virtual nodes spread the keys more evenly over the shards. Range: 1 to 1000. Default: `100`. */
+    /** Virtual nodes per shard on the hash ring. More virtual nodes spread the keys more evenly over the shards. Range: 1 to 1000. It has no effect without consistent hashing. Default: `100`. */
     virtual_nodes?: number;
     /** Alias of `virtual_nodes`. Default: `100`. */
     vnodes?: number;
@@ -2200,15 +2248,15 @@ export type Scenario = {
     /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
     zones?: string[];
   } | {
-    /** Maximum number of entries per cache instance. A full cache evicts its least recently used (LRU) entry. Range: 1 to 1000000. Default: `10000`. */
+    /** Maximum number of entries per cache instance. A full cache evicts its least recently used (LRU) entry. Range: 1 to 1000000. It has no effect beside `hit_ratio`, which decides every lookup. Default: `10000`. */
     capacity?: number;
-    /** Request coalescing (single flight): on a cache miss, one request loads the value while other requests for that key wait for the result. Default: `false`. */
+    /** Request coalescing (single flight): on a cache miss, one request loads the value while other requests for that key wait for the result. It has no effect beside `hit_ratio`, which decides every lookup. Default: `false`. */
     coalesce?: boolean;
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. Range: 1 to 100000. Default: `64`. */
     concurrency?: number;
     /** Alias of `concurrency`. Default: `64`. */
     concurrency_limit?: number;
-    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
+    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. It has no effect unless a call to this node has a connection pool (`connections`). */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       max?: number;
@@ -2219,24 +2267,30 @@ export type Scenario = {
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
       work?: string;
     } | null;
-    /** Flush delay: how long a write-behind cache buffers a write before sending the write to the backing store. Range: 100us to 3600s. Default: `"1s"`. */
+    /** Flush delay: how long a write-behind cache buffers a write before sending the write to the backing store. Range: 100us to 3600s. It has no effect without a backing `store`. It has no effect without `write: behind`. Default: `"1s"`. */
     delay?: string;
-    /** Early refresh: how early a popular value is reloaded before it expires (beta in the XFetch algorithm). A higher `eagerness` refreshes cache entries earlier. An `eagerness` of 0 disables early refresh; a typical value is 1. Range: 0 to 100. Default: `0.0`. */
+    /** Early refresh: how early a popular value is reloaded before it expires (beta in the XFetch algorithm). A higher `early_refresh` refreshes cache entries earlier. An `early_refresh` of 0 disables early refresh; a typical value is 1. Range: 0 to 100. It has no effect beside `hit_ratio`, which decides every lookup. It has no effect without a `ttl`. Default: `0.0`. */
     eagerness?: number;
-    /** Early refresh: how early a popular value is reloaded before it expires (beta in the XFetch algorithm). A higher `eagerness` refreshes cache entries earlier. An `eagerness` of 0 disables early refresh; a typical value is 1. Range: 0 to 100. Default: `0.0`. */
+    /** Early refresh: how early a popular value is reloaded before it expires (beta in the XFetch algorithm). A higher `early_refresh` refreshes cache entries earlier. An `early_refresh` of 0 disables early refresh; a typical value is 1. Range: 0 to 100. It has no effect beside `hit_ratio`, which decides every lookup. It has no effect without a `ttl`. Default: `0.0`. */
     early_refresh?: number;
+    /** Alias of `hit_ratio`. */
+    hit_rate?: string | null;
+    /** The probability that a lookup hits, in place of simulating capacity, expiry and invalidation. The cache starts warm. After a crash or a flush, a key can hit only once it has been loaded again. If omitted, the hit ratio follows from the keys, `capacity` and `ttl`. Range: 0% to 100%. */
+    hit_ratio?: string | null;
     /** In-process cache: each replica of the calling service keeps its own cache in local memory. Lookups in an in-process cache do not use the network. A replica loses its in-process cache when it restarts. An in-process cache cannot have a backing `store`. Default: `false`. */
     in_process?: boolean;
     /** Alias of `replicas`. Default: `1`. */
     instances?: number;
-    /** TTL jitter: shortens each TTL by a random amount up to this percentage, so that entries expire at different times. Range: 0% to 100%. Default: `"0%"`. */
+    /** TTL jitter: shortens each TTL by a random amount up to this percentage, so that entries expire at different times. Range: 0% to 100%. It has no effect beside `hit_ratio`, which decides every lookup. It has no effect without a `ttl`. Default: `"0%"`. */
     jitter?: string;
     /** A cache that holds recently used values for a limited time. */
     kind: "cache";
     /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
-    /** Cache lease: how long coalesced requests wait for one request to load a missing value before another request takes over the load. Range: 100us to 3600s. Default: `"1s"`. */
+    /** Cache lease: how long coalesced requests wait for one request to load a missing value before another request takes over the load. Range: 100us to 3600s. It has no effect beside `hit_ratio`, which decides every lookup. It has no effect without `coalesce`. Default: `"1s"`. */
     lease?: string;
+    /** Alias of `capacity`. Default: `10000`. */
+    max_entries?: number;
     /** Position of the node in the architecture diagram. By default, nodes are laid out automatically. */
     place?: {
       /** The node's column in the architecture diagram, counted from the left. Range: 0 to 100. */
@@ -2266,22 +2320,26 @@ export type Scenario = {
     replicas?: number;
     /** Alias of `coalesce`. Default: `false`. */
     request_coalescing?: boolean;
-    /** Shards the cache by consistent hashing, so that each key is cached on only one instance. Without sharding, each instance is an independent cache, as in a CDN. In an unsharded cache, a write or invalidation reaches only one instance, so the other instances can serve stale values. Default: `true`. */
+    /** Shards the cache by consistent hashing, so that each key is cached on only one instance. Without sharding, each instance is an independent cache, as in a CDN. In an unsharded cache, a write or invalidation reaches only one instance, so the other instances can serve stale values. It has no effect with one replica. Default: `true`. */
     sharded?: boolean;
+    /** Alias of `capacity`. Default: `10000`. */
+    size?: number;
     /** The backing store, from which the cache loads missing values (read-through) and to which it forwards writes. Without a backing store, callers load missing values themselves with the `cached` step (cache-aside). */
     store?: string | null;
     /** Alias of `concurrency`. Default: `64`. */
     threads?: number;
-    /** Time to live (TTL) of a cache entry. If the TTL is `null`, cache entries never expire. Range: 100us to 86400s. Default: `"60s"`. */
+    /** Time to live (TTL) of a cache entry. If the TTL is `null`, cache entries never expire. Range: 100us to 86400s. It has no effect beside `hit_ratio`, which decides every lookup. Default: `"60s"`. */
     ttl?: string | null;
-    /** Cache warming: the run starts with the most popular keys cached, each with a random remaining TTL. The cache is not warmed again after a restart or a flush. Default: `false`. */
+    /** Cache warming: the run starts with the most popular keys cached, each with a random remaining TTL. The cache is not warmed again after a restart or a flush. It has no effect beside `hit_ratio`, which decides every lookup. Default: `false`. */
     warm?: boolean;
     /** Service time of a cache lookup or write. Default: `"200us"`. */
     work?: string;
     /** Alias of `concurrency`. Default: `64`. */
     workers?: number;
-    /** How the cache passes writes to its backing store: write-through, write-behind or write-around. Default: `"through"`. */
+    /** How the cache passes writes to its backing store: write-through, write-behind or write-around. It has no effect without a backing `store`. Default: `"through"`. */
     write?: "through" | "behind" | "around" | "write-through" | "write-behind" | "write-around";
+    /** Alias of `write`. Default: `"through"`. */
+    write_policy?: "through" | "behind" | "around" | "write-through" | "write-behind" | "write-around";
     /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
     /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
@@ -2291,7 +2349,7 @@ export type Scenario = {
     concurrency?: number;
     /** Alias of `concurrency`. Default: `64`. */
     concurrency_limit?: number;
-    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
+    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. It has no effect unless a call to this node has a connection pool (`connections`). */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       max?: number;
@@ -2302,7 +2360,7 @@ export type Scenario = {
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
       work?: string;
     } | null;
-    /** Time to flush writes to disk (fsync). Writes that arrive during one fsync are flushed together by the next fsync (group commit). Default: `"1ms"`. */
+    /** Time to flush writes to disk (fsync). Writes that arrive during one fsync are flushed together by the next fsync (group commit). It has no effect with `storage: memory`. Default: `"1ms"`. */
     fsync?: string;
     /** Idempotent producer: the broker detects a retried publish request and stores the event once. Enabling the idempotent producer also makes the broker keep consumed events in its log. Default: `false`. */
     idempotent?: boolean;
@@ -2341,20 +2399,24 @@ export type Scenario = {
     replicated?: {
       /** Producer acks: the replicas that must store an event before the broker acknowledges it. Default: `"all"`. */
       acknowledge?: "none" | "leader" | "all";
+      /** Alias of `acknowledge`. Default: `"all"`. */
+      acks?: "none" | "leader" | "all";
       /** Heartbeat interval: how often the controller probes the replicas, and how often an idle leader contacts its followers. Range: 1ms to 60s. Default: `"500ms"`. */
       heartbeat?: string;
       /** Maximum replication lag: a follower that stays behind for longer than this is removed from the in-sync replicas (ISR). The leader checks for lagging followers twice per `lag` period. Range: 10ms to 3600s. Default: `"30s"`. */
       lag?: string;
-      /** Min in-sync replicas: with `acknowledge: all`, the broker rejects events while the number of in-sync replicas is below this value. Range: 1 to 7. Default: `2`. */
+      /** Min in-sync replicas: with `acknowledge: all`, the broker rejects events while the number of in-sync replicas is below this value. Range: 1 to 7. It has no effect without `acknowledge: all`. Default: `2`. */
       min_in_sync_replicas?: number;
       /** Alias of `min_in_sync_replicas`. Default: `2`. */
       min_insync_replicas?: number;
       /** Alias of `min_in_sync_replicas`. Default: `2`. */
       min_isr?: number;
-      /** Min in-sync replicas: with `acknowledge: all`, the broker rejects events while the number of in-sync replicas is below this value. Range: 1 to 7. Default: `2`. */
+      /** Min in-sync replicas: with `acknowledge: all`, the broker rejects events while the number of in-sync replicas is below this value. Range: 1 to 7. It has no effect without `acknowledge: all`. Default: `2`. */
       minimum?: number;
       /** Replication factor: the number of broker replicas, including the leader. A separate controller process elects the leader replica. Range: 2 to 7. Default: `3`. */
       replicas?: number;
+      /** Alias of `replicas`. Default: `3`. */
+      replication_factor?: number;
       /** Failover timeout (`broker.session.timeout.ms`): the controller replaces a leader that has not responded for this long, and removes such a follower from the in-sync replicas (ISR). Range: 2ms to 3600s. Default: `"6s"`. */
       timeout?: string;
       /** Unclean leader election: an out-of-sync replica may become leader if no in-sync replica is available. An unclean election loses the events that the new leader had not yet received. Default: `false`. */
@@ -2364,6 +2426,8 @@ export type Scenario = {
       /** Availability zones of the broker's replicas, each written `region/zone` and assigned round-robin. By default, all replicas run in the broker's `zone`. To run the broker's controller in its own zone, list one zone per replica and then one extra zone. By default, the broker's controller fails only if a majority of the replicas' zones fail. */
       zones?: string[];
     } | null;
+    /** Where the broker stores unconsumed events. Default: `"disk"`. */
+    storage?: "disk" | "memory";
     /** Alias of `concurrency`. Default: `64`. */
     threads?: number;
     /** The broker's topics, keyed by name. Two brokers cannot use the same topic name. */
@@ -2402,12 +2466,14 @@ export type Scenario = {
       } | null;
       /** Maximum number of delivery attempts before an event moves to the dead-letter queue. Unlimited if omitted. Range: 1 to 10000. */
       max_deliveries?: number | null;
-      /** Number of partitions, if the topic is a partitioned log. For a queue topic, `parallel` is the maximum number of unacknowledged messages per subscriber. Range: 1 to 10000. Default: `8`. */
+      /** Number of partitions, if the topic is a partitioned log. For a queue topic, `partitions` is the maximum number of unacknowledged messages per subscriber. Range: 1 to 10000. Default: `8`. */
       parallel?: number;
-      /** Number of partitions, if the topic is a partitioned log. For a queue topic, `parallel` is the maximum number of unacknowledged messages per subscriber. Range: 1 to 10000. Default: `8`. */
+      /** Number of partitions, if the topic is a partitioned log. For a queue topic, `partitions` is the maximum number of unacknowledged messages per subscriber. Range: 1 to 10000. Default: `8`. */
       partitions?: number;
       /** Time that the broker waits before it redelivers an unacknowledged event. Range: 100us to 3600s. Default: `"1s"`. */
       pause?: string;
+      /** Time that the broker waits before it redelivers an unacknowledged event. Range: 100us to 3600s. Default: `"1s"`. */
+      redelivery_delay?: string;
       /** Retention period: the age at which the broker deletes an event, even if it was never consumed. Unlimited if omitted. Range: 1ms to 31536000s. */
       retention?: string | null;
       /** The services that subscribe to the topic. Each subscriber receives every event, independently of the other subscribers. */
@@ -2498,9 +2564,11 @@ export type Scenario = {
     concurrency?: number;
     /** Alias of `concurrency`. Default: `32`. */
     concurrency_limit?: number;
-    /** A topic that confirms orders, such as payment approvals. The ledger reserves stock or funds only after it has received both the order's event (`takes`) and its confirmation. The ledger waits for the confirmation event only in state machine mode (`rule: state`). */
+    /** A topic that confirms orders, such as payment approvals. The ledger reserves stock or funds only after it has received both the order's event (`reserve_on`) and its confirmation. The ledger waits for the confirmation event only in state machine mode (`rule: state`). */
+    confirm_on?: string | null;
+    /** A topic that confirms orders, such as payment approvals. The ledger reserves stock or funds only after it has received both the order's event (`reserve_on`) and its confirmation. The ledger waits for the confirmation event only in state machine mode (`rule: state`). */
     confirms?: string | null;
-    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
+    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. It has no effect unless a call to this node has a connection pool (`connections`). */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       max?: number;
@@ -2526,6 +2594,19 @@ export type Scenario = {
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$100"`. */
     price?: string;
+    /** The events that the ledger publishes when it makes a reservation, releases one or rejects an order. By default, the ledger publishes no events. */
+    publishes?: {
+      /** How often the ledger's outbox relay polls for unpublished events and retries failed publishes. Range: 100us to 3600s. Default: `"10ms"`. */
+      poll?: string;
+      /** Topic to which the ledger publishes an event for each rejected order. By default, the ledger does not publish rejections. */
+      refused?: string | null;
+      /** Topic to which the ledger publishes an event for each released reservation. By default, the ledger does not publish releases. */
+      returned?: string | null;
+      /** Topic to which the ledger publishes an event for each reservation. By default, the ledger does not publish reservations. */
+      taken?: string | null;
+      /** The broker to which the ledger publishes its events. */
+      to: string;
+    } | null;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
     /** Alias of `queue`. */
@@ -2545,12 +2626,16 @@ export type Scenario = {
     /** Percentage of orders that the ledger rejects, for example because an item is out of stock. Range: 0% to 100%. Default: `"0%"`. */
     refuse?: string;
     /** The topics whose events make the ledger release an order's reserved stock or funds. */
+    release_on?: string[];
+    /** The topic whose events make the ledger reserve stock or funds. Setting `reserve_on` defines a simple state machine for orders, so `states` and `transitions` are not needed. */
+    reserve_on?: string | null;
+    /** The topics whose events make the ledger release an order's reserved stock or funds. */
     returns?: string[];
     /** How the ledger handles events that arrive twice or out of order. Default: `"trust"`. */
     rule?: "trust" | "deduplicate" | "sequence" | "state" | "replay";
     /** The states that an order can be in. Every order starts in the first state of the list. */
     states?: string[];
-    /** The topic whose events make the ledger reserve stock or funds. Setting `takes` defines a simple state machine for orders, so `states` and `transitions` are not needed. */
+    /** The topic whose events make the ledger reserve stock or funds. Setting `reserve_on` defines a simple state machine for orders, so `states` and `transitions` are not needed. */
     takes?: string | null;
     /** The events that the ledger publishes when it makes a reservation, releases one or rejects an order. By default, the ledger publishes no events. */
     tells?: {
@@ -2569,6 +2654,8 @@ export type Scenario = {
     threads?: number;
     /** The state transitions of an order, each triggered by an event. */
     transitions?: {
+      /** Whether this state transition reserves stock or funds, releases them, or does neither. Default: `"nothing"`. */
+      action?: "nothing" | "take" | "return";
       /** Whether this state transition reserves stock or funds, releases them, or does neither. Default: `"nothing"`. */
       does?: "nothing" | "take" | "return";
       /** The order states from which this transition is allowed. */
@@ -2591,7 +2678,7 @@ export type Scenario = {
     concurrency?: number;
     /** Alias of `concurrency`. Default: `64`. */
     concurrency_limit?: number;
-    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
+    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. It has no effect unless a call to this node has a connection pool (`connections`). */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       max?: number;
@@ -2724,7 +2811,7 @@ export type Scenario = {
     concurrency?: number;
     /** Alias of `concurrency`. Default: `256`. */
     concurrency_limit?: number;
-    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
+    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. It has no effect unless a call to this node has a connection pool (`connections`). */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       max?: number;
@@ -2747,12 +2834,16 @@ export type Scenario = {
     label?: string | null;
     /** Saga deadline: the time after which the orchestrator rolls back an unfinished saga by compensation. By default, a saga has no deadline. Range: 1ms to 86400s. */
     limit?: string | null;
-    /** Upper limit on the timeout for one attempt at a transaction step. The step timeout doubles with each retry (exponential backoff) until it reaches `longest`. Range: 1ms to 3600s. Default: `"30s"`. */
+    /** Upper limit on the timeout for one attempt at a transaction step. The step timeout doubles with each retry (exponential backoff) until it reaches `max_timeout`. Range: 1ms to 3600s. Default: `"30s"`. */
     longest?: string;
     /** Alias of `attempts`. Default: `5`. */
     max_attempts?: number;
-    /** Upper limit on the timeout for one attempt at a transaction step. The step timeout doubles with each retry (exponential backoff) until it reaches `longest`. Range: 1ms to 3600s. Default: `"30s"`. */
+    /** Maximum number of attempts at one compensating action before the orchestrator abandons the saga. Unlimited if omitted. Range: 1 to 1000. */
+    max_compensation_attempts?: number | null;
+    /** Upper limit on the timeout for one attempt at a transaction step. The step timeout doubles with each retry (exponential backoff) until it reaches `max_timeout`. Range: 1ms to 3600s. Default: `"30s"`. */
     max_timeout?: string;
+    /** Runs all steps of a saga, and their compensations, in parallel instead of in sequence. Default: `false`. */
+    parallel_steps?: boolean;
     /** Position of the node in the architecture diagram. By default, nodes are laid out automatically. */
     place?: {
       /** The node's column in the architecture diagram, counted from the left. Range: 0 to 100. */
@@ -2834,7 +2925,7 @@ export type Scenario = {
     balance?: number;
     /** A service to which the participant sends a write request before voting in two-phase commit (2PC). The participant votes to abort if its request to the `call` service fails. Aborting the transaction does not undo the participant's call to the service. A participant's `call` setting is not supported in sagas. */
     call?: string | null;
-    /** Time that a transaction participant takes to flush its log to its local disk (fsync). A participant that keeps its log in a remote `store` ignores `fsync`. Default: `"1ms"`. */
+    /** Time that a transaction participant takes to flush its log to its local disk (fsync). A participant that keeps its log in a remote `store` ignores `fsync`. It has no effect beside a remote `store`. Default: `"1ms"`. */
     fsync?: string;
     /** A service that holds account balances and takes part in sagas or two-phase commit (2PC). */
     kind: "participant";
@@ -2862,13 +2953,13 @@ export type Scenario = {
   } | {
     /** Time that a follower takes to apply a replicated write or commit. Defaults to `write`. */
     apply?: string | null;
-    /** Invariants that every row must satisfy at the end of the run. Use end-of-run invariants for operations that span several transactions, such as sagas, whose intermediate states may violate an invariant. A row's end-of-run invariants are not checked if a request for it is still in flight when the run ends. */
+    /** Invariants that every row must satisfy at the end of the run. Use end-of-run invariants for operations that span several transactions, such as sagas, whose intermediate states may violate an invariant. A row's end-of-run invariants are not checked if a request for it is still in flight when the run ends. It has no effect without `transactions`. */
     at_rest?: string[];
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. A transaction occupies its database thread even while it waits for a lock. Range: 1 to 100000. Default: `100`. */
     concurrency?: number;
     /** Alias of `concurrency`. Default: `100`. */
     concurrency_limit?: number;
-    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
+    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. It has no effect unless a call to this node has a connection pool (`connections`). */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       max?: number;
@@ -2879,15 +2970,17 @@ export type Scenario = {
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
       work?: string;
     } | null;
-    /** How long a transaction waits for a lock before it checks for a deadlock. With a timeout of 0, deadlocks are detected immediately. In PostgreSQL, `deadlock_timeout` defaults to 1 s. Range: 0s to 3600s. Default: `"0s"`. */
+    /** How long a transaction waits for a lock before it checks for a deadlock. With a timeout of 0, deadlocks are detected immediately. In PostgreSQL, `deadlock_timeout` defaults to 1 s. Range: 0s to 3600s. It has no effect without `transactions`. Default: `"0s"`. */
     deadlock_timeout?: string;
-    /** Fencing tokens: the database aborts a transaction whose caller has lost its distributed lock to another caller. Default: `false`. */
+    /** Fencing tokens: the database aborts a transaction whose caller has lost its distributed lock to another caller. It has no effect without `transactions`. Default: `false`. */
     fencing?: boolean;
+    /** Invariants that every row must satisfy at the end of the run. Use end-of-run invariants for operations that span several transactions, such as sagas, whose intermediate states may violate an invariant. A row's end-of-run invariants are not checked if a request for it is still in flight when the run ends. It has no effect without `transactions`. */
+    final_invariants?: string[];
     /** Time to flush writes to disk (fsync). Writes that arrive during one fsync are flushed together by the next fsync (group commit). Default: `"1ms"`. */
     fsync?: string;
     /** Idempotency keys, which deduplicate retried writes and transactions. Without idempotency keys, the database executes every retry again. */
     idempotency?: {
-      /** Stores the first response with the idempotency key and returns that response to retries. If responses are not stored (`answers` is false), retrying a write that has already completed returns a conflict error. Default: `true`. */
+      /** Stores the first response with the idempotency key and returns that response to retries. If responses are not stored (`store_responses` is false), retrying a write that has already completed returns a conflict error. Default: `true`. */
       answers?: boolean;
       /** Stores each idempotency key on disk, atomically with its write. If `durable` is false, idempotency keys are held only in memory and are lost in a crash. Default: `true`. */
       durable?: boolean;
@@ -2897,12 +2990,14 @@ export type Scenario = {
       lasts?: string;
       /** How the store handles a retry that arrives while an earlier attempt with the same idempotency key is still committing. Default: `"wait"`. */
       overlap?: "wait" | "refuse" | "ignore";
+      /** Stores the first response with the idempotency key and returns that response to retries. If responses are not stored (`store_responses` is false), retrying a write that has already completed returns a conflict error. Default: `true`. */
+      store_responses?: boolean;
       /** Alias of `duration`. Default: `"86400s"`. */
       ttl?: string;
     } | null;
-    /** Invariants that every row must satisfy after each commit, such as `a + b >= 0`. The simulator reports invariant violations, but the database does not prevent them. */
+    /** Invariants that every row must satisfy after each commit, such as `a + b >= 0`. The simulator reports invariant violations, but the database does not prevent them. It has no effect without `transactions`. */
     invariants?: string[];
-    /** Transaction isolation level. Default: `"serializable"`. */
+    /** Transaction isolation level. It has no effect without `transactions`. Default: `"serializable"`. */
     isolation?: "read-committed" | "snapshot" | "serializable" | "serializable-snapshot";
     /** A transactional database with integer columns and a configurable isolation level. */
     kind: "database";
@@ -2965,7 +3060,7 @@ export type Scenario = {
       durability?: "fsync" | "memory";
       /** Idempotency keys, which deduplicate retried writes. Without idempotency keys, the store executes each retry as a new write, so a write can be applied more than once. */
       idempotency?: {
-        /** Stores the first response with the idempotency key and returns that response to retries. If responses are not stored (`answers` is false), retrying a write that has already completed returns a conflict error. Default: `true`. */
+        /** Stores the first response with the idempotency key and returns that response to retries. If responses are not stored (`store_responses` is false), retrying a write that has already completed returns a conflict error. Default: `true`. */
         answers?: boolean;
         /** Stores each idempotency key on disk, atomically with its write. If `durable` is false, idempotency keys are held only in memory and are lost in a crash. Default: `true`. */
         durable?: boolean;
@@ -2975,6 +3070,8 @@ export type Scenario = {
         lasts?: string;
         /** How the store handles a retry that arrives while an earlier attempt with the same idempotency key is still committing. Default: `"wait"`. */
         overlap?: "wait" | "refuse" | "ignore";
+        /** Stores the first response with the idempotency key and returns that response to retries. If responses are not stored (`store_responses` is false), retrying a write that has already completed returns a conflict error. Default: `true`. */
+        store_responses?: boolean;
         /** Alias of `duration`. Default: `"86400s"`. */
         ttl?: string;
       } | null;
@@ -2985,7 +3082,7 @@ export type Scenario = {
       batch?: number;
       /** Check quorum: the leader steps down if it does not hear from a majority of the replicas. Default: `false`. */
       check_quorum?: boolean;
-      /** The clock drift that leader leases tolerate, as the ratio of the fastest clock's speed to the slowest clock's speed. With `lease` reads, a leader's lease lasts `election_timeout` divided by `drift_bound`. Range: 1 to 100. Default: `1.1`. */
+      /** The clock drift that leader leases tolerate, as the ratio of the fastest clock's speed to the slowest clock's speed. With `lease` reads, a leader's lease lasts `election_timeout` divided by `drift_bound`. Range: 1 to 100. It has no effect without lease reads. Default: `1.1`. */
       drift_bound?: number;
       /** Election timeout jitter: the maximum random delay added to each election timeout to make split votes rare. Range: 0s to 60s. Default: `"150ms"`. */
       election_spread?: string;
@@ -2995,7 +3092,7 @@ export type Scenario = {
       heartbeat?: string;
       /** Pipelining limit: the maximum number of unacknowledged log entries per follower. When a follower reaches the pipelining limit, the leader holds back further log entries and later sends them as one batch. Range: 1 to 10000. Default: `256`. */
       in_flight?: number;
-      /** New members join as non-voting learners until they have almost caught up with the leader's log. Default: `true`. */
+      /** New members join as non-voting learners until they have almost caught up with the leader's log. It has no effect unless a `set` fault changes `members`. Default: `true`. */
       learners?: boolean;
       /** The replicas that are voting members of the Raft cluster, listed by number. By default, every replica is a voting member. Changing `members` during a run starts a Raft membership change. */
       members?: ("1" | "2" | "3" | "4" | "5" | "6" | "7" | "8" | "9")[];
@@ -3009,7 +3106,7 @@ export type Scenario = {
       replicas?: number;
       /** Log compaction: the number of log entries between snapshots. If the store has more keys than `snapshot_after`, the number of keys is used as the snapshot interval, because larger snapshots cost more. If `snapshot_after` is omitted, Raft takes no snapshots. Range: 10 to 1000000. */
       snapshot_after?: number | null;
-      /** How Raft changes its membership: by joint consensus, by single-server changes, or by an unsafe direct switch to the new members. Default: `"joint"`. */
+      /** How Raft changes its membership: by joint consensus, by single-server changes, or by an unsafe direct switch to the new members. It has no effect unless a `set` fault changes `members`. Default: `"joint"`. */
       transition?: "joint" | "one-by-one" | "direct" | "joint-consensus" | "single-server-changes";
     } | {
       /** Anti-entropy: the interval at which a replica compares its data with another replica and fetches missing writes. Off if omitted. Range: 1ms to 3600s. */
@@ -3018,26 +3115,30 @@ export type Scenario = {
       coordinators?: number;
       /** Causal dependency tracking: each write records the earlier writes that the writing user had seen, including their transitive dependencies. Once a user has seen a write, that user's later reads wait until the write's causal dependencies are visible. Dependency tracking guarantees read-your-writes, monotonic reads, monotonic writes and writes-follow-reads. Default: `false`. */
       dependencies?: boolean;
-      /** Hinted handoff interval: how often a spare node tries to forward hinted writes to the replica that was unreachable when they were made. If `handoff` is `null`, spare nodes never deliver their hinted writes to the intended replica. Range: 1ms to 3600s. Default: `"1s"`. */
+      /** Hinted handoff interval: how often a spare node tries to forward hinted writes to the replica that was unreachable when they were made. If `hinted_handoff` is `null`, spare nodes never deliver their hinted writes to the intended replica. Range: 1ms to 3600s. It has no effect without `spares`. Default: `"1s"`. */
       handoff?: string | null;
-      /** Hinted handoff interval: how often a spare node tries to forward hinted writes to the replica that was unreachable when they were made. If `handoff` is `null`, spare nodes never deliver their hinted writes to the intended replica. Range: 1ms to 3600s. Default: `"1s"`. */
+      /** Hinted handoff interval: how often a spare node tries to forward hinted writes to the replica that was unreachable when they were made. If `hinted_handoff` is `null`, spare nodes never deliver their hinted writes to the intended replica. Range: 1ms to 3600s. It has no effect without `spares`. Default: `"1s"`. */
       hinted_handoff?: string | null;
       /** Local quorums (`LOCAL_QUORUM`): only replicas in the coordinator's region count towards the write and read quorums. With local quorums, requests never wait for another region, but reads can miss recent writes from other regions. Default: `false`. */
       local?: boolean;
       /** Leaderless replication: a write must be acknowledged by W replicas, and a read needs responses from R replicas. */
       mode: "quorum";
-      /** Replica timeout: how long the coordinator of a sloppy quorum waits for a replica before it uses a spare node instead. Range: 10us to 60s. Default: `"100ms"`. */
+      /** Replica timeout: how long the coordinator of a sloppy quorum waits for a replica before it uses a spare node instead. Range: 10us to 60s. It has no effect without `spares`. Default: `"100ms"`. */
       patience?: string;
       /** Read quorum (R): the number of replicas that must respond to a read. The read quorum must not exceed the replication factor N. If the write quorum plus the read quorum exceeds the replication factor (W + R > N), every read sees all earlier acknowledged writes. Range: 1 to 9. Default: `2`. */
       read?: number;
       /** Before each write, reads the current version from a read quorum and gives the write a higher version, so that clock skew cannot reorder writes. Reading before writing adds a round trip to each write. Default: `false`. */
       read_before_write?: boolean;
+      /** Alias of `read`. Default: `2`. */
+      read_quorum?: number;
       /** Read repair: after a read, the coordinator sends the newest version to the replicas that returned an older version. Default: `true`. */
       read_repair?: boolean;
-      /** Replica timeout: how long the coordinator of a sloppy quorum waits for a replica before it uses a spare node instead. Range: 10us to 60s. Default: `"100ms"`. */
+      /** Replica timeout: how long the coordinator of a sloppy quorum waits for a replica before it uses a spare node instead. Range: 10us to 60s. It has no effect without `spares`. Default: `"100ms"`. */
       replica_timeout?: string;
       /** Replication factor (N): the number of replicas that store each key. Range: 1 to 9. Default: `3`. */
       replicas?: number;
+      /** Alias of `replicas`. Default: `3`. */
+      replication_factor?: number;
       /** Session guarantees (read-your-writes and monotonic reads): a read waits for a replica that has the latest version seen by the user. Session guarantees hold even if the read and write quorums do not overlap (W + R ≤ N). Default: `false`. */
       sessions?: boolean;
       /** Sloppy quorums: the number of spare nodes that serve reads and writes in place of unreachable replicas. With 0 spare nodes, the store uses strict quorums. Availability zones (`zones`) are assigned in list order, first to the replicas and then to the spare nodes. Range: 0 to 9. Default: `0`. */
@@ -3048,10 +3149,12 @@ export type Scenario = {
       write?: number;
       /** Blocking read repair (write-back): a read returns a value only after a write quorum of replicas has stored that value. Blocking read repair can add a round trip to a read. Default: `false`. */
       write_back?: boolean;
+      /** Alias of `write`. Default: `2`. */
+      write_quorum?: number;
     } | {
       /** Replication mode: which replicas must store a write on disk before it is acknowledged. The replication mode determines which writes a failover can lose. Default: `"async"`. */
       acknowledge?: "async" | "semi-sync" | "sync";
-      /** Staleness bound: the maximum replication lag at which a follower may still serve `bounded` reads. Followers measure their replication lag only at each heartbeat, so with a bound below the heartbeat interval they cannot confirm that they are fresh enough and redirect most reads to the leader. Range: 1ms to 3600s. Default: `"500ms"`. */
+      /** Staleness bound: the maximum replication lag at which a follower may still serve `bounded` reads. Followers measure their replication lag only at each heartbeat, so with a bound below the heartbeat interval they cannot confirm that they are fresh enough and redirect most reads to the leader. Range: 1ms to 3600s. It has no effect without `reads: bounded`. Default: `"500ms"`. */
       bound?: string;
       /** Leader lease: the leader steps down if it has not heard from the failover monitor within the failover `timeout`. Without a lease, a leader that is cut off by a network partition keeps accepting writes alongside the new leader (split brain). Default: `false`. */
       fencing?: boolean;
@@ -3059,7 +3162,7 @@ export type Scenario = {
       heartbeat?: string;
       /** Replication lag: how long the leader holds a log entry before sending it to the followers. If the leader fails, any log entries that it has not yet sent to a follower are lost in the failover. Range: 0s to 3600s. Default: `"0s"`. */
       lag?: string;
-      /** Whether callers also send reads to the leader when followers may serve them. Turn it off to read from replicas only, as through a reader endpoint. Default: `true`. */
+      /** Whether callers also send reads to the leader when followers may serve them. Turn it off to read from replicas only, as through a reader endpoint. It has no effect with `reads: leader`. Default: `true`. */
       leader_reads?: boolean;
       /** The minimum number of replicas, including the leader, that store a write before `sync` or `semi-sync` replication acknowledges it. With 2, commits block while no standby is reachable, as with PostgreSQL's `synchronous_standby_names`. Range: 1 to 9. Default: `1`. */
       min_in_sync_replicas?: number;
@@ -3071,9 +3174,9 @@ export type Scenario = {
       replicas?: number;
       /** Failover timeout: how long the leader may be unresponsive before the failover monitor replaces it. A failover promotes the reachable follower with the longest log. Range: 2ms to 3600s. Default: `"2s"`. */
       timeout?: string;
-      /** Maximum number of acknowledged writes that a follower may be missing and still serve `bounded` reads. Unlimited if omitted. When a follower is `versions` writes behind, the leader blocks new writes until that follower catches up or stays unresponsive for the duration set in `bound`. Range: 0 to 1000000. */
+      /** Maximum number of acknowledged writes that a follower may be missing and still serve `bounded` reads. Unlimited if omitted. When a follower is `versions` writes behind, the leader blocks new writes until that follower catches up or stays unresponsive for the duration set in `bound`. Range: 0 to 1000000. It has no effect without `reads: bounded`. */
       versions?: number | null;
-      /** How long a lagging follower waits to catch up before it redirects an `own-writes` or `causal` read to the leader. Range: 0s to 60s. Default: `"0s"`. */
+      /** How long a lagging follower waits to catch up before it redirects an `own-writes` or `causal` read to the leader. Range: 0s to 60s. It has no effect unless `reads` is read-your-writes or causal. Default: `"0s"`. */
       wait?: string;
     } | {
       /** Anti-entropy interval: how often replicas compare which writes they have and fetch the writes that they are missing. Range: 1ms to 3600s. Default: `"1s"`. */
@@ -3098,7 +3201,7 @@ export type Scenario = {
       replicas?: number;
       /** Enables the read-your-writes and monotonic reads session guarantees: a read waits until its replica has the latest version that the user has written or read. Enabling session guarantees also enables hybrid logical clocks. Default: `false`. */
       sessions?: boolean;
-      /** With session guarantees enabled, how long a read waits for a lagging replica to catch up before the read fails. Range: 0s to 60s. Default: `"1s"`. */
+      /** With session guarantees enabled, how long a read waits for a lagging replica to catch up before the read fails. Range: 0s to 60s. It has no effect without `sessions` or `dependencies`. Default: `"1s"`. */
       wait?: string;
     } | {
       /** Maximum random delay before a Paxos proposer retries after a higher ballot has preempted it. Without backoff, competing proposers can keep preempting each other (livelock). Range: 0s to 60s. Default: `"100ms"`. */
@@ -3133,11 +3236,11 @@ export type Scenario = {
       /** Number of replicas. Range: 1 to 9. Default: `3`. */
       replicas?: number;
     };
-    /** Number of rows in the database. A request with key k operates on row k modulo `rows`. Range: 1 to 100000. Default: `1`. */
+    /** Number of rows in the database. A request with key k operates on row k modulo `rows`. Range: 1 to 100000. It has no effect without `transactions`. Default: `1`. */
     rows?: number;
-    /** Invariants that every row must satisfy after each commit, such as `a + b >= 0`. The simulator reports invariant violations, but the database does not prevent them. */
+    /** Invariants that every row must satisfy after each commit, such as `a + b >= 0`. The simulator reports invariant violations, but the database does not prevent them. It has no effect without `transactions`. */
     rules?: string[];
-    /** Service time of one statement in a transaction. Default: `"200us"`. */
+    /** Service time of one statement in a transaction. It has no effect without `transactions`. Default: `"200us"`. */
     statement?: string;
     /** Alias of `concurrency`. Default: `100`. */
     threads?: number;
@@ -3155,7 +3258,7 @@ export type Scenario = {
       /** Time that the application spends between statements while the transaction stays open. */
       work: string;
     })[]>;
-    /** The columns of each database row, with their initial integer values. */
+    /** The columns of each database row, with their initial integer values. It has no effect without `transactions`. */
     values?: Record<string, number>;
     /** Alias of `concurrency`. Default: `100`. */
     workers?: number;
@@ -3170,7 +3273,7 @@ export type Scenario = {
     concurrency?: number;
     /** Alias of `concurrency`. Default: `64`. */
     concurrency_limit?: number;
-    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
+    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. It has no effect unless a call to this node has a connection pool (`connections`). */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       max?: number;
@@ -3181,7 +3284,7 @@ export type Scenario = {
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
       work?: string;
     } | null;
-    /** Time that a lock service replica takes to write a granted lock to disk (fsync). A lock service with one replica keeps its locks in memory and never writes to disk. Default: `"1ms"`. */
+    /** Time that a lock service replica takes to write a granted lock to disk (fsync). A lock service with one replica keeps its locks in memory and never writes to disk. It has no effect with one replica, which keeps its locks in memory. Default: `"1ms"`. */
     fsync?: string;
     /** Alias of `replicas`. Default: `1`. */
     instances?: number;
@@ -3235,7 +3338,7 @@ export type Scenario = {
     concurrency?: number;
     /** Alias of `concurrency`. Default: `32`. */
     concurrency_limit?: number;
-    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
+    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. It has no effect unless a call to this node has a connection pool (`connections`). */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       max?: number;
@@ -3281,13 +3384,17 @@ export type Scenario = {
     read?: string;
     /** Time to replay one event after a restart. A restarted event store serves no requests until it has replayed its log. Range: 0s to 1s. Default: `"100us"`. */
     replay?: string;
-    /** Time that the event store takes to write or load one entity's state in a snapshot. The event store appends no events while it writes a snapshot. Range: 0s to 1s. Default: `"20us"`. */
+    /** Time that the event store takes to write or load one entity's state in a snapshot. The event store appends no events while it writes a snapshot. Range: 0s to 1s. It has no effect without `snapshot_interval`. Default: `"20us"`. */
     save?: string;
-    /** Number of events between snapshots of the event store. A snapshot holds the current state of every entity in the event store. If `snapshots` is omitted, the event store writes no snapshots. Range: 1 to 1000000. */
+    /** Number of events between snapshots of the event store. A snapshot holds the current state of every entity in the event store. If `snapshot_interval` is omitted, the event store writes no snapshots. Range: 1 to 1000000. */
+    snapshot_interval?: number | null;
+    /** Which snapshots the event store may load after a restart. It has no effect without `snapshot_interval`. Default: `"same-code"`. */
+    snapshot_policy?: "same-code" | "any";
+    /** Number of events between snapshots of the event store. A snapshot holds the current state of every entity in the event store. If `snapshot_interval` is omitted, the event store writes no snapshots. Range: 1 to 1000000. */
     snapshots?: number | null;
     /** Alias of `concurrency`. Default: `32`. */
     threads?: number;
-    /** Which snapshots the event store may load after a restart. Default: `"same-code"`. */
+    /** Which snapshots the event store may load after a restart. It has no effect without `snapshot_interval`. Default: `"same-code"`. */
     trusts?: "same-code" | "any";
     /** Alias of `concurrency`. Default: `32`. */
     workers?: number;
@@ -3308,7 +3415,7 @@ export type Scenario = {
     concurrency?: number;
     /** Alias of `concurrency`. Default: `32`. */
     concurrency_limit?: number;
-    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
+    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. It has no effect unless a call to this node has a connection pool (`connections`). */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       max?: number;
@@ -3360,6 +3467,8 @@ export type Scenario = {
     read?: string;
     /** Number of projection instances. Each projection instance reads the event log independently. Range: 1 to 1000. Default: `1`. */
     replicas?: number;
+    /** Where the projection stores its state. Default: `"disk"`. */
+    storage?: "disk" | "memory";
     /** Alias of `concurrency`. Default: `32`. */
     threads?: number;
     /** How long the projection waits for the event store to respond before it polls again. Range: 100us to 3600s. Default: `"1s"`. */
@@ -3371,11 +3480,13 @@ export type Scenario = {
     /** The availability zones in which the instances run, each written `region/zone`. Instances are assigned to the zones round-robin. */
     zones?: string[];
   } | {
+    /** Aligns the timers of cluster members that start together, so that they send heartbeats and probes at the same time. Without synchronization, each member's heartbeat timer starts at a random offset. Default: `false`. */
+    aligned_timers?: boolean;
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. Range: 1 to 100000. Default: `64`. */
     concurrency?: number;
     /** Alias of `concurrency`. Default: `64`. */
     concurrency_limit?: number;
-    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
+    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. It has no effect unless a call to this node has a connection pool (`connections`). */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       max?: number;
@@ -3397,6 +3508,8 @@ export type Scenario = {
       by: "phi";
       /** Lower bound on the failure detector's estimate of the standard deviation of heartbeat intervals. Range: 0s to 3600s. Default: `"100ms"`. */
       least_deviation?: string;
+      /** Lower bound on the failure detector's estimate of the standard deviation of heartbeat intervals. Range: 0s to 3600s. Default: `"100ms"`. */
+      min_deviation?: string;
       /** Suspicion threshold of the phi accrual failure detector: a higher threshold causes fewer false positives but detects failures later. A cluster member is suspected when the probability that its heartbeat is merely late falls to 10^-phi. Range: 0.1 to 100. Default: `8.0`. */
       phi?: number;
       /** Sliding window size: the number of recent heartbeat intervals from which the detector estimates the interval distribution. Range: 2 to 10000. Default: `100`. */
@@ -3417,6 +3530,8 @@ export type Scenario = {
       helpers?: number;
       /** Makes each cluster member ping its peers round-robin, in a new random order each round. Without round-robin probing, each SWIM ping goes to a random peer. Default: `true`. */
       in_turn?: boolean;
+      /** Makes each cluster member ping its peers round-robin, in a new random order each round. Without round-robin probing, each SWIM ping goes to a random peer. Default: `true`. */
+      round_robin?: boolean;
       /** How long a cluster member waits for the response to a direct ping before it asks other members to ping the same peer. The ping timeout must be shorter than the probe interval. Range: 1ms to 3600s. Default: `"300ms"`. */
       timeout?: string;
     };
@@ -3474,7 +3589,7 @@ export type Scenario = {
     concurrency?: number;
     /** Alias of `concurrency`. Default: `64`. */
     concurrency_limit?: number;
-    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
+    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. It has no effect unless a call to this node has a connection pool (`connections`). */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       max?: number;
@@ -3527,7 +3642,7 @@ export type Scenario = {
     /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
     zones?: string[];
   } | {
-    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. */
+    /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. It has no effect unless a call to this node has a connection pool (`connections`). */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       max?: number;
@@ -3592,13 +3707,15 @@ export type Scenario = {
     does?: "read" | "write";
     /** Marks requests of this type as forged, meaning that they carry no valid credentials. Only a service with `authenticate` rejects forged requests; all other nodes execute them. Default: `false`. */
     forged?: boolean;
-    /** Number of distinct keys that requests of this type access. Range: 1 to 1000000. Default: `1000`. */
+    /** Number of distinct keys that requests of this type access. If it keeps its default, the client's `mix.keys` applies. Range: 1 to 1000000. Default: `1000`. */
     keys?: number;
-    /** Priority of this request type in a priority queue. A priority queue serves requests with a higher priority first. Range: 0 to 9. Default: `0`. */
+    /** Whether requests of this type are reads or writes. Default: `"read"`. */
+    operation?: "read" | "write";
+    /** Priority of this request type in a priority queue. A priority queue serves requests with a higher priority first. Range: 0 to 9. It has no effect unless a node has `queueing: { order: priority }`. Default: `0`. */
     priority?: number;
     /** Relative weight of this request type in a client's traffic. Range: 0 to 1000000. Default: `1.0`. */
     share?: number;
-    /** Skew of key popularity, as a Zipf exponent: 0 gives a uniform distribution, and an exponent of 1 is typical of web traffic. Range: 0 to 5. Default: `0.0`. */
+    /** Skew of key popularity, as a Zipf exponent: 0 gives a uniform distribution, and an exponent of 1 is typical of web traffic. If it keeps its default, the client's `mix.skew` applies. Range: 0 to 5. Default: `0.0`. */
     skew?: number;
     /** Cost in dollars of one stale read, such as a refund to a customer who was charged an outdated price. Range: $0 to $1000000. Default: `"$0"`. */
     stale_cost?: string;
@@ -3623,7 +3740,9 @@ export type Scenario = {
       /** Duration of the event that is marked on the timeline. Playback slows down during a short timeline event, so that the event stays on screen for a few seconds. Range: 0s to 86400s. */
       lasts?: string | null;
       /** The caption that the timeline shows for this event. */
-      says: string;
+      says?: string;
+      /** The caption that the timeline shows for this event. */
+      text?: string;
     }[];
     /** Names of up to three controls to show when the lab is embedded in another page. */
     embed_controls?: string[];
@@ -3653,7 +3772,9 @@ export type Scenario = {
         /** The name that the lab's source material gives to the design in this table row. */
         name: string;
         /** The statements that the lab's source material makes about this design, one per table column. */
-        says: string[];
+        reported?: string[];
+        /** The statements that the lab's source material makes about this design, one per table column. */
+        says?: string[];
         /** The settings that produce the design in this table row, keyed by control name or parameter path. */
         set?: Record<string, unknown>;
       }[];
@@ -3669,7 +3790,7 @@ export type Scenario = {
       /** The visualisation that the page opens when the user runs this experiment. By default, running an experiment keeps the current visualisation open. */
       figure?: string | null;
       /** The text of a suggested experiment, which tells the user what to change and what to observe. */
-      says: string;
+      says?: string;
       /** The settings that this experiment applies, keyed by control name or parameter path. */
       set?: Record<string, unknown>;
       /** The parts of the page, such as metrics or tabs, that this experiment opens or highlights. The experiment must change the value of every metric listed in `shows`. If `shows` lists a correctness check (verdict), the experiment must change that check's result or produce evidence for it. */
@@ -3686,6 +3807,8 @@ export type Scenario = {
         /** The node, instance or call that opens in the inspector. */
         select: string;
       })[];
+      /** The text of a suggested experiment, which tells the user what to change and what to observe. */
+      text?: string;
     })[];
     /** A hint that tells the user what to watch while the simulation plays. Default: `""`. */
     watch?: string;
@@ -3710,9 +3833,11 @@ export type Scenario = {
       first?: number;
       /** Number of distinct keys that this client's requests access. Range: 1 to 1000000. Default: `1000`. */
       keys?: number;
-      /** Percentage of requests that are reads rather than writes. Range: 0% to 100%. Default: `"80%"`. */
+      /** Alias of `reads`. Default: `"80%"`. */
+      read_ratio?: string;
+      /** Percentage of requests that are reads rather than writes. Range: 0% to 100%. It has no effect beside `requests`, whose `weight` and `operation` decide the read ratio. It has no effect beside a `journey`. Default: `"80%"`. */
       reads?: string;
-      /** The request types that the client sends, each in proportion to its `share`. If no request types are listed, the client sends generic reads and writes. */
+      /** The request types that the client sends, each in proportion to its `weight`. If no request types are listed, the client sends generic reads and writes. */
       requests?: string[];
       /** Skew of key popularity, as a Zipf exponent: 0 gives a uniform distribution, and an exponent of 1 is typical of web traffic. Range: 0 to 5. Default: `0.0`. */
       skew?: number;
@@ -3721,6 +3846,8 @@ export type Scenario = {
     ramp?: {
       /** Time at which the request rate starts to ramp. Range: 0s to 86400s. Default: `"0s"`. */
       at?: string;
+      /** Time that the ramp takes to reach its final request rate. Range: 1ms to 86400s. Default: `"10s"`. */
+      duration?: string;
       /** Time that the ramp takes to reach its final request rate. Range: 1ms to 86400s. Default: `"10s"`. */
       over?: string;
       /** Request rate at the end of the ramp and afterwards. Range: 0.001/s to 1000000/s. Default: `"300/s"`. */
@@ -3754,9 +3881,11 @@ export type Scenario = {
       first?: number;
       /** Number of distinct keys that this client's requests access. Range: 1 to 1000000. Default: `1000`. */
       keys?: number;
-      /** Percentage of requests that are reads rather than writes. Range: 0% to 100%. Default: `"80%"`. */
+      /** Alias of `reads`. Default: `"80%"`. */
+      read_ratio?: string;
+      /** Percentage of requests that are reads rather than writes. Range: 0% to 100%. It has no effect beside `requests`, whose `weight` and `operation` decide the read ratio. It has no effect beside a `journey`. Default: `"80%"`. */
       reads?: string;
-      /** The request types that the client sends, each in proportion to its `share`. If no request types are listed, the client sends generic reads and writes. */
+      /** The request types that the client sends, each in proportion to its `weight`. If no request types are listed, the client sends generic reads and writes. */
       requests?: string[];
       /** Skew of key popularity, as a Zipf exponent: 0 gives a uniform distribution, and an exponent of 1 is typical of web traffic. Range: 0 to 5. Default: `0.0`. */
       skew?: number;
@@ -3769,7 +3898,7 @@ export type Scenario = {
     think_time?: string;
     /** The node to which this client sends its requests. */
     to: string;
-    /** Read-your-writes tokens: each read carries a token that identifies the user's last acknowledged write. A projection (read model) delays a read until the projection has applied the write that the read's token identifies. Only projections honour read-your-writes tokens; all other nodes ignore them. Default: `false`. */
+    /** Read-your-writes tokens: each read carries a token that identifies the user's last acknowledged write. A projection (read model) delays a read until the projection has applied the write that the read's token identifies. Only projections honour read-your-writes tokens; all other nodes ignore them. It has no effect without a projection. Default: `false`. */
     tokens?: boolean;
     /** Number of concurrent users. Range: 1 to 100000. Default: `10`. */
     users?: number;
@@ -4495,6 +4624,7 @@ export type CanonicalScenario = {
     } | null;
     delay?: string;
     eagerness?: number;
+    hit_ratio?: string | null;
     in_process?: boolean;
     jitter?: string;
     kind: "cache";

@@ -157,7 +157,11 @@ impl Matrix {
         };
         let without =
             run(&without).unwrap_or_else(|issues| panic!("{kind} without {path}: {issues}"));
-        let notice = with.notices.iter().find(|notice| notice.starts_with(&path));
+        let shown = netsplit_core::internal::standard_path(&path);
+        let notice = with
+            .notices
+            .iter()
+            .find(|notice| notice.starts_with(&shown));
         let notice = notice.and_then(|notice| notice.split_once(": "));
         if results(&with) == results(&without) {
             let (_, notice) =

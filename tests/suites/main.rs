@@ -80,6 +80,8 @@ mod second_opinion;
 #[cfg(not(target_arch = "wasm32"))]
 mod sessions;
 #[cfg(not(target_arch = "wasm32"))]
+mod settings;
+#[cfg(not(target_arch = "wasm32"))]
 mod terms;
 #[cfg(not(target_arch = "wasm32"))]
 mod theory;

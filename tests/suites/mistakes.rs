@@ -88,7 +88,7 @@ fn refused() -> [Case; 7] {
         ),
         (
             "nodes.accounts.snapshots",
-            json!(0),
+            json!(2_000_000),
             "nodes.accounts.snapshots",
             "expected 1 to 1000000",
         ),

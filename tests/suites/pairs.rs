@@ -129,12 +129,12 @@ fn transactions_that_cannot_be_are_refused() {
         (
             "nodes.router.keys",
             json!(1),
-            "keys: expected at least 2 keys for cross-shard transactions (`pairs`), found 1",
+            "keys: expected at least 2 keys for `cross_shard_transactions`, found 1",
         ),
         (
             "nodes.b.replication",
             json!({ "mode": "quorum" }),
-            "shards.1: expected a store that supports compare-and-set, which cross-shard transactions (`pairs`) need, found b",
+            "shards.1: expected a store that supports compare-and-set, which `cross_shard_transactions` need, found b",
         ),
     ] {
         let mut document = labs::document(scenario(&json!({ "mode": "single" })));

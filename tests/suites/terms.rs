@@ -152,7 +152,7 @@ fn an_slo_is_set_by_its_path_and_checked() {
     let mut document = lab("start");
     apply(&mut document, "objectives.0.want", "p99 <= 80ms").expect("it is an SLO");
     for (want, words) in [
-        ("p99 < 80ms", "a comparison with <= or >="),
+        ("p99 = 80ms", "a comparison with <, <=, > or >="),
         (
             "p99 <= soon",
             "a threshold for p99 such as 250ms, found \"soon\"",

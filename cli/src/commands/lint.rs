@@ -3,6 +3,7 @@
 use netsplit_core::experiment;
 use netsplit_core::guidance::advisor::{self, Advice};
 use netsplit_core::guidance::{self, Assessment, Failure, Fixed, Job, Rating, Simulator};
+use netsplit_core::internal::{notice_text, standard_path};
 use netsplit_core::params::Issues;
 use netsplit_core::params::counted;
 use netsplit_core::plan::{Notice, Plan};
@@ -151,7 +152,7 @@ fn headline(
     not_run: Option<&str>,
 ) -> String {
     if !notices.is_empty() {
-        let line = |notice: &Notice| format!("{notice}; {}\n", notice.advice);
+        let line = |notice: &Notice| format!("{}; {}\n", notice_text(notice), notice.advice);
         return notices.iter().map(line).collect();
     }
     let topology = &plan.shape.topology;
@@ -203,6 +204,7 @@ fn failure_text(failure: &Failure) -> String {
             .iter()
             .flat_map(|closest| change_lines("Best partial fix: ", closest)),
     );
+    let path = standard_path(path);
     format!("\n{path} [{rule}]: {problem}.\n  {}\n", lines.join("\n  "))
 }
 
@@ -221,7 +223,7 @@ fn advice_text((assessment, alike): &Group) -> String {
             paths.join(", ")
         ));
     }
-    let lines = lines.join("\n  ");
+    let (path, lines) = (standard_path(path), lines.join("\n  "));
     format!("\n{path} [{rule}]: {problem}.\n  {lines}\n")
 }
 

@@ -44,6 +44,5 @@ pub(super) fn new(new: &New) -> Result<bool, Issues> {
         }
     }
     let design = design(&guide, &title, &answers)?;
-    output::print(&format!("{}\n", output::escaped(&design.pretty())))?;
-    Ok(true)
+    output::print_json(&netsplit_core::internal::standardized(design.value()))
 }

@@ -26,7 +26,7 @@ pub(super) fn note_notices<'a>(designs: impl Iterator<Item = (String, &'a Design
     for (name, design) in designs {
         total += 1;
         for notice in &design.plan().notices {
-            let own = notices.entry(notice.to_string());
+            let own = notices.entry(netsplit_core::internal::notice_text(notice));
             own.or_insert_with(|| (name.clone(), 0)).1 += 1;
         }
     }

@@ -48,7 +48,7 @@ fn verdict_case(verdict: &Verdict, summary: &Summary) -> TestCase {
     let is_objective = summary
         .objectives
         .iter()
-        .any(|one| one.want.trim() == verdict.id);
+        .any(|one| netsplit_core::internal::names_verdict(&one.want, &verdict.id));
     let result = match verdict.holds {
         Holds::No if !is_objective => "Failed",
         Holds::Undecided if !is_objective => "Inconclusive",
@@ -58,7 +58,7 @@ fn verdict_case(verdict: &Verdict, summary: &Summary) -> TestCase {
     };
     let mut status = TestCaseStatus::skipped();
     status.set_message(format!(
-        "{result}, but this verdict is reported as a skipped test because it is not listed in `objectives`. {}",
+        "{result}, but this verdict is reported as a skipped test because it is not listed in `slos`. {}",
         verdict.says
     ));
     TestCase::new(&verdict.id, status)

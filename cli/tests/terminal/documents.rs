@@ -160,7 +160,7 @@ fn errors_have_the_line_in_the_file() {
         ("SRC\nset:\n  replicas: 3\n  global.loss: lots", 7, "lots"),
         ("SRC\ncontrols: [replcas]", 5, "did you mean `replicas`?"),
         ("SRC\ntiles: goodpt", 5, "did you mean `goodput`?"),
-        ("SRC\nexpect:\n- conservation\n- p99 < 1s", 7, "<= or >="),
+        ("SRC\nexpect:\n- conservation\n- p99 = 1s", 7, "> or >="),
         ("SRC\nsteps:\n- text: A\n  at: 9s", 7, "(3s), found 9s"),
         ("SRC\nsteps:\n- text: A\n  figure: diagam", 7, "`diagram`?"),
         ("SRC\ncompare: { A: {} }", 5, "2 to 4 designs, found 1"),

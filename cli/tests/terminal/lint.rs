@@ -71,19 +71,19 @@ fn idle_policies() -> Vec<Noticed> {
     vec![
         (
             with("objectives", json!([{ "want": "availability >= 101%" }])),
-            "objectives.0",
+            "slos.0",
             "always fails",
             "choose a threshold",
         ),
         (
             with("objectives", json!([{ "want": "p99 <= -1ms" }])),
-            "objectives.0",
+            "slos.0",
             "always fails",
             "choose a threshold",
         ),
         (
             with("objectives", json!([{ "want": "availability >= 0%" }])),
-            "objectives.0",
+            "slos.0",
             "always passes",
             "choose a threshold",
         ),
@@ -185,7 +185,7 @@ fn a_failed_slo_comes_first_with_its_cause_and_cure() {
         said.out
     );
     for part in [
-        "objectives.0 [slo-failed]: \"availability >= 95%\" failed on 2 of 2 seeds",
+        "slos.0 [slo-failed]: \"availability >= 95%\" failed on 2 of 2 seeds",
         "Cause: the fault faults.crash (App 2 crashes",
         "on lb->app ended as \"refused\", and the call has no retries",
         "Fix: Retry lb->app",

@@ -106,7 +106,7 @@ fn junit_has_a_failure_exactly_if_the_exit_code_does() {
             unwanted.to_string(),
             &[],
             0,
-            "<skipped message=\"Failed, but this verdict is reported as a skipped test because it is not listed in `objectives`.",
+            "<skipped message=\"Failed, but this verdict is reported as a skipped test because it is not listed in `slos`.",
         ),
         (wanted.to_string(), &[], 1, "<failure"),
         (

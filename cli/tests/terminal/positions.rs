@@ -36,7 +36,7 @@ fn an_error_in_a_file_has_the_position_of_its_key() {
             r#""duration""#,
             r#""colour""#,
             "colour",
-            r#"found the unknown key "colour"; expected v, id, family, title or one of 19 others (line 3, column 3)"#,
+            r#"found the unknown key "colour"; expected v, id, family, title or another key that `netsplit schema` lists (line 3, column 3)"#,
         ),
         (
             r#""to": "app""#,

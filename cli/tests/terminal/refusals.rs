@@ -84,7 +84,7 @@ fn settings_that_are_not_allowed() {
     ] {
         assert_refused(&netsplit(&["run", "start", "--set", setting]), part);
     }
-    let two = netsplit(&["run", "start", "--set", "rate=1", "--set", "colour=red"]);
+    let two = netsplit(&["run", "start", "--set", "rate=1ms", "--set", "colour=red"]);
     assert_eq!((two.code, two.err.lines().count()), (2, 2), "{}", two.err);
 }
 

@@ -3,4 +3,6 @@
 pub use crate::collections::{Entry, OccupiedEntry, SortedMap, SortedSet, VacantEntry};
 pub use crate::csv::csv_cell;
 pub use crate::lanes::Lanes;
+pub use crate::params::suggestion::nearest_key;
+pub use crate::result_names::{names_verdict, result_id, result_names};
 pub use crate::warnings::{other_notices, slo_warnings, warning_notice};

@@ -42,6 +42,7 @@ pub mod luck;
 pub mod machine;
 pub mod panel;
 pub mod params;
+mod result_names;
 pub mod sort;
 pub mod summary;
 pub mod time;

@@ -293,7 +293,11 @@ impl Summary {
     /// The expressions of the failed objectives (SLOs), followed by the IDs of the failed checks that are not also objectives.
     pub fn violated(&self) -> impl Iterator<Item = &str> {
         let objectives = self.objectives.iter().filter(|one| one.holds == Holds::No);
-        let is_wanted = |id: &str| self.objectives.iter().any(|one| one.want == id);
+        let is_wanted = |id: &str| {
+            self.objectives
+                .iter()
+                .any(|one| crate::internal::names_verdict(&one.want, id))
+        };
         let verdicts = self.verdicts.iter().filter(|one| one.holds == Holds::No);
         let verdicts = verdicts.filter(move |one| !is_wanted(&one.id));
         let verdicts = verdicts.map(|one| one.id.as_str());

@@ -6,12 +6,14 @@ pub use crate::evaluation::accounting::is_accounting;
 pub use crate::evaluation::incident::{Incident, may_cost_more};
 pub use crate::evaluation::warnings::{Caveats, RunCaveats, pooled_warnings};
 pub use crate::planner::fault_label::NOT_STARTED;
-pub use crate::runner::judge::is_unconfirmed_pass;
+pub use crate::runner::judge::{is_unconfirmed_pass, notice_text};
+pub use crate::scenario::aliases::standard::{standard_entry, standard_path, standardized};
 pub use crate::scenario::extension::field::{put, take};
 pub use crate::scenario::extension::{
     CallKeys, Group, NodeKeys, Settings as ExtensionValues, WholeCall,
 };
 pub use crate::scenario::lab::{DIAGRAM, fault_starts};
+pub use crate::scenario::needs::inactive_parameters;
 pub use crate::scenario::question::question;
 pub use crate::scenario::reserved::{RESERVED_NAMES, is_reserved};
 

@@ -36,7 +36,9 @@ fn written(schema: &Value, level: usize) -> String {
             return union(alternatives.iter().map(|one| written(one, level)));
         }
     }
-    match schema.get("type").and_then(Value::as_str) {
+    // Further types are shorthands for text files. Leaving them out keeps the released types readable without narrowing.
+    let main = schema.get("type").map(|all| all.get(0).unwrap_or(all));
+    match main.and_then(Value::as_str) {
         Some("string") => "string".to_owned(),
         Some("integer" | "number") => "number".to_owned(),
         Some("boolean") => "boolean".to_owned(),

@@ -1,5 +1,6 @@
 //! Evaluates selected objectives and verdicts on a run, without computing a whole summary.
 
+use netsplit_base::internal::names_verdict;
 use netsplit_base::params::{Issue, listed};
 use netsplit_base::summary::Holds;
 use netsplit_engine::observer::Facts;
@@ -17,7 +18,7 @@ use super::{Inconclusive, RequestGoal, TrialResult, catalogue};
 pub(super) fn judged_by(plan: &Plan, asked: Option<&str>) -> Result<Vec<String>, Issue> {
     let mut wants: Vec<_> = plan.goals.iter().map(|(want, _)| want.clone()).collect();
     for verdict in evaluation::verdicts().filter(|verdict| (verdict.applies)(plan)) {
-        if !wants.iter().any(|want| want == verdict.id) {
+        if !wants.iter().any(|want| names_verdict(want, verdict.id)) {
             wants.push(verdict.id.to_owned());
         }
     }
@@ -29,7 +30,7 @@ pub(super) fn judged_by(plan: &Plan, asked: Option<&str>) -> Result<Vec<String>,
             let types = plan.request_types.iter().map(String::as_str);
             check_type(&id, types).map_err(Issue::whole)?;
         }
-        Goal::Verdict(id) if !wants.contains(&id) => {
+        Goal::Verdict(id) if !wants.iter().any(|want| names_verdict(want, &id)) => {
             let allowed = listed(wants.iter().map(String::as_str));
             let problem =
                 format!("expected a check that applies to this scenario ({allowed}), found {id}");

@@ -22,6 +22,8 @@ use super::guide::{Answers, Decision, Guide};
 /// The crash times of the server and of the database.
 const CRASHES: [&str; 2] = ["6s", "14s"];
 
+const ZONE_LATENCY: &str = "network.zones";
+
 /// Generates a scenario named `title` from `given`, the user's answers to the design questionnaire `guide`.
 ///
 /// # Errors
@@ -47,7 +49,7 @@ pub fn design(guide: &Guide, title: &str, given: &Answers) -> Result<Document, I
         .map(|want| json!({ "want": want }))
         .collect();
     let controls = design.controls();
-    Document::from_value(json!({
+    let mut document = Document::from_value(json!({
         "v": 1,
         "title": title,
         "duration": "40s", "warm_up": "1s", "cool_down": "2s",
@@ -60,7 +62,13 @@ pub fn design(guide: &Guide, title: &str, given: &Answers) -> Result<Document, I
         "controls": controls,
         "objectives": objectives,
         "story": design.story(),
-    }))
+    }))?;
+    // A design with one zone in each region has no link between zones.
+    let notices = crate::experiment::plan(&document)?.notices;
+    if notices.iter().any(|notice| notice.path == ZONE_LATENCY) {
+        document.set(ZONE_LATENCY, Value::Null)?;
+    }
+    Ok(document)
 }
 
 /// Builds a scenario.

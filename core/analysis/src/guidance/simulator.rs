@@ -202,7 +202,11 @@ fn without_series(summary: Summary) -> Summary {
 pub(super) fn checks(run: &Summary) -> impl Iterator<Item = (&str, Holds, &str)> {
     let objectives = run.objectives.iter();
     let objectives = objectives.map(|one| (one.want.as_str(), one.holds, one.says.as_str()));
-    let is_objective = |id: &str| run.objectives.iter().any(|one| one.want == id);
+    let is_objective = |id: &str| {
+        run.objectives
+            .iter()
+            .any(|one| netsplit_base::internal::names_verdict(&one.want, id))
+    };
     let verdicts = run
         .verdicts
         .iter()

@@ -1,11 +1,12 @@
 //! Values of a scenario: how each is read, checked, printed and described.
 
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use serde_json::{Map, Value, json};
 
 use super::issue::shorten;
-use super::suggestion::{alternatives, message, nearest, unknown_key};
+use super::suggestion::{alternatives, message, nearest, nearest_key, unknown_key};
 use super::terms::option_of;
 use super::{Bytes, Declaration, Issues, Kind, Money, Param, Path, Rate, Share};
 use crate::luck::Distribution;
@@ -107,7 +108,11 @@ pub fn expected_word(value: &Value, words: &[&str], path: &Path, issues: &mut Is
             let meant = option_of(key, found, words).or_else(|| nearest(found, words));
             message(noun, found, meant, words)
         }
-        None => format!("found {}; {}", describe(value), alternatives(words)),
+        None => format!(
+            "found {}; {}",
+            describe(value),
+            alternatives("option", words)
+        ),
     };
     issues.add(path, problem);
 }
@@ -125,7 +130,7 @@ pub fn expected_entry(value: &Value, forms: &[(&str, &str)], path: &Path, issues
     }
     let found = value.as_object().into_iter().flat_map(Map::keys);
     let found: Vec<_> = found.map(String::as_str).collect();
-    let misspelled = found.iter().find(|key| nearest(key, &keys).is_some());
+    let misspelled = found.iter().find(|key| nearest_key(key, &keys).is_some());
     let problem = match misspelled.or(found.first()) {
         Some(key) if examples.is_empty() => unknown_key(key, &keys),
         Some(_) => {
@@ -193,7 +198,7 @@ impl<'a> Object<'a> {
         let found = self.map.get(tag).unwrap_or(&Value::Null);
         let word = words.iter().find(|word| found == **word);
         if !self.map.contains_key(tag) {
-            let problem = format!("found no `{tag}` key; {}", alternatives(words));
+            let problem = format!("found no `{tag}` key; {}", alternatives("option", words));
             issues.add(&self.path.child(tag), problem);
         } else if word.is_none() {
             expected_word(found, words, &self.path.child(tag), issues);
@@ -249,6 +254,17 @@ impl<'a> Object<'a> {
     }
 }
 
+/// The text of a quantity. A number needs no unit if it is zero, or a rate per second.
+fn with_unit(value: &Value, kind: Kind) -> Option<Cow<'_, str>> {
+    match (value.as_f64(), kind) {
+        (None, _) => value.as_str().map(Cow::from),
+        (Some(_), Kind::Rate) => Some(format!("{value}/s").into()),
+        (Some(0.0), Kind::Distribution) => Some("0s".into()),
+        (Some(0.0), _) => Some(kind.print(0.0).into()),
+        _ => None,
+    }
+}
+
 /// Implements `Field` for a type that is serialised as a string and parsed with `FromStr`.
 macro_rules! text_field {
     ($type:ty, $kind:expr, $example:literal, $magnitude:expr) => {
@@ -256,7 +272,7 @@ macro_rules! text_field {
             const KIND: Kind = $kind;
 
             fn read(value: &Value, path: &Path, issues: &mut Issues) -> Option<Self> {
-                let Value::String(text) = value else {
+                let Some(text) = with_unit(value, Self::KIND) else {
                     expected(value, concat!("a string such as \"", $example, "\""), path, issues);
                     return None;
                 };

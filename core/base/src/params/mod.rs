@@ -12,7 +12,7 @@ mod declare;
 pub mod declared;
 mod field;
 mod issue;
-mod suggestion;
+pub(crate) mod suggestion;
 mod terms;
 mod unit;
 

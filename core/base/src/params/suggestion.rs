@@ -3,7 +3,7 @@
 use super::{Issue, STANDARD_TERMS, listed, shorten};
 
 /// The largest number of alternatives that an error lists in full.
-const MAX_LISTED: usize = 8;
+const MAX_LISTED: usize = 20;
 
 /// The number of examples that stand for a longer list.
 const EXAMPLES: usize = 4;
@@ -35,18 +35,55 @@ pub fn nearest<'a>(found: &str, known: &[&'a str]) -> Option<&'a str> {
     best
 }
 
-/// A short list in full, or a few examples of a long one.
+/// Like [`nearest`], for keys, where a longer name is usually another setting: `max_backoff` is not `backoff`, and not `min_backoff`.
 #[inline(never)]
-pub(super) fn alternatives(known: &[&str]) -> String {
+pub fn nearest_key<'a>(found: &str, known: &[&'a str]) -> Option<&'a str> {
+    let units = ["_ms", "_secs", "_seconds", "_percent"];
+    let stem = units.iter().find_map(|unit| found.strip_suffix(unit));
+    let found = comparable(stem.unwrap_or(found));
+    let (mut best, mut min, mut longer) = (None, usize::MAX, Vec::new());
+    for word in known {
+        let own = comparable(word);
+        let distance = strsim::osa_distance(&found, &own);
+        let has_other_bound = ["min", "max"]
+            .iter()
+            .any(|bound| found.starts_with(bound) != own.starts_with(bound));
+        let is_typo =
+            distance <= found.len().max(own.len()) / 3 && !(has_other_bound && distance > 1);
+        if is_typo && distance < min {
+            (best, min) = (Some(*word), distance);
+        } else if found.len() > 3
+            && (own.starts_with(&found) || own.ends_with(&found))
+            && !longer.contains(word)
+        {
+            longer.push(*word);
+        }
+    }
+    best.or(longer.first().copied().filter(|_| longer.len() == 1))
+}
+
+/// A list in full, or a few examples of a long one and where to find the others.
+#[inline(never)]
+pub(super) fn alternatives(noun: &str, known: &[&str]) -> String {
     let first = |count: usize| listed(known[..count].iter().copied());
+    let source = match noun {
+        "key" | "control or path" => "`netsplit schema` lists",
+        "lab" => "`netsplit labs` lists",
+        "metric" | "verdict" => "the metrics reference lists",
+        _ => "the scenario defines",
+    };
     match known.len() {
         0 => "none is defined".to_owned(),
         1 => format!("expected {}", first(1)),
-        count @ 2..=MAX_LISTED => format!("expected one of {}", first(count)),
-        count => format!(
-            "expected {} or one of {} others",
-            first(EXAMPLES),
-            count - EXAMPLES
+        count @ 2..=8 => format!("expected one of {}", first(count)),
+        count @ 9..=MAX_LISTED => format!(
+            "expected {} or {}",
+            first(count - 1),
+            shorten(known[count - 1])
+        ),
+        _ => format!(
+            "expected {} or another {noun} that {source}",
+            first(EXAMPLES)
         ),
     }
 }
@@ -55,7 +92,7 @@ pub(super) fn alternatives(known: &[&str]) -> String {
 pub(super) fn message(noun: &str, found: &str, meant: Option<&str>, known: &[&str]) -> String {
     let fix = match meant {
         Some(word) => format!("did you mean `{}`?", shorten(word)),
-        None => alternatives(known),
+        None => alternatives(noun, known),
     };
     format!("found the unknown {noun} \"{}\"; {fix}", shorten(found))
 }
@@ -72,7 +109,7 @@ pub fn unknown_key(found: &str, known: &[&str]) -> String {
     let by_term = terms.find(|(key, term)| known.contains(key) && super::is_same_term(term, found));
     let meant = by_term
         .map(|(key, _)| *key)
-        .or_else(|| nearest(found, known));
+        .or_else(|| nearest_key(found, known));
     message("key", found, meant, known)
 }
 
@@ -96,10 +133,14 @@ impl Issue {
     pub fn key_hint(&self) -> Option<KeyHint<'_>> {
         let rest = self.problem.strip_prefix("found the unknown key \"")?;
         let (_, fix) = rest.rsplit_once("; ")?;
-        Some(if let Some(key) = fix.split('`').nth(1) {
-            KeyHint::Nearest(key)
-        } else if let Some(all) = fix.strip_prefix("expected one of ") {
-            KeyHint::All(all.split(", ").collect())
+        Some(if let Some(key) = fix.strip_prefix("did you mean `") {
+            KeyHint::Nearest(key.split('`').next()?)
+        } else if let Some(all) = fix
+            .strip_prefix("expected ")
+            .filter(|all| all.contains(", ") && !all.contains('`'))
+        {
+            let all = all.trim_start_matches("one of ").split(", ");
+            KeyHint::All(all.flat_map(|keys| keys.split(" or ")).collect())
         } else {
             KeyHint::Examples
         })
@@ -116,6 +157,7 @@ mod tests {
             ("too", &["to", "from"][..], KeyHint::Nearest("to")),
             ("a; `b`", &["to", "from"], KeyHint::All(vec!["to", "from"])),
             ("colour", &["to"], KeyHint::Examples),
+            ("colour", &["to"; 9], KeyHint::All(vec!["to"; 9])),
             ("colour", &["to"; MAX_LISTED + 1], KeyHint::Examples),
         ] {
             let issue = Issue::whole(unknown_key(found, known));
@@ -146,7 +188,36 @@ mod tests {
         );
         assert_eq!(
             unknown("node", "x", "a b c d e f g h i".split(' ')),
-            "found the unknown node \"x\"; expected a, b, c, d or one of 5 others"
+            "found the unknown node \"x\"; expected a, b, c, d, e, f, g, h or i"
         );
+        assert_eq!(
+            unknown_key("x", &["a"; MAX_LISTED + 1]),
+            "found the unknown key \"x\"; expected a, a, a, a or another key that `netsplit schema` lists"
+        );
+    }
+
+    #[test]
+    fn another_setting_is_no_hint_for_a_key() {
+        let known = [
+            "backoff",
+            "min_replicas",
+            "timeout",
+            "read",
+            "max_surge",
+            "max_unavailable",
+        ];
+        for (found, meant) in [
+            ("max_backoff", None),
+            ("max_replicas", None),
+            ("idle_timeout", None),
+            ("read_only", None),
+            ("max", None),
+            ("timeout_ms", Some("timeout")),
+            ("surge", Some("max_surge")),
+            ("mx_surge", Some("max_surge")),
+            ("backof", Some("backoff")),
+        ] {
+            assert_eq!(nearest_key(found, &known), meant, "{found}");
+        }
     }
 }

@@ -2,6 +2,7 @@
 //!
 //! Metrics and verdicts depend on the plan, so the parser receives their names as a [`Catalogue`].
 
+use netsplit_base::internal::{result_id, result_names};
 use netsplit_base::params::{Money, Rate, Share, shorten, unknown};
 use netsplit_base::summary::Holds;
 use netsplit_base::time::Span;
@@ -25,6 +26,18 @@ impl Catalogue {
         let mut metrics = self.metrics.iter();
         let (_, unit) = metrics.find(|(known, _)| *known == name)?;
         (name == id || self.of_types.contains(&name)).then_some(*unit)
+    }
+
+    /// The id and unit of a metric that is named by its id, its title or an alias. A title may itself contain " of ".
+    fn metric(&self, name: &str) -> Option<(String, Unit)> {
+        let id_of = |name| result_id(name, self.metrics.iter().map(|(id, _)| *id));
+        let id = if let Some(id) = id_of(name) {
+            id.to_owned()
+        } else {
+            let (metric, kind) = parts(name);
+            format!("{} of {}", id_of(metric)?, kind?)
+        };
+        self.unit_of(&id).map(|unit| (id, unit))
     }
 }
 
@@ -79,47 +92,77 @@ impl Goal {
     /// # Errors
     /// A message that says what was expected and what was found.
     pub fn parse(text: &str, catalogue: &Catalogue) -> Result<Self, String> {
-        let refuse = |expected: &str, found: &str| {
-            format!("expected {expected}, found \"{}\"", shorten(found.trim()))
-        };
-        let split = [(">=", Comparison::AtLeast), ("<=", Comparison::AtMost)]
-            .into_iter()
-            .find_map(|(sign, comparison)| {
-                text.split_once(sign)
-                    .map(|(id, bound)| (id.trim(), comparison, bound.trim()))
+        let Some(sign) = text.find(['<', '>', '=']) else {
+            let (name, ids) = (text.trim(), catalogue.verdicts.iter().copied());
+            let id = result_id(name, ids.clone()).ok_or_else(|| {
+                let problem = unknown_result("verdict", name, ids);
+                format!("{problem} (an SLO on a metric looks like \"p99 <= 250ms\")")
             });
-        match split {
-            Some((id, comparison, bound)) => {
-                let unit = catalogue.unit_of(id).ok_or_else(|| {
-                    unknown("metric", id, catalogue.metrics.iter().map(|(id, _)| *id))
-                })?;
-                let bound = magnitude(bound, unit).ok_or_else(|| {
-                    refuse(
-                        &format!("a threshold for {id} such as {}", example(unit)),
-                        bound,
-                    )
-                })?;
-                Ok(Self::Metric {
-                    id: id.to_owned(),
-                    comparison,
-                    bound,
-                })
-            }
-            None if catalogue.verdicts.contains(&text.trim()) => {
-                Ok(Self::Verdict(text.trim().to_owned()))
-            }
-            _ if text.contains(['<', '>', '=']) => Err(refuse(
-                "a comparison with <= or >=, such as \"p99 <= 250ms\"",
-                text,
-            )),
-            _ => {
-                let problem = unknown("verdict", text.trim(), catalogue.verdicts.iter().copied());
-                Err(format!(
-                    "{problem} (an SLO on a metric looks like \"p99 <= 250ms\")"
-                ))
-            }
+            return id.map(|id| Self::Verdict(id.to_owned()));
+        };
+        let (name, rest) = text.split_at(sign);
+        let written = rest.trim_start_matches(['<', '>', '=']);
+        let sign = &rest[..rest.len() - written.len()];
+        let (name, written) = (name.trim(), written.trim());
+        // The error rate is the complement of availability.
+        let failures = name.strip_prefix("error_rate");
+        let successes = failures.map(|rest| format!("availability{rest}"));
+        let (id, unit) = catalogue
+            .metric(successes.as_deref().unwrap_or(name))
+            .ok_or_else(|| {
+                unknown_result("metric", name, catalogue.metrics.iter().map(|(id, _)| *id))
+            })?;
+        let bound = magnitude(written, unit).ok_or_else(|| {
+            let (name, example, found) = (shorten(name), example(unit), shorten(written));
+            format!("expected a threshold for {name} such as {example}, found \"{found}\"")
+        })?;
+        let (comparison, is_strict) = comparison(sign, bound, unit).ok_or_else(|| {
+            let found = shorten(text.trim());
+            format!("expected a comparison with <, <=, > or >=, such as \"p99 <= 250ms\", found \"{found}\"")
+        })?;
+        let (comparison, bound) = match (failures, comparison) {
+            (None, _) => (comparison, bound),
+            (Some(_), Comparison::AtMost) => (Comparison::AtLeast, complement(bound)),
+            (Some(_), Comparison::AtLeast) => (Comparison::AtMost, complement(bound)),
+        };
+        // `Comparison` is a released type, so a strict bound is the next number inside it.
+        let bound = match comparison {
+            _ if !is_strict => bound,
+            Comparison::AtMost => bound.next_down(),
+            Comparison::AtLeast => bound.next_up(),
+        };
+        Ok(Self::Metric {
+            id,
+            comparison,
+            bound,
+        })
+    }
+}
+
+/// The comparison that a sign stands for, and whether it is strict. Equality is accepted only at an end of the metric's range.
+fn comparison(sign: &str, bound: f64, unit: Unit) -> Option<(Comparison, bool)> {
+    match (sign, bound) {
+        ("<" | "<=", _) | ("=" | "==", 0.0) => Some((Comparison::AtMost, sign == "<")),
+        (">" | ">=", _) => Some((Comparison::AtLeast, sign == ">")),
+        ("=" | "==", 1.0) if unit == Unit::Share => Some((Comparison::AtLeast, false)),
+        _ => None,
+    }
+}
+
+/// One minus a ratio, without the rounding error of the subtraction.
+fn complement(ratio: f64) -> f64 {
+    (1e12 - (ratio * 1e12).round()) / 1e12
+}
+
+/// The error for an unknown metric or verdict. Its hint may be an alias.
+fn unknown_result<'a>(noun: &str, name: &str, ids: impl Iterator<Item = &'a str>) -> String {
+    let mut known: Vec<_> = ids.collect();
+    for (alias, id) in result_names() {
+        if alias != id && known.contains(&id) {
+            known.push(alias);
         }
     }
+    unknown(noun, name, known)
 }
 
 /// A threshold as it is written for a metric of this unit.

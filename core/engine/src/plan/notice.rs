@@ -93,9 +93,9 @@ impl Notice {
     #[doc(hidden)]
     pub fn irreplaceable(path: &Path, processes: usize) -> Self {
         let problem = format!(
-            "`serve` requires all instances ({processes}) to keep serving, so the rollout cannot replace any instance"
+            "`min_available` requires all instances ({processes}) to keep serving, so the rollout cannot replace any instance"
         );
-        Self::new(path, problem, "lower `serve` or add a replica")
+        Self::new(path, problem, "lower `min_available` or add a replica")
     }
 
     /// Returns a warning if an objective (SLO) always passes or always fails, given the possible range of its metric; otherwise `None`.

@@ -23,7 +23,7 @@ fn objectives_read_what_people_write() {
     assert!(parse("conservation").is_ok());
     for text in [
         "p99",
-        "p99 < 5",
+        "p99 = 5",
         "happiness >= 3",
         "p99 <= soon",
         "p99 <= 5/s",

@@ -19,16 +19,13 @@ fn every_alias_names_a_declared_key_and_hides_none() {
     for (owner, keys) in KEYS {
         let mut count = 0;
         each_schema(&mut schema, owner, &mut |object| {
+            // A try may also be a plain string.
+            if object["type"] == "string" {
+                return;
+            }
             count += 1;
             let has = |key: &str| object["properties"].get(key).is_some();
             for key in *keys {
-                // The schema would demand the canonical spelling of a required key.
-                assert!(
-                    !object["required"]
-                        .as_array()
-                        .unwrap()
-                        .contains(&key.canonical.into())
-                );
                 assert!(has(key.canonical), "{owner:?} {}", key.canonical);
                 assert!(
                     !key.aliases.iter().any(|alias| has(alias)),

@@ -69,7 +69,7 @@ fn options_and_none_are_values_like_others() {
 fn what_is_not_allowed_is_refused_and_changes_nothing() {
     for (name, text, part) in [
         ("rate", "2000000/s", "expected 0.001/s to 1000000/s"),
-        ("rate", "5", "expected a rate"),
+        ("rate", "5ms", "expected a rate"),
         ("latency", "1h", "at most 1h"),
         ("queue", "33", "expected 0 to 32"),
         ("disk", "slow", "expected one of safe, fast"),

@@ -70,7 +70,7 @@ pub(crate) fn attach(document: &Document, scenario: &Scenario, plan: &mut Plan) 
         slos = document.assumed_slos();
         own.slos = (!slos.is_empty()).then(|| {
             let wants = slos.join(", ");
-            format!("These SLOs are assumed, because the importer chose them: {wants}. Set your own in `objectives`.")
+            format!("These SLOs are assumed, because the importer chose them: {wants}. Set your own in `slos`.")
         });
     }
     PlanOptions::edit(Arc::make_mut(&mut plan.settings[0]), |options| {

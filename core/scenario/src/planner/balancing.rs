@@ -100,8 +100,7 @@ pub(super) fn check(
 
 /// Notices of load-balancing settings that have no effect, or that defeat sharding.
 pub(super) fn notices(scenario: &Scenario) -> impl Iterator<Item = Notice> {
-    let notices = unused_weights(scenario).chain(unsharded_calls(scenario));
-    notices.chain(misplaced_factors(scenario))
+    unsharded_calls(scenario).chain(misplaced_factors(scenario))
 }
 
 fn misplaced_factors(scenario: &Scenario) -> impl Iterator<Item = Notice> {
@@ -152,23 +151,5 @@ fn unsharded_calls(scenario: &Scenario) -> impl Iterator<Item = Notice> {
         );
         let fix = "remove `balance`, or set the cache's `sharded` to false";
         Notice::new(&path, problem, fix)
-    })
-}
-
-fn unused_weights(scenario: &Scenario) -> impl Iterator<Item = Notice> {
-    let calls = scenario.calls.iter();
-    let unused =
-        calls.filter(|(_, call)| call.balance != Balance::Weighted && !call.weights.is_empty());
-    unused.map(|(name, call)| {
-        let path = Path::root().child("calls").child(name).child("weights");
-        let problem = format!(
-            "{} load balancing does not use weights, so they have no effect",
-            call.balance.word()
-        );
-        Notice::new(
-            &path,
-            problem,
-            "set `balance` to weighted, or remove `weights`",
-        )
     })
 }

@@ -23,7 +23,7 @@ fn service<'a>(scenario: &'a Scenario, name: &str) -> Option<&'a Service> {
     }
 }
 
-/// True if a strategy governs a `rollout` fault, in place of its `serve`.
+/// True if a strategy governs a `rollout` fault, in place of its `min_available`.
 pub(super) fn has_strategy(scenario: &Scenario, rollout: &Rollout) -> bool {
     service(scenario, &rollout.target).is_some_and(|own| own.rollout.is_some())
 }
@@ -138,7 +138,7 @@ fn check_rollout(scenario: &Scenario, rollout: &Rollout, path: &Path, issues: &m
         }
         Some(service) if service.rollout.is_some() && rollout.serve != 1 => {
             let problem = format!(
-                "expected either a rollout strategy or `serve`, found both ({} sets `serve` to {}); use `max_unavailable` instead of `serve`",
+                "expected either a rollout strategy or `min_available`, found both ({} sets `min_available` to {}); use `max_unavailable` instead of `min_available`",
                 path.as_str(),
                 rollout.serve
             );
@@ -188,7 +188,7 @@ pub(super) fn resolve(scenario: &Scenario, faults: &[PlannedFault]) -> Vec<Deplo
         .collect()
 }
 
-/// Without a strategy of its own, a service gets a rolling update without surge that keeps `serve` replicas available.
+/// Without a strategy of its own, a service gets a rolling update without surge that keeps `min_available` replicas available.
 fn release(scenario: &Scenario, fault: u32, rollout: &Rollout, service: &Service) -> Release {
     let in_place = RolloutSettings::in_place(rollout.serve);
     let settings = service.rollout.as_ref();

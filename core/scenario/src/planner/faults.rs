@@ -98,6 +98,7 @@ pub(super) fn resolve(
         let is_late = from >= Instant::ZERO + scenario.duration;
         let late = is_late.then(|| Notice::late(&path, fault.at(), scenario.duration));
         resolved.notices.extend(late);
+        resolved.notices.extend(idle_slowdown(scenario, *index));
         if hit.effect.is_some() || scales(scenario, fault) {
             resolved.schedule(place as u32, from, to);
         }
@@ -120,6 +121,24 @@ pub(super) fn resolve(
     add_sets(scenario, shape, (settings, tables), changes, &mut issues);
     resolved.sort_changes();
     issues.or(resolved)
+}
+
+/// The notice of a `slow` fault on a load balancer, which has no service time to multiply.
+fn idle_slowdown(scenario: &Scenario, index: usize) -> Option<Notice> {
+    let FaultKind::Slow(slow) = &scenario.faults[index].kind else {
+        return None;
+    };
+    let node = scenario.nodes.get(slow.target.split('/').next()?)?;
+    let is_idle = matches!(node.kind, scenario::Kind::Balancer(_))
+        && crate::node_kinds::of(node).accepts().is_none();
+    let problem = "a load balancer has no service time to multiply, so the fault has no effect";
+    is_idle.then(|| {
+        Notice::new(
+            &scenario.faults[index].path(index),
+            problem.to_owned(),
+            "use a `latency` fault",
+        )
+    })
 }
 
 /// True for a `set` of a service's replicas. Its deployment controller applies it, and the settings stay.

@@ -8,6 +8,7 @@ use netsplit_engine::kernel::LinkProfile;
 use netsplit_engine::plan::{Distance, Notice, Shape};
 
 use crate::node_kinds::{self, contract::NodeKind};
+use crate::scenario::needs::is_variable;
 use crate::scenario::{Network, Scenario, Transport};
 
 /// Notices of regions that have a latency and no process.
@@ -28,6 +29,56 @@ pub(super) fn empty_regions(scenario: &Scenario, shape: &Shape) -> Vec<Notice> {
         Notice::new(&path.child(pair), problem, advice)
     };
     empty.map(notice).collect()
+}
+
+/// Notices of a latency between zones or regions that no link crosses.
+pub(super) fn unused_distances(scenario: &Scenario, shape: &Shape) -> Vec<Notice> {
+    let (network, usual) = (&scenario.network, Network::default());
+    let uses = |own: &Distribution| {
+        shape
+            .distances
+            .iter()
+            .any(|(_, distance)| std::ptr::eq(latency(network, distance), own))
+    };
+    let mut notices = Vec::new();
+    for (key, own, usual, ends) in [
+        (
+            "zones",
+            &network.zones,
+            &usual.zones,
+            "two zones of one region",
+        ),
+        (
+            "wide",
+            &network.wide,
+            &usual.wide,
+            "two regions without an entry in `regions`",
+        ),
+    ] {
+        if own != usual
+            && !uses(own)
+            && !is_variable(
+                scenario,
+                &[
+                    "nodes.*.zone",
+                    "nodes.*.zones",
+                    "nodes.*.replicas",
+                    "nodes.*.replication",
+                ],
+            )
+        {
+            let (path, problem) = (
+                Path::root().child("network").child(key),
+                format!("has no effect, because no link connects {ends}"),
+            );
+            notices.push(Notice::new(
+                &path,
+                problem,
+                "set the nodes' `zones`, or use `latency`",
+            ));
+        }
+    }
+    notices
 }
 
 /// Notices of datagram settings in a scenario that has only streams.

@@ -25,6 +25,7 @@ mod settings;
 pub(crate) mod split_pools;
 mod target;
 mod unused_policies;
+pub(crate) mod unused_traffic;
 mod zone_outages;
 
 pub use faults::missing_target;
@@ -73,6 +74,8 @@ pub fn plan(scenario: &Scenario, catalogue: &Catalogue) -> Result<Plan, Issues> 
     notices.extend(links::unused_datagram_settings(&scenario.network, profiles));
     notices.extend(balancing::notices(scenario));
     notices.extend(unused_policies::notices(scenario));
+    notices.extend(unused_traffic::notices(scenario));
+    notices.extend(links::unused_distances(scenario, &shape));
     notices.extend(global::notices(scenario));
     let goals = goals::resolve(scenario, catalogue, &mut notices)?;
     let end = Instant::ZERO + scenario.duration;

@@ -1,6 +1,7 @@
 //! Targets of faults: `app`, `app/2`, `db/c1`, `zone:eu/a`, `region:eu`, `leader:db`, `leader:db+1`.
 
 use netsplit_base::internal::SortedSet;
+use netsplit_base::params::shorten;
 use netsplit_base::sort;
 use netsplit_engine::plan::Shape;
 
@@ -134,9 +135,22 @@ pub(super) fn is_client(shape: &Shape, process: u32) -> bool {
 pub(super) fn unknown(shape: &Shape, target: &str) -> String {
     let nodes = &shape.topology.nodes;
     let names = nodes.iter().map(|node| node.name.as_str());
+    let forms = ["zone:", "region:", "leader:"]
+        .map(|form| format!("{form}{}", target.rsplit(':').next().unwrap_or_default()));
+    let meant = forms
+        .iter()
+        .find(|own| !matches!(find(shape, own), Found::Unknown));
+    // A whole node is no hint for one of its instances, or for an area.
+    let fix = match meant {
+        Some(meant) => Some(format!("; did you mean `{}`?", shorten(meant))),
+        None => target.contains(['/', ':']).then(String::new),
+    };
+    let problem = fix.map_or_else(
+        || netsplit_base::params::unknown("target", target, names),
+        |fix| format!("found the unknown target \"{}\"{fix}", shorten(target)),
+    );
     format!(
-        "{} (a target is a node, an instance such as {}/1, zone:REGION/ZONE, region:REGION, leader:STORE or leader:STORE+1)",
-        netsplit_base::params::unknown("target", target, names),
+        "{problem} (a target is a node, an instance such as {}/1, zone:REGION/ZONE, region:REGION, leader:STORE or leader:STORE+1)",
         nodes[0].name
     )
 }

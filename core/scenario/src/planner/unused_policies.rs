@@ -40,17 +40,29 @@ fn user_limit(scenario: &Scenario, owner: &str) -> Option<Notice> {
     })
 }
 
-/// A notice if outlier detection can never eject an instance, or never for as long as `lasts`.
+/// A notice if outlier detection can never eject an instance, or never for as long as `duration`.
 fn ejection(eject: &Eject, path: &Path) -> Option<Notice> {
     let (key, problem, fix) = if eject.on.is_empty() {
         let problem = "`on` lists no failure type, so no instance is ever ejected";
-        ("on", problem, "list a failure, or remove `eject`")
+        (
+            "on",
+            problem,
+            "list a failure, or remove `outlier_detection`",
+        )
     } else if eject.most.0 <= 0.0 && !eject.always_one {
         let problem = "the maximum ejection percentage is 0% and `always_one` is off, so no instance is ever ejected";
-        ("most", problem, "raise `most`, or remove `eject`")
+        (
+            "most",
+            problem,
+            "raise `max`, or remove `outlier_detection`",
+        )
     } else if eject.longest < eject.lasts {
-        let problem = "the maximum ejection time (`longest`) is below the base ejection time (`lasts`), so it cuts every ejection short";
-        ("lasts", problem, "raise `longest`, or lower `lasts`")
+        let problem = "the maximum ejection time (`max_duration`) is below the base ejection time (`duration`), so it cuts every ejection short";
+        (
+            "lasts",
+            problem,
+            "raise `max_duration`, or lower `duration`",
+        )
     } else {
         return None;
     };

@@ -6,13 +6,14 @@ use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
 use netsplit_engine::ENGINE;
 use netsplit_engine::observer::Facts;
-use netsplit_engine::plan::{Goal, Plan};
+use netsplit_engine::plan::{Goal, Notice, Plan};
 use netsplit_engine::recording::{Budget, Recording};
 use netsplit_engine::vocabulary::{DeploymentChange, Observed};
 
 use crate::assumptions::{self, Assumptions};
 use crate::censoring::in_worst_case;
 use crate::evaluation::{self, InFlight, requests::Latencies};
+use crate::scenario::aliases::standard::standard_path;
 
 /// Evaluates a recording: computes its metrics, charts, verdicts (built-in checks) and SLO results.
 #[doc(alias = "evaluate")]
@@ -68,6 +69,11 @@ fn truncation(budget: Budget, plan: &Plan, recording: &Recording) -> String {
     )
 }
 
+/// A notice with its path in standard terms.
+pub fn notice_text(notice: &Notice) -> String {
+    format!("{}: {}", standard_path(&notice.path), notice.problem)
+}
+
 fn notices(plan: &Plan, recording: &Recording) -> Vec<String> {
     let later = recording
         .resolved_targets
@@ -75,7 +81,7 @@ fn notices(plan: &Plan, recording: &Recording) -> Vec<String> {
         .flat_map(|resolved_targets| resolved_targets.notices(plan));
     let mut missed = evaluation::missed_faults(plan, recording);
     missed.extend(evaluation::postponed_replicas(plan, recording));
-    let planned = plan.notices.iter().chain(&missed).map(ToString::to_string);
+    let planned = plan.notices.iter().chain(&missed).map(notice_text);
     let sampled = (recording.sampled > 0).then(|| {
         format!(
             "Only one request in {} was recorded (sampling). Request metrics still count every request, and percentiles are at most 1.6 % too high. Correctness checks and the metrics of node kinds are skipped, because they need the record of every request.",

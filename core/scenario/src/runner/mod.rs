@@ -54,6 +54,12 @@ pub fn plan(document: &Document) -> Result<Plan, Issues> {
     plan.limits = document.limits();
     let split_pools = crate::planner::split_pools::notices(document, &scenario, &plan);
     plan.notices.extend(split_pools);
+    plan.notices
+        .extend(crate::scenario::needs::notices(document, &scenario));
+    plan.notices
+        .extend(crate::planner::unused_traffic::overridden_keys(
+            document, &scenario,
+        ));
     crate::assumptions::attach(document, &scenario, &mut plan);
     Ok(plan)
 }

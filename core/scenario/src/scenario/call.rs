@@ -16,7 +16,7 @@ declare! {
         /// Deadline for the whole call, including retries. By default, a call has no deadline.
         deadline: Option<Span> = None, in 0.000_01..=3600.0;
         /// Deadline propagation: requests carry the caller's remaining time, and the callee stops work when that time runs out. A
-        /// deadline reaches services further downstream only if each call along the way sets `propagate`.
+        /// deadline reaches services further downstream only if each call along the way sets `deadline_propagation`.
         propagate: bool = false;
         /// Cancellation: the callee stops processing a request when the caller abandons that request. A cancellation reaches services further
         /// downstream only if each call along the way sets `cancel`.
@@ -122,7 +122,7 @@ declare! {
     pub struct Active {
         /// Maximum number of concurrent retries, as a percentage of the calls in flight.
         share: Share = Share(0.2), in 0.0..=1.0;
-        /// Number of concurrent retries that are always allowed, even above the retry budget's percentage limit (`share`).
+        /// Number of concurrent retries that are always allowed, even above the retry budget's percentage limit (`ratio`).
         minimum: u32 = 3, in 0.0..=100_000.0;
     }
 }
@@ -155,7 +155,7 @@ declare! {
         /// Sends a single trial request to an instance when its ejection ends, and restores the instance only if that request
         /// succeeds.
         half_open: bool = false, @fixed;
-        /// Sweep interval: how often outlier detection checks for ejected instances that are due to return to load balancing. Each sweep that finds an instance healthy shortens that instance's next ejection by the base ejection time (`lasts`).
+        /// Sweep interval: how often outlier detection checks for ejected instances that are due to return to load balancing. Each sweep that finds an instance healthy shortens that instance's next ejection by the base ejection time (`duration`).
         /// Without a sweep interval, an instance returns as soon as its ejection ends, and staying healthy does not shorten its later ejections.
         interval: Option<Span> = None, in 0.001..=3600.0;
     }
@@ -274,7 +274,7 @@ choices! {
     pub enum Growth {
         /// No backoff: retries are immediate.
         None = "none",
-        /// Exponential backoff: the retry delay is multiplied by `factor` after each attempt, up to the maximum `cap`.
+        /// Exponential backoff: the retry delay is multiplied by `factor` after each attempt, up to the maximum `max_backoff`.
         Exponential = "exponential",
     }
 }

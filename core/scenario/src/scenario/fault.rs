@@ -12,7 +12,7 @@ const MOMENT: Span = Span::from_millis(1);
 /// An injected fault and its start time.
 ///
 /// Faults that start at the same time are applied in list order, and faults injected interactively are appended to the list. A named
-/// fault is addressed by name in paths: `faults.outage.lasts` instead of `faults.1.lasts`.
+/// fault is addressed by name in paths: `faults.outage.duration` instead of `faults.1.lasts`.
 ///
 /// A fault's target selects processes:
 ///
@@ -32,8 +32,8 @@ pub struct Fault {
 declare! {
     /// The name and start time of a fault, and whether the fault is enabled.
     pub struct Occasion {
-        /// Name of the fault in parameter paths, such as `outage` in `faults.outage.lasts`. A parameter path refers to an unnamed
-        /// fault by its zero-based index, as in `faults.0.lasts`.
+        /// Name of the fault in parameter paths, such as `outage` in `faults.outage.duration`. A parameter path refers to an unnamed
+        /// fault by its zero-based index, as in `faults.0.duration`.
         name: Option<String> = None, @fixed;
         /// Simulated time at which the fault starts.
         at: Span, in 0.0..=86400.0;
@@ -265,7 +265,7 @@ declare! {
         /// Applies the packet loss in one direction only: to messages sent from the `from` side to
         /// the `to` side.
         one_way: bool = false;
-        /// Packet loss rate during the fault. A link whose packet loss rate is already higher than `share` keeps its higher rate.
+        /// Packet loss rate during the fault. A link whose packet loss rate is already higher than `ratio` keeps its higher rate.
         share: Share = Share(0.1), in 0.0..=1.0;
     }
 }

@@ -79,9 +79,9 @@ declare! {
         says: String;
         /// Settings to apply before the claim is tested, keyed by control name or parameter path.
         set: BTreeMap<String, Value> = BTreeMap::new();
-        /// An SLO that the lab is claimed to meet; `share` sets the minimum percentage of runs that must meet it.
+        /// An SLO that the lab is claimed to meet; `ratio` sets the minimum percentage of runs that must meet it.
         holds: Option<String> = None;
-        /// An SLO that the lab is claimed to miss, both in the run with the default seed and in at least `share` (a percentage) of all runs.
+        /// An SLO that the lab is claimed to miss, both in the run with the default seed and in at least `ratio` (a percentage) of all runs.
         violates: Option<String> = None;
         /// IDs of the metrics or pass/fail verdicts that must be better with the settings in `set` than with the baseline settings in `than`. Each
         /// comparison runs the changed design and the baseline with the same seed. An `improves` claim fails if a key metric, such as availability, goodput or p99 latency, gets clearly worse and is not listed as an accepted trade-off in `price`.

@@ -1,7 +1,8 @@
 //! Labels of values: what `none` means for each optional parameter, and standard terms for option values.
 
-use netsplit_base::params::{Kind, OPTION_TERMS, Param, is_same_term};
+use netsplit_base::params::{Kind, OPTION_TERMS, Param, capital, is_same_term};
 
+use super::aliases::standard::standard_path;
 use super::typed::NONE;
 
 /// `(start of the path, keys, label)`. The first match counts; `*` is any key.
@@ -75,6 +76,7 @@ const NONE_LABELS: &[(&str, &str, &str)] = &[
     ),
     ("nodes.", "limit", "no time limit"),
     ("nodes.", "ttl", "never expires"),
+    ("nodes.", "hit_ratio", "simulated"),
     ("nodes.", "snapshots snapshot_after checkpoint", "never"),
     ("nodes.", "label place active", "automatic"),
     ("nodes.", "need", "all responses"),
@@ -114,6 +116,43 @@ pub fn none_label(path: &str) -> Option<&'static str> {
     let mut all = NONE_LABELS.iter();
     all.find(|(start, keys, _)| path.starts_with(start) && has_key(keys))
         .map(|(.., label)| *label)
+}
+
+/// The titles of the keys that are abbreviations or no nouns: `(end of the standard path, title)`. The first match counts.
+const TITLES: &[(&str, &str)] = &[
+    (".ttl", "Time to live (TTL)"),
+    (".cpu", "CPU"),
+    (".dns", "DNS caching"),
+    (".tls", "TLS"),
+    (".cdc", "Change data capture (CDC)"),
+    (".codel", "Controlled delay (CoDel)"),
+    (".mttf", "Mean time to failure"),
+    (".mttr", "Mean time to repair"),
+    (".fsync", "Disk flush (fsync)"),
+    (".inter_region", "Latency between regions"),
+    (".mix.reads", "Read ratio"),
+    (".mix.first", "First key"),
+    (".registers.at", "Registry"),
+    (".spike.at", "Start time"),
+    (".ramp.at", "Start time"),
+    (".ramp.to", "Final rate"),
+    (".retry.base", "Initial backoff"),
+    (".retry.on", "Retry on"),
+    (".registers", "Registration"),
+    (".authenticate", "Authentication"),
+    (".coalesce", "Request coalescing"),
+    (".follows", "Event store"),
+];
+
+/// The label of the parameter at a canonical path.
+pub(super) fn title(path: &str) -> String {
+    let path = standard_path(path);
+    let key = path.rsplit('.').next().unwrap_or_default();
+    match TITLES.iter().find(|(end, _)| path.ends_with(end)) {
+        Some((_, title)) => (*title).to_owned(),
+        None if key == "at" && path.starts_with("faults.") => "Start time".to_owned(),
+        None => capital(&key.replace('_', " ")),
+    }
 }
 
 /// The default labels of a parameter's values: `(value, label)`.

@@ -22,6 +22,7 @@ pub(crate) mod lab;
 mod labels;
 mod limit;
 mod lines;
+pub(crate) mod needs;
 mod network;
 mod node;
 mod parameter;
@@ -162,6 +163,7 @@ pub fn annotated_schema() -> Value {
     schema["properties"][params::SCHEMA] = serde_json::json!({ "type": "string" });
     schema["$defs"] = serde_json::json!({ "step": Step::schema() });
     extension::field::describe_steps(&mut schema["$defs"]["step"]);
+    needs::describe(&mut schema);
     schema
 }
 

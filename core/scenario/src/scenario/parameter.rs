@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use netsplit_base::params::{
-    self, Field, Issue, Issues, Kind, Param, STANDARD_TERMS, capital, is_same_term, listed,
-    shorten, unknown_key,
+    self, Field, Issue, Issues, Kind, Param, STANDARD_TERMS, is_same_term, listed, shorten,
+    unknown_key,
 };
 use serde_json::{Map, Value};
 
@@ -67,7 +67,7 @@ fn state(path: &str, param: &Param, full: &Value, then: &Value) -> ControlState 
     let is_new = get(then, group).is_none();
     ControlState {
         name: path.to_owned(),
-        label: label(param.name),
+        label: labels::title(path),
         help: param.help.clone(),
         editor: editor(param.kind, (param.min, param.max), &text),
         original: if is_new { text.clone() } else { text_in(then) },
@@ -77,11 +77,6 @@ fn state(path: &str, param: &Param, full: &Value, then: &Value) -> ControlState 
         standard: None,
         labels: labels::of(path, param),
     }
-}
-
-/// The name of a parameter as a title.
-fn label(name: &str) -> String {
-    capital(&name.replace('_', " "))
 }
 
 /// Applies a typed value to a parameter.
@@ -102,7 +97,9 @@ pub(super) fn apply(document: &mut Document, name: &str, text: &str) -> Result<(
         return Ok(());
     };
     let labels = labels::of(&path, &param);
-    let text = labels::value_of(&labels, text);
+    let mut shorthand = Value::from(text.trim());
+    super::aliases::normalize(document.value(), &path, &mut shorthand);
+    let text = labels::value_of(&labels, if shorthand.is_null() { NONE } else { text });
     let value = parse(&param, (param.min, param.max), text).map_err(refuse)?;
     let is_switch = path.starts_with("faults.") && param.name == "enabled";
     if is_switch || path.starts_with("global.") {
@@ -201,7 +198,7 @@ pub(super) fn find(scenario: &Scenario, path: &str) -> Option<Param> {
 }
 
 /// Creates the missing optional parents of a path.
-fn grow(document: &mut Document, path: &str) -> Result<Arc<Scenario>, Issue> {
+pub(super) fn grow(document: &mut Document, path: &str) -> Result<Arc<Scenario>, Issue> {
     let mut scenario = read(document)?;
     if find(&scenario, path).is_some() {
         return Ok(scenario);
@@ -267,12 +264,8 @@ pub(crate) fn unknown_path(scenario: &Scenario, path: &str) -> String {
         if !known.is_empty() {
             let parent: Vec<_> = group.split_terminator('.').collect();
             let aliases = super::aliases::of_object(&scenario.write(), &parent);
-            let mut spellings = known.clone();
-            spellings.extend(aliases.iter().map(|[alias, ..]| *alias));
-            return match params::nearest(key, &spellings) {
-                Some(_) => params::unknown("key", key, spellings),
-                None => unknown_key(key, &known),
-            };
+            let problem = super::unknown_keys::problem(key, known.clone(), true, &aliases);
+            return problem.unwrap_or_else(|| unknown_key(key, &known));
         }
     }
     let controls = super::control_names(&scenario.controls);

@@ -62,3 +62,51 @@ pub fn each_schema(schema: &mut Value, pattern: &[&str], visit: &mut dyn FnMut(&
         each_schema(next, rest, visit);
     }
 }
+
+/// Calls `found` with the path of each object that a pattern matches, after the prefix `path`. `**` matches any depth.
+pub(super) fn each_path(
+    value: &Value,
+    pattern: &[&str],
+    path: &mut String,
+    found: &mut dyn FnMut(&str),
+) {
+    let Some((&first, rest)) = pattern.split_first() else {
+        if value.is_object() {
+            found(path);
+        }
+        return;
+    };
+    if let Some((tag, word)) = first.split_once('=') {
+        if admits(tag, word, &value[tag]) {
+            each_path(value, rest, path, found);
+        }
+        return;
+    }
+    let is_deep = first == "**";
+    if is_deep {
+        each_path(value, rest, path, found);
+    }
+    // A name with a dot is invalid, and its path would be ambiguous.
+    let mut descend = |key: &str, inner: &Value| {
+        if !key.contains('.') {
+            let length = path.len();
+            path.extend((length > 0).then_some('.'));
+            path.push_str(key);
+            each_path(inner, if is_deep { pattern } else { rest }, path, found);
+            path.truncate(length);
+        }
+    };
+    match value {
+        Value::Object(map) if first.starts_with('*') => {
+            map.iter().for_each(|(key, inner)| descend(key, inner));
+        }
+        Value::Array(items) if first.starts_with('*') => {
+            (items.iter().enumerate())
+                .for_each(|(index, inner)| descend(&index.to_string(), inner));
+        }
+        _ => value
+            .get(first)
+            .into_iter()
+            .for_each(|inner| descend(first, inner)),
+    }
+}

@@ -22,6 +22,8 @@ pub(super) fn parse(param: &Param, range: (f64, f64), text: &str) -> Result<Valu
                 .parse(text)
                 .map(|ratio| Kind::Share.value(ratio))
         }
+        Kind::Rate if text.parse::<f64>().is_ok() => parse(param, range, &format!("{text}/s")),
+        Kind::Time | Kind::Distribution if text == "0" => parse(param, range, "0s"),
         Kind::Choice(words) => chosen(param, words, text),
         Kind::Flag => text
             .parse::<bool>()

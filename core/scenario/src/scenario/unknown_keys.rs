@@ -1,9 +1,28 @@
 //! Improves "unknown key" errors with what a declared struct cannot know: the aliases and extension keys of its object.
 
-use netsplit_base::params::{Issues, KeyHint, nearest, unknown_key};
+use netsplit_base::internal::nearest_key;
+use netsplit_base::params::{Issues, KeyHint, STANDARD_TERMS, is_same_term, shorten, unknown_key};
 use serde_json::Value;
 
 use super::{aliases, extension};
+
+/// Keys that are often written in the wrong object, and the object that has them.
+#[rustfmt::skip]
+const HOMES: &[(&str, &str)] = &[
+    ("timeout deadline retry retries breaker circuit_breaker bulkhead hedge fallback balance load_balancing health_check rate_limit connection_pool outlier_detection",
+        "an entry of `calls`, such as `users->app`"),
+    ("attempts max_attempts backoff jitter max_backoff budget", "the `retry` of a call"),
+    ("rate spike ramp mix users think_time loop", "a client's entry in `workload`"),
+    ("reads read_ratio keys skew", "the `mix` of a workload"),
+    ("replicas mode", "the `replication` of a store or database, and of a service or cache"),
+    ("partitions retention consumer_group", "an entry of a broker's `topics`"),
+    ("work call cached publish", "a step in a service's `handlers`"),
+    ("latency bandwidth", "`network`"),
+    ("cores", "the `cpu` of a service"),
+    ("min_replicas max_replicas", "the `autoscale` of a service"),
+    ("weight operation priority", "an entry of `requests`"),
+    ("slos faults calls workload requests", "the top level"),
+];
 
 pub(super) fn explain(scenario: &Value, issues: &mut Issues) {
     for issue in &mut issues.0 {
@@ -31,14 +50,34 @@ fn explained(scenario: &Value, path: &str, hint: KeyHint<'_>) -> Option<String> 
         _ => (Vec::new(), false),
     };
     known.extend(extensions.iter().map(String::as_str));
+    problem(key, known, is_complete, &aliases)
+}
+
+/// The error for an unknown key in standard terms; `None` if there is no hint, and `known` has only some of the object's keys.
+pub(super) fn problem<'a>(
+    key: &str,
+    mut known: Vec<&'a str>,
+    is_complete: bool,
+    aliases: &[[&'a str; 3]],
+) -> Option<String> {
+    let mut terms = STANDARD_TERMS.iter();
+    let by_term = terms.find(|(own, term)| known.contains(own) && is_same_term(term, key));
     let mut spellings = known.clone();
     spellings.extend(aliases.iter().map(|[alias, ..]| *alias));
-    if nearest(key, &spellings).is_some() {
-        return Some(netsplit_base::params::unknown("key", key, spellings));
-    }
-    for own in &mut known {
-        let alias = aliases.iter().find(|[_, canonical, _]| canonical == own);
-        *own = alias.map_or(*own, |[.., preferred]| preferred);
-    }
-    is_complete.then(|| unknown_key(key, &known))
+    let standard = |own: &'a str| {
+        let alias = aliases.iter().find(|[_, canonical, _]| *canonical == own);
+        alias.map_or(own, |[.., preferred]| preferred)
+    };
+    let mut homes = HOMES.iter();
+    let fix = if let Some(meant) = nearest_key(key, &spellings).or(by_term.map(|(own, _)| *own)) {
+        format!("did you mean `{}`?", shorten(standard(meant)))
+    } else if let Some((_, home)) = homes.find(|(keys, _)| keys.split(' ').any(|own| own == key)) {
+        format!("it is a key of {home}")
+    } else {
+        for own in &mut known {
+            *own = standard(own);
+        }
+        return is_complete.then(|| unknown_key(key, &known));
+    };
+    Some(format!("found the unknown key \"{}\"; {fix}", shorten(key)))
 }

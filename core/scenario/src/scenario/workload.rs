@@ -8,6 +8,8 @@ use netsplit_base::time::Span;
 
 use super::defaults;
 
+const DEFAULT_KEYS: u32 = 1000;
+
 tagged! {
     /// Open loop (requests arrive at a given rate) or closed loop (each user waits for a response).
     pub enum Workload by "loop" {
@@ -92,9 +94,10 @@ declare! {
         does: Deed = Deed::Read;
         /// Relative weight of this request type in a client's traffic.
         share: f64 = 1.0, in 0.0..=1e6;
-        /// Number of distinct keys that requests of this type access.
-        keys: u32 = 1000, in 1.0..=1_000_000.0;
+        /// Number of distinct keys that requests of this type access. If it keeps its default, the client's `mix.keys` applies.
+        keys: u32 = DEFAULT_KEYS, in 1.0..=1_000_000.0;
         /// Skew of key popularity, as a Zipf exponent: 0 gives a uniform distribution, and an exponent of 1 is typical of web traffic.
+        /// If it keeps its default, the client's `mix.skew` applies.
         skew: f64 = 0.0, in 0.0..=5.0;
         /// Priority of this request type in a priority queue. A priority queue serves requests with a higher priority first.
         priority: u32 = 0, in 0.0..=9.0;
@@ -109,13 +112,13 @@ declare! {
 declare! {
     /// The read/write mix and the key distribution.
     pub struct Mix {
-        /// The request types that the client sends, each in proportion to its `share`. If no request types are listed, the client
+        /// The request types that the client sends, each in proportion to its `weight`. If no request types are listed, the client
         /// sends generic reads and writes.
         requests: Vec<String> = Vec::new(), @fixed;
         /// Percentage of requests that are reads rather than writes.
         reads: Share = Share(0.8), in 0.0..=1.0;
         /// Number of distinct keys that this client's requests access.
-        keys: u32 = 1000, in 1.0..=1_000_000.0;
+        keys: u32 = DEFAULT_KEYS, in 1.0..=1_000_000.0;
         /// The lowest key that this client accesses, for all request types. To keep two clients from accessing the same keys, start
         /// the second client's key range after the end of the first client's range.
         first: u32 = 0, in 0.0..=1_000_000.0;
@@ -141,6 +144,18 @@ choices! {
         Constant = "constant",
         /// Poisson arrivals: requests arrive independently, with exponentially distributed inter-arrival times.
         Poisson = "poisson",
+    }
+}
+
+impl Mix {
+    /// The number of keys and the skew of a request type. A type that keeps a default takes the value of the mix.
+    pub(crate) fn keys_of(&self, own: &RequestType) -> (u32, f64) {
+        let keys = if own.keys == DEFAULT_KEYS {
+            self.keys
+        } else {
+            own.keys
+        };
+        (keys, if own.skew > 0.0 { own.skew } else { self.skew })
     }
 }
 

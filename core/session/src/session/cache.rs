@@ -112,10 +112,11 @@ impl RunResult {
 /// Lists each check that an SLO requires although the scenario lacks its mechanism, so that the page has its name.
 fn add_inapplicable_verdicts(summary: &mut Summary) {
     for slo in &summary.objectives {
-        let check = evaluation::verdicts().find(|check| check.id == slo.want);
+        let check = evaluation::verdicts()
+            .find(|check| netsplit_base::internal::names_verdict(&slo.want, check.id));
         if let Some(check) = check.filter(|check| summary.verdict(check.id).is_none()) {
             summary.verdicts.push(Verdict {
-                id: slo.want.clone(),
+                id: check.id.to_owned(),
                 name: check.name.to_owned(),
                 holds: slo.holds,
                 says: slo.says.clone(),

@@ -1,6 +1,6 @@
 //! The SLOs and verdicts of a run in one list, with the names that readers see.
 
-use netsplit_base::internal::slo_warnings;
+use netsplit_base::internal::{names_verdict, result_id, result_names, slo_warnings};
 use netsplit_base::summary::{Evidence, Holds, Summary};
 use netsplit_model::internal::is_accounting;
 
@@ -27,7 +27,10 @@ pub struct Check<'a> {
 pub fn checks(summary: &Summary) -> Vec<Check<'_>> {
     let mut all = Vec::new();
     for slo in &summary.objectives {
-        let verdict = summary.verdict(&slo.want);
+        let verdict = summary
+            .verdicts
+            .iter()
+            .find(|own| names_verdict(&slo.want, &own.id));
         all.push(Check {
             id: &slo.want,
             is_slo: true,
@@ -39,7 +42,10 @@ pub fn checks(summary: &Summary) -> Vec<Check<'_>> {
         });
     }
     for verdict in &summary.verdicts {
-        if all.iter().all(|slo| slo.id != verdict.id) {
+        if !all
+            .iter()
+            .any(|slo| slo.is_slo && names_verdict(slo.id, &verdict.id))
+        {
             all.push(Check {
                 id: &verdict.id,
                 is_slo: false,
@@ -62,7 +68,8 @@ pub fn checks(summary: &Summary) -> Vec<Check<'_>> {
 impl Check<'_> {
     /// The id of the metric that an SLO bounds; the id of a verdict.
     pub fn subject(&self) -> &str {
-        split(self.id).0
+        let name = split(self.id).0;
+        result_id(name, result_names().map(|(_, id)| id)).unwrap_or(name)
     }
 
     /// True if it passed without a warning. Only such a check is shown in green.
@@ -88,7 +95,10 @@ fn split(want: &str) -> (&str, &str) {
 
 fn bound_name(want: &str, summary: &Summary) -> String {
     let (id, bound) = split(want);
-    let name = summary.metric(id).map_or(id, |metric| &metric.name);
+    let known = result_id(id, summary.metrics.iter().map(|metric| metric.id.as_str()));
+    let name = summary
+        .metric(known.unwrap_or(id))
+        .map_or(id, |metric| &metric.name);
     let bound = bound.replace(">=", "\u{2265}").replace("<=", "\u{2264}");
     format!("{name} {bound}").trim_end().to_owned()
 }

@@ -39,7 +39,7 @@ pub(super) fn options(options: &Options) -> Result<(), Issue> {
     let id = &options.minimize;
     if is_better_higher(id) {
         return Err(Issue::whole(format!(
-            "cannot minimize \"{id}\", because lower values of this metric are not better; set a bound on it in `objectives` instead"
+            "cannot minimize \"{id}\", because lower values of this metric are not better; set a bound on it in `slos` instead"
         )));
     }
     if let Some(id) = options.latency.as_ref().filter(|id| is_better_higher(id)) {

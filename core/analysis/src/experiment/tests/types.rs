@@ -66,7 +66,7 @@ fn what_is_no_type_is_refused() {
     assert!(said.contains("found the unknown request type"), "{said}");
     let said = refused(fine, &json!(["never"]));
     assert!(
-        said.contains("with a `share` above 0, found none"),
+        said.contains("with a `weight` above 0, found none"),
         "{said}"
     );
     let said = refused("p99 of quik <= 1s", &json!(["quick"]));

@@ -14,6 +14,7 @@ mod syntax;
 #[cfg(test)]
 mod tests;
 
+use netsplit_model::internal::standardized;
 use netsplit_model::scenario::{Document, read_json, strict_json};
 use serde_json::Value;
 
@@ -51,9 +52,9 @@ pub fn update_source(text: &str, after: &Document) -> Result<String, Refusal> {
     Ok(format!("{}{edited}", &text[..text.len() - body.len()]))
 }
 
-/// A scenario as compact YAML, with its keys in reading order.
+/// A scenario as compact YAML, with its keys in standard terms and in reading order.
 pub fn print_source(document: &Document) -> String {
-    print_map(document.value())
+    print_map(&standardized(document.value()))
 }
 
 /// A map as compact YAML.

@@ -82,7 +82,7 @@ declare! {
         to: Vec<String>, @fixed;
         /// Whether the topic is a partitioned log, which keeps each key's events in order, or an unordered queue.
         delivery: Delivery = Delivery::Log, @fixed;
-        /// Number of partitions, if the topic is a partitioned log. For a queue topic, `parallel` is the maximum number of unacknowledged messages per
+        /// Number of partitions, if the topic is a partitioned log. For a queue topic, `partitions` is the maximum number of unacknowledged messages per
         /// subscriber.
         parallel: u32 = 8, in 1.0..=10_000.0, @fixed;
         /// Delivery guarantee: whether an event is acknowledged before or after it is processed.

@@ -390,7 +390,7 @@ fn check_group(site: Site<'_>, topic: &Topic, path: &Path, issues: &mut Issues) 
         let route = format!("{}->{name}", site.name);
         if site.scenario.calls.get(&route).is_some_and(chooses) {
             let path = Path::root().child("calls").child(&route);
-            let problem = "`dns`, `hedge`, `eject`, `health_check`, `discovery` and `retry` are not supported on a call to a consumer group, because the broker redelivers each event to its partition's owner; remove them";
+            let problem = "`dns`, `hedge`, `outlier_detection`, `health_check`, `discovery` and `retry` are not supported on a call to a consumer group, because the broker redelivers each event to its partition's owner; remove them";
             issues.add(&path, problem);
         }
     }

@@ -27,6 +27,8 @@ pub(super) struct CacheDriver {
     /// Timers and draws so far.
     settings_so_far: u32,
     draws: u64,
+    /// True until a crash or a flush. With a stated hit ratio, a key without an entry then still has its initial value.
+    is_intact: bool,
 }
 
 /// A write that the store does not have yet.
@@ -55,6 +57,7 @@ impl CacheDriver {
             timers: SortedMap::new(),
             settings_so_far: 0,
             draws: 0,
+            is_intact: false,
         }
     }
 
@@ -86,9 +89,13 @@ impl CacheDriver {
     fn recall(&mut self, task: TaskId, key: u32, run: &mut dyn Runtime) {
         let luck = self.luck(run);
         let unsaved = self.unsaved.get(&key).map(|own| own.request.written());
-        let found = match unsaved {
-            Some(value) => Lookup::Hit(value),
-            None => self.cache.look_up(run.local_now(), key, luck, task),
+        let found = match (unsaved, self.settings.hit_ratio) {
+            (Some(value), _) => Lookup::Hit(value),
+            (None, Some(ratio)) if luck >= ratio => Lookup::Load,
+            (None, ratio) => match self.cache.look_up(run.local_now(), key, luck, task) {
+                Lookup::Load if ratio.is_some() && self.is_intact => Lookup::Hit(0),
+                found => found,
+            },
         };
         let hit = matches!(found, Lookup::Hit(_));
         run.observe(Observed::Lookup { hit });
@@ -111,8 +118,15 @@ impl CacheDriver {
         }
     }
 
-    fn drop(&mut self, key: u32, run: &mut dyn Runtime) {
-        let waiting = self.cache.drop(key);
+    /// Invalidates an entry. A stated hit ratio already includes the misses after writes, so the entry then gets the new value.
+    fn drop(&mut self, request: &Request, run: &mut dyn Runtime) {
+        let key = request.key;
+        let waiting = match self.settings.hit_ratio {
+            Some(_) => self
+                .cache
+                .replace(run.local_now(), key, written_by(request.request), 0.0),
+            None => self.cache.drop(key),
+        };
         self.recall_all(key, waiting, run);
     }
 
@@ -154,6 +168,7 @@ impl CacheDriver {
 
 impl Driver for CacheDriver {
     fn recover(&mut self, life: u32, run: &mut dyn Runtime) {
+        self.is_intact = life == 0;
         if life == 0 {
             self.preload(run);
         }
@@ -166,7 +181,7 @@ impl Driver for CacheDriver {
             (Verb::Write | Verb::CompareAndSet | Verb::Event, delay) => {
                 match delay {
                     Some(delay) => self.write_behind(request, delay, run),
-                    None if request.payload() == Payload::Invalidate => self.drop(request.key, run),
+                    None if request.payload() == Payload::Invalidate => self.drop(request, run),
                     None => self.keep(request, run),
                 }
                 run.reply(task, Outcome::Success, 0);
@@ -179,7 +194,7 @@ impl Driver for CacheDriver {
         match deed {
             Deed::Recall => return self.recall(task, request.key, run),
             Deed::Keep => self.keep(request, run),
-            Deed::Drop => self.drop(request.key, run),
+            Deed::Drop => self.drop(request, run),
         }
         run.reply(task, Outcome::Success, 0);
         self.report(run);
@@ -211,6 +226,7 @@ impl Driver for CacheDriver {
     }
 
     fn flush(&mut self) {
+        self.is_intact = false;
         self.cache.flush();
     }
 

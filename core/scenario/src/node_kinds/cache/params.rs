@@ -39,8 +39,8 @@ node! {
         coalesce: bool = false;
         /// Cache lease: how long coalesced requests wait for one request to load a missing value before another request takes over the load.
         lease: Span = Span::from_millis(1_000), in 0.000_1..=3600.0;
-        /// Early refresh: how early a popular value is reloaded before it expires (beta in the XFetch algorithm). A higher `eagerness`
-        /// refreshes cache entries earlier. An `eagerness` of 0 disables early refresh; a typical value is 1.
+        /// Early refresh: how early a popular value is reloaded before it expires (beta in the XFetch algorithm). A higher `early_refresh`
+        /// refreshes cache entries earlier. An `early_refresh` of 0 disables early refresh; a typical value is 1.
         eagerness: f64 = 0.0, in 0.0..=100.0;
         /// Service time of a cache lookup or write.
         work: Distribution = Distribution::Constant(Span(200_000));

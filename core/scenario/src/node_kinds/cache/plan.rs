@@ -14,6 +14,11 @@ use netsplit_machines::traffic::CacheSettings;
 use super::driver::CacheDriver;
 use super::params::{Cache, WriteMode};
 use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site};
+use crate::scenario::defaults;
+use crate::scenario::extension::NodeKeys;
+
+/// The most keys that workloads can access: the largest `first` plus the largest `keys`.
+const MAX_KEYS: u32 = 2_000_000;
 
 /// The resolved settings of a cache.
 #[derive(Clone, PartialEq, Debug)]
@@ -23,6 +28,8 @@ pub struct Settings {
     pub delay: Option<Span>,
     /// The keys that the instances start with, see `Cache::warm_keys`.
     pub warm: Arc<[Vec<u32>]>,
+    /// The probability of a hit, if the scenario states it. Entries then never expire, and only supply the values.
+    pub hit_ratio: Option<f64>,
 }
 
 /// The settings of a node's cache, if the node is a cache.
@@ -37,16 +44,26 @@ impl Cache {
 
     fn machine(&self, resolver: &mut Resolver<'_>) -> Settings {
         let warm = resolver.tables.warm_keys.entry(resolver.node);
-        let warm = warm.or_insert_with(|| self.warm_keys(resolver.site).into());
+        let hit_ratio = NodeKeys::of(resolver.scenario, resolver.name)
+            .cache
+            .hit_ratio;
+        let unlimited = hit_ratio.map(|_| Self {
+            capacity: MAX_KEYS,
+            ttl: None,
+            ..defaults()
+        });
+        let own = unlimited.as_ref().unwrap_or(self);
+        let warm = warm.or_insert_with(|| own.warm_keys(resolver.site).into());
         Settings {
             cache: CacheSettings {
-                capacity: self.capacity,
-                ttl: self.ttl,
-                jitter: self.jitter.0,
-                coalesce: self.coalesce,
-                lease: self.lease,
-                eagerness: self.eagerness,
+                capacity: own.capacity,
+                ttl: own.ttl,
+                jitter: own.jitter.0,
+                coalesce: own.coalesce,
+                lease: own.lease,
+                eagerness: own.eagerness,
             },
+            hit_ratio: hit_ratio.map(|ratio| ratio.0),
             delay: self.writes_behind().then_some(self.delay),
             warm: Arc::clone(warm),
         }

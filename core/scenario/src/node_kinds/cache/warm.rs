@@ -48,7 +48,10 @@ fn key_ranges(site: Site<'_>) -> Vec<Range<u32>> {
         let mix = workload.mix();
         let types = mix.requests.iter();
         let types = types.filter_map(|name| site.scenario.requests.get(name));
-        let keys = types.map(|one| one.keys).max().unwrap_or(mix.keys);
+        let keys = types
+            .map(|one| mix.keys_of(one).0)
+            .max()
+            .unwrap_or(mix.keys);
         ranges.push(mix.first..mix.first + keys);
     }
     sort::by_key(&mut ranges, |range| Reverse(range.len()));

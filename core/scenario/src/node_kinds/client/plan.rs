@@ -94,7 +94,7 @@ fn check_types(sent: &[String], site: Site<'_>, path: &Path, issues: &mut Issues
     if !sent.is_empty() && shares.map(|one| one.share).sum::<f64>() == 0.0 {
         issues.add(
             &path,
-            "expected at least one request type with a `share` above 0, found none",
+            "expected at least one request type with a `weight` above 0, found none",
         );
     }
 }
@@ -114,11 +114,12 @@ fn mix(mix: &Mix, resolver: &mut Resolver<'_>) -> Result<MixSettings, String> {
     let mut settings = Vec::new();
     for (name, one) in sent() {
         up_to += one.share / all;
+        let (keys, skew) = mix.keys_of(one);
         settings.push(TypeSettings {
             kind: resolver.kind_of(name),
             up_to,
             verb: verb(one.does),
-            keys: resolver.keys(one.keys, one.skew)?,
+            keys: resolver.keys(keys, skew)?,
         });
     }
     Ok(MixSettings::Types(settings))

@@ -103,41 +103,6 @@ impl Database {
         settings.machine = Some(Arc::new(own));
         Ok(settings)
     }
-
-    /// Settings that only transactions use.
-    fn unused_settings(&self, path: &Path) -> Vec<Notice> {
-        if !self.transactions.is_empty() {
-            return Vec::new();
-        }
-        let usual: Self = defaults();
-        let fields = [
-            ("values", self.values != usual.values),
-            ("rows", self.rows != usual.rows),
-            ("isolation", self.isolation != usual.isolation),
-            (
-                "deadlock_timeout",
-                self.deadlock_timeout != usual.deadlock_timeout,
-            ),
-            ("rules", self.rules != usual.rules),
-            ("at_rest", self.at_rest != usual.at_rest),
-            ("fencing", self.fencing),
-            ("statement", self.statement != usual.statement),
-        ];
-        let notice = |(field, _): &(&str, bool)| {
-            let problem =
-                format!("`{field}` has no effect, because the database has no transactions");
-            Notice::new(
-                &path.child(field),
-                problem,
-                "declare `transactions`, or remove this setting",
-            )
-        };
-        fields
-            .iter()
-            .filter(|(_, is_set)| *is_set)
-            .map(notice)
-            .collect()
-    }
 }
 
 impl NodeKind for Database {
@@ -224,9 +189,7 @@ impl NodeKind for Database {
     }
 
     fn notices(&self, site: Site<'_>, path: &Path) -> Vec<Notice> {
-        let mut notices = self.store().notices(site, path);
-        notices.extend(self.unused_settings(path));
-        notices
+        self.store().notices(site, path)
     }
 
     fn weaknesses(&self) -> Vec<Weakness> {

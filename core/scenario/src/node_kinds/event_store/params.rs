@@ -12,7 +12,7 @@ node! {
     /// only if the entity has the expected version.
     pub struct EventStore {
         /// Number of events between snapshots of the event store. A snapshot holds the current state of every entity in the event
-        /// store. If `snapshots` is omitted, the event store writes no snapshots.
+        /// store. If `snapshot_interval` is omitted, the event store writes no snapshots.
         snapshots: Option<u32> = None, in 1.0..=1e6;
         /// Time that the event store takes to write or load one entity's state in a snapshot. The event store appends no events while it writes a
         /// snapshot.

@@ -14,9 +14,9 @@ node! {
         states: Vec<String> = Vec::new(), @fixed;
         /// The state transitions of an order, each triggered by an event.
         transitions: Vec<Transition> = Vec::new(), @fixed;
-        /// The topic whose events make the ledger reserve stock or funds. Setting `takes` defines a simple state machine for orders, so `states` and `transitions` are not needed.
+        /// The topic whose events make the ledger reserve stock or funds. Setting `reserve_on` defines a simple state machine for orders, so `states` and `transitions` are not needed.
         takes: Option<String> = None, @fixed;
-        /// A topic that confirms orders, such as payment approvals. The ledger reserves stock or funds only after it has received both the order's event (`takes`) and its confirmation. The ledger waits for the confirmation event only in state machine mode (`rule: state`).
+        /// A topic that confirms orders, such as payment approvals. The ledger reserves stock or funds only after it has received both the order's event (`reserve_on`) and its confirmation. The ledger waits for the confirmation event only in state machine mode (`rule: state`).
         confirms: Option<String> = None, @fixed;
         /// The topics whose events make the ledger release an order's reserved stock or funds.
         returns: Vec<String> = Vec::new(), @fixed;

@@ -73,12 +73,12 @@ impl Ledger {
     fn check_orders(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
         let declares = !self.states.is_empty() || !self.transitions.is_empty();
         if declares && self.usual().next().is_some() {
-            let problem = "expected either a state machine (`states`, `transitions`) or its shorthand (`takes`, `confirms`, `returns`), found both; keep one of the two forms";
+            let problem = "expected either a state machine (`states`, `transitions`) or its shorthand (`reserve_on`, `confirm_on`, `release_on`), found both; keep one of the two forms";
             issues.add(path, problem);
         } else if declares {
             self.check_states(site, path, issues);
         } else if self.takes.is_none() {
-            let problem = "expected the ledger to define either `takes` or both `states` and `transitions`, found neither";
+            let problem = "expected the ledger to define either `reserve_on` or both `states` and `transitions`, found neither";
             issues.add(path, problem);
         }
         for (topic, _) in self.usual() {

@@ -3,19 +3,18 @@
 use std::any::Any;
 use std::sync::Arc;
 
-use netsplit_base::params::{Issues, Path};
+use netsplit_base::params::Issues;
 use netsplit_base::time::Span;
 use netsplit_engine::driver::replicated_log;
 use netsplit_engine::driver::{Driver, MachineSettings};
 use netsplit_engine::packet::Request;
 use netsplit_engine::payload::Payload;
-use netsplit_engine::plan::{NodeSettings, Notice, Op, Program, Traits};
+use netsplit_engine::plan::{NodeSettings, Op, Program, Traits};
 use netsplit_engine::vocabulary::MessageKind;
 
 use super::driver::LocksDriver;
 use super::params::Locks;
-use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site};
-use crate::scenario::defaults;
+use crate::node_kinds::contract::{Hosting, NodeKind, Resolver};
 
 /// The resolved settings of a lock service.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -51,15 +50,6 @@ impl NodeKind for Locks {
 
     fn peer_messages(&self) -> &'static [MessageKind] {
         replicated_log::MESSAGES
-    }
-
-    fn notices(&self, _: Site<'_>, path: &Path) -> Vec<Notice> {
-        if self.replicas > 1 || self.fsync == defaults::<Self>().fsync {
-            return Vec::new();
-        }
-        let problem = "a single instance keeps its locks in memory, so `fsync` has no effect";
-        let fix = "set `replicas` to 3, or remove `fsync`";
-        vec![Notice::new(&path.child("fsync"), problem.to_owned(), fix)]
     }
 
     fn settings(&self, _: &mut Resolver<'_>) -> Result<NodeSettings, Issues> {

@@ -138,7 +138,7 @@ impl Router {
         let replicas = self.replicas;
         if replicas > 1 && !self.pairs.is_empty() {
             let problem = format!(
-                "expected 1 router replica, found {replicas}; cross-shard transactions (`pairs`) need a single router to lock both keys"
+                "expected 1 router replica, found {replicas}; `cross_shard_transactions` need a single router to lock both keys"
             );
             issues.add(&path.child("replicas"), problem);
         }
@@ -232,7 +232,7 @@ impl Router {
         if most == 0 {
             issues.add(
                 &path.child("keys"),
-                "expected at least 2 keys for cross-shard transactions (`pairs`), found 1",
+                "expected at least 2 keys for `cross_shard_transactions`, found 1",
             );
         } else if let Some(found) = self.distance.filter(|found| *found > most) {
             let problem = format!(
@@ -249,7 +249,7 @@ impl Router {
                 .is_some_and(|traits| traits.cannot_compare.is_some())
             {
                 let problem = format!(
-                    "expected a store that supports compare-and-set, which cross-shard transactions (`pairs`) need, found {}; use mode `single` or `raft`",
+                    "expected a store that supports compare-and-set, which `cross_shard_transactions` need, found {}; use mode `single` or `raft`",
                     shorten(name)
                 );
                 issues.add(&path.child(&place.to_string()), problem);

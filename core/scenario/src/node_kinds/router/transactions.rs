@@ -35,7 +35,7 @@ impl Router {
             }
         }
         if !self.pairs.is_empty() {
-            let problem = "expected no `pairs` on a router that forwards database transactions, found some; for cross-shard transactions, use an orchestrator with two-phase commit";
+            let problem = "expected no `cross_shard_transactions` on a router that forwards database transactions, found some; for cross-shard transactions, use an orchestrator with two-phase commit";
             issues.add(&path.child("pairs"), problem);
         }
         let prefix = format!("nodes.{}.", site.name);

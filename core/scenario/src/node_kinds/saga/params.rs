@@ -36,7 +36,7 @@ node! {
         compensations: Option<u32> = None, in 1.0..=1000.0;
         /// How long the orchestrator waits for the response to its first attempt at a transaction step. The step timeout doubles with each retry, and jitter lengthens each timeout by up to 50 %. A `timeout` or `deadline` on the orchestrator's call overrides the step timeout.
         timeout: Span = Span::from_millis(1_000), in 0.001..=3600.0;
-        /// Upper limit on the timeout for one attempt at a transaction step. The step timeout doubles with each retry (exponential backoff) until it reaches `longest`.
+        /// Upper limit on the timeout for one attempt at a transaction step. The step timeout doubles with each retry (exponential backoff) until it reaches `max_timeout`.
         longest: Span = Span::from_millis(30_000), in 0.001..=3600.0;
         /// Saga deadline: the time after which the orchestrator rolls back an unfinished saga by compensation. By default, a saga has
         /// no deadline.

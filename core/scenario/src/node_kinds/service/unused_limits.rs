@@ -26,11 +26,7 @@ pub(super) fn notices(service: &Service, site: Site<'_>, path: &Path) -> Vec<Not
 }
 
 fn quota(cpu: &Cpu, path: &Path) -> Option<Notice> {
-    let Some(limit) = cpu.limit else {
-        let problem = "`period` has no effect without `limit`".to_owned();
-        let notice = Notice::new(&path.child("period"), problem, "set `limit`");
-        return (cpu.period != defaults::<Cpu>().period).then_some(notice);
-    };
+    let limit = cpu.limit?;
     let cores = cpu.cores.filter(|&cores| limit > f64::from(cores))?;
     let problem = format!("the limit ({limit}) exceeds `cores` ({cores}), so it never throttles");
     let fix = "lower `limit`, or raise `cores`";
@@ -63,11 +59,11 @@ fn backoff(service: &Service, path: &Path) -> Option<Notice> {
         back_off, longest, ..
     } = service.startup.as_ref()?;
     let problem = format!(
-        "the maximum restart backoff (`longest`, {longest}) is below the initial backoff ({back_off}), so the initial backoff never applies"
+        "the maximum restart backoff (`max_backoff`, {longest}) is below the initial backoff ({back_off}), so the initial backoff never applies"
     );
     let (path, fix) = (
         path.child("startup").child("back_off"),
-        "lower `back_off`, or raise `longest`",
+        "lower `backoff`, or raise `max_backoff`",
     );
     let is_set = *back_off != defaults::<Startup>().back_off;
     (is_set && longest < back_off).then(|| Notice::new(&path, problem, fix))

@@ -9,9 +9,8 @@ use netsplit_engine::vocabulary::MessageKind;
 
 use super::params::Store;
 use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site, Weakness, slots};
-use crate::scenario::{Replication, defaults};
+use crate::scenario::Replication;
 use crate::stores::leader_follower::params::Acknowledge;
-use crate::stores::raft::params::{Raft, Reads};
 use crate::stores::{self, ReplicaWork, with_min_in_sync};
 
 /// The program of a job. It is empty if the job takes no time.
@@ -48,22 +47,6 @@ impl Store {
             }
         }
         handlers
-    }
-
-    fn unused_drift_bound(&self, path: &Path) -> Option<Notice> {
-        let Replication::Raft(raft) = &self.replication else {
-            return None;
-        };
-        let is_set = (raft.drift_bound - defaults::<Raft>().drift_bound).abs() > f64::EPSILON;
-        (is_set && !matches!(raft.reads, Reads::Lease)).then(|| {
-            let problem = "`drift_bound` has no effect without lease reads".to_owned();
-            let path = path.child("replication").child("drift_bound");
-            Notice::new(
-                &path,
-                problem,
-                "set `reads` to lease, or remove `drift_bound`",
-            )
-        })
     }
 
     fn missing_follower(&self, path: &Path) -> Option<Notice> {
@@ -152,7 +135,6 @@ impl NodeKind for Store {
             .map(notice)
             .into_iter()
             .chain(self.unused_apply(path))
-            .chain(self.unused_drift_bound(path))
             .chain(self.missing_follower(path))
             .collect()
     }

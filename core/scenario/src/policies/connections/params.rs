@@ -34,7 +34,7 @@ declare! {
         /// Keeps a separate connection pool for each instance of the callee, so that load is balanced per request instead of per
         /// connection. Calls to a replicated store, a consumer group or any other node with a leader use one pool per instance, unless they
         /// find the leader through `dns`.
-        /// Calls that use consistent hashing, or that set `reconnect`, `backups`, `bulkhead.instance_permits` or `eject.half_open`, always have one connection pool per callee instance. If `retry.host` sends retries to the same instance or to an untried instance, the caller always keeps one connection pool per instance.
+        /// Calls that use consistent hashing, or that set `reconnect`, `backups`, `bulkhead.instance_permits` or `outlier_detection.half_open`, always have one connection pool per callee instance. If `retry.host` sends retries to the same instance or to an untried instance, the caller always keeps one connection pool per instance.
         per_instance: bool = false, @fixed;
     }
 }

@@ -5,6 +5,8 @@
 
 mod paths;
 mod schema;
+mod shorthands;
+pub(crate) mod standard;
 #[doc(hidden)]
 pub(crate) mod table;
 
@@ -15,7 +17,7 @@ use super::document::step;
 use super::pattern::{Pattern, admits, each_value};
 pub(super) use paths::{normalize_paths, normalize_targets};
 pub(super) use schema::{annotate, expand};
-use table::{KEYS, Key, LISTS, OPTIONS, SINGLE};
+use table::{KEYS, Key, OPTIONS};
 
 /// Resolves `key` to its canonical spelling if it is an alias, and otherwise returns it unchanged. `parent` is the canonical path of
 /// the object that contains the key.
@@ -184,22 +186,7 @@ impl<'a> Context<'a> {
                 }),
             }
         }
-        for pattern in LISTS {
-            each(value, pattern, &mut |names| {
-                // Settings may give a list as text, with commas or as JSON.
-                if names
-                    .as_str()
-                    .is_some_and(|text| !text.is_empty() && !text.contains([',', '[']))
-                {
-                    *names = Value::Array(vec![names.take()]);
-                }
-            });
-        }
-        each(value, SINGLE, &mut |name| {
-            if let Some([only]) = name.as_array().map(Vec::as_slice) {
-                *name = only.clone();
-            }
-        });
+        self.shorthands(&path, value);
     }
 }
 

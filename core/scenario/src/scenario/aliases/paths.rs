@@ -51,6 +51,14 @@ pub(in crate::scenario) fn normalize_targets(scenario: &Value, item: &mut Value)
     }
 }
 
+/// The value of a setting, if it is itself a path: that of a `set` fault.
+pub(super) fn fault_target<'a>(path: &str, value: &'a mut Value) -> Option<&'a mut String> {
+    match (&path.split('.').collect::<Vec<_>>()[..], value) {
+        (["faults", _, "path"], Value::String(target)) => Some(target),
+        _ => None,
+    }
+}
+
 fn path_map(scenario: &Value, section: &str, map: &mut Value, issues: &mut Issues) {
     let Value::Object(entries) = &*map else {
         return;
@@ -69,6 +77,9 @@ fn path_map(scenario: &Value, section: &str, map: &mut Value, issues: &mut Issue
         } else if is_path {
             path = context.path(name);
             context.value(&path, &mut value);
+            if let Some(target) = fault_target(&path, &mut value) {
+                *target = context.path(target);
+            }
         }
         if path != *name && (entries.contains_key(&path) || normalized.contains_key(&path)) {
             issues.add(

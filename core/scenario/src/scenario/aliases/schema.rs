@@ -12,7 +12,9 @@ const SPELLINGS: &str = "spellings";
 pub(in crate::scenario) fn annotate(schema: &mut Value) {
     for (owner, keys) in KEYS {
         each_schema(schema, owner, &mut |object| {
-            for key in *keys {
+            // A try may also be a plain string.
+            let is_object = object["properties"].is_object();
+            for key in keys.iter().filter(|_| is_object) {
                 let mut all = [key.aliases, &[key.canonical]].concat();
                 all.rotate_right(usize::from(key.preferred == key.canonical));
                 object["properties"][key.canonical][SPELLINGS] = all.into();
@@ -47,6 +49,11 @@ fn option_spellings(key: &str, word: &str) -> Vec<String> {
 
 /// Turns an annotated schema into a standard one that accepts every spelling.
 pub(in crate::scenario) fn expand(schema: &mut Value) {
+    for (pattern, shorthand) in [(["objectives", "*"], "string"), (["calls", "*"], "null")] {
+        each_schema(schema, &pattern, &mut |own| {
+            own["type"] = json!(["object", shorthand]);
+        });
+    }
     expand_spellings(schema);
     // Each alias of a zone has the type that its number suggests.
     for list in LISTS {
@@ -71,6 +78,16 @@ fn expand_spellings(schema: &mut Value) {
         Value::Array(items) => items.iter_mut().for_each(expand_spellings),
         Value::Object(map) => map.values_mut().for_each(expand_spellings),
         _ => return,
+    }
+    // A quantity needs no unit if it is zero, or a rate per second.
+    if let Some(example) = schema["examples"][0]
+        .as_str()
+        .filter(|_| schema["type"] == "string" && schema["pattern"].is_null())
+    {
+        if !example.ends_with("/s") {
+            schema["maximum"] = 0.into();
+        }
+        (schema["type"], schema["minimum"]) = (json!(["string", "number"]), 0.into());
     }
     if let Some(Value::Array(variants)) = schema.get_mut("oneOf") {
         let aliases: Vec<_> = variants.iter_mut().flat_map(variant_aliases).collect();
@@ -106,6 +123,17 @@ fn variant_aliases(variant: &mut Value) -> Vec<Value> {
 fn add_key_aliases(object: &mut Value, key: &str) {
     let spellings = take_spellings(&mut object["properties"][key]);
     let own = object["properties"][key].clone();
+    if let Some(Value::Array(required)) = object.get_mut("required")
+        && let Some(index) = required.iter().position(|own| own == key)
+    {
+        required.remove(index);
+        let any: Value = spellings
+            .iter()
+            .map(|own| json!({ "required": [own] }))
+            .collect();
+        // No object has two such keys.
+        object["allOf"] = json!([{ "anyOf": any }]);
+    }
     for (index, spelling) in spellings.iter().enumerate() {
         let copy = &mut object["properties"][spelling];
         copy.clone_from(&own);

@@ -37,9 +37,11 @@ pub static KEYS: &[(Pattern, &[Key])] = &[
         also("loss", &["packet_loss"]),
         also("errors", &["error_rate"]),
     ]),
-    (&["network"], &[also("loss", &["packet_loss"])]),
+    (&["network"], &[also("loss", &["packet_loss"]), also("zones", &["inter_zone"]), renamed("wide", &["inter_region"])]),
     (&["network", "links", "*"], &[also("loss", &["packet_loss"])]),
-    (&["requests", "*"], &[renamed("share", &["weight"])]),
+    (&["requests", "*"], &[renamed("share", &["weight"]), renamed("does", &["operation"])]),
+    (&["workload", "*", "mix"], &[also("reads", &["read_ratio"])]),
+    (&["workload", "*", "ramp"], &[renamed("over", &["duration"])]),
     (&["workload", "*", "loop=closed"], &[renamed("think", &["think_time"])]),
     (&["workload", "*", "spike"], &[renamed("lasts", &["duration"])]),
     (&["calls", "*"], &[
@@ -52,17 +54,28 @@ pub static KEYS: &[(Pattern, &[Key])] = &[
         also("hedge", &["hedging"]),
         renamed("propagate", &["deadline_propagation"]),
     ]),
-    (&["calls", "*", "breaker"], &[renamed("longest", &["max_duration"])]),
+    (&["calls", "*", "breaker"], &[
+        renamed("longest", &["max_duration"]),
+        renamed("open", &["open_duration", "reset_timeout"]),
+        also("failures", &["failure_threshold"]),
+    ]),
+    (&["calls", "*", "reconnect"], &[renamed("cap", &["max_backoff"]), also("base", &["initial_backoff"])]),
     (&["calls", "*", "connections"], &[
         renamed("least", &["min"]),
         also("size", &["max"]),
+        renamed("pause", &["reconnect_delay"]),
     ]),
     (&["calls", "*", "eject"], &[
         renamed("most", &["max"]),
         renamed("lasts", &["duration"]),
         renamed("longest", &["max_duration"]),
     ]),
-    (&["calls", "*", "retry"], &[also("attempts", &["max_attempts"])]),
+    (&["calls", "*", "retry"], &[
+        also("attempts", &["max_attempts"]),
+        renamed("cap", &["max_backoff", "max_delay"]),
+        also("base", &["initial_backoff", "base_delay"]),
+        also("factor", &["multiplier"]),
+    ]),
     (&["calls", "*", "retry", "active"], &[renamed("share", &["ratio", "percentage"])]),
     (&["calls", "*", "retry", "tokens"], &[renamed("most", &["max"])]),
     (&["nodes", "*", "kind=!client|balancer|router|participant"], &[
@@ -84,10 +97,27 @@ pub static KEYS: &[(Pattern, &[Key])] = &[
     (&["nodes", "*", "kind=cache"], &[
         renamed("eagerness", &["early_refresh"]),
         also("coalesce", &["request_coalescing"]),
+        also("write", &["write_policy"]),
+        also("capacity", &["size", "max_entries"]),
+        also("hit_ratio", &["hit_rate"]),
     ]),
-    (&["nodes", "*", "kind=database"], &[renamed("rules", &["invariants"])]),
+    (&["nodes", "*", "kind=database"], &[renamed("rules", &["invariants"]), renamed("at_rest", &["final_invariants"])]),
+    (&["nodes", "*", "kind=broker|projection"], &[renamed("keeps", &["storage"])]),
+    (&["nodes", "*", "kind=ledger"], &[
+        renamed("takes", &["reserve_on"]),
+        renamed("confirms", &["confirm_on"]),
+        renamed("returns", &["release_on"]),
+        renamed("tells", &["publishes"]),
+    ]),
+    (&["nodes", "*", "transitions", "*"], &[renamed("does", &["action"])]),
+    (&["nodes", "*", "kind=event-store"], &[renamed("snapshots", &["snapshot_interval"]), renamed("trusts", &["snapshot_policy"])]),
+    (&["nodes", "*", "kind=cluster"], &[renamed("together", &["aligned_timers"])]),
+    (&["nodes", "*", "detector", "by=phi"], &[renamed("least_deviation", &["min_deviation"])]),
+    (&["nodes", "*", "detector", "by=swim"], &[renamed("in_turn", &["round_robin"])]),
     (&["nodes", "*", "kind=orchestrator"], &[
         renamed("longest", &["max_timeout"]),
+        renamed("at_once", &["parallel_steps"]),
+        renamed("compensations", &["max_compensation_attempts"]),
         also("attempts", &["max_attempts"]),
     ]),
     (&["nodes", "*", "autoscale"], &[also("min", &["min_replicas"]), also("max", &["max_replicas"])]),
@@ -96,22 +126,29 @@ pub static KEYS: &[(Pattern, &[Key])] = &[
     (&["nodes", "*", "startup"], &[
         renamed("longest", &["max_backoff"]),
         renamed("back_off", &["backoff"]),
+        renamed("takes", &["boot_time"]),
     ]),
-    (&["nodes", "*", "idempotency"], &[renamed("lasts", &["duration", "ttl"])]),
+    (&["nodes", "*", "idempotency"], &[renamed("lasts", &["duration", "ttl"]), renamed("answers", &["store_responses"])]),
     (&["nodes", "*", "outbox"], &[renamed("capture", &["cdc", "change_data_capture"])]),
     (&["nodes", "*", "replicated"], &[
         renamed("minimum", &["min_in_sync_replicas", "min_insync_replicas", "min_isr"]),
+        also("replicas", &["replication_factor"]),
+        also("acknowledge", &["acks"]),
         also("zones", &["zone"]),
     ]),
     (&["nodes", "*", "topics", "*"], &[
         renamed("parallel", &["partitions"]),
         renamed("group", &["consumer_group"]),
         renamed("deliveries", &["max_deliveries"]),
+        renamed("pause", &["redelivery_delay"]),
     ]),
-    (&["nodes", "*", "replication", "idempotency"], &[renamed("lasts", &["duration", "ttl"])]),
+    (&["nodes", "*", "replication", "idempotency"], &[renamed("lasts", &["duration", "ttl"]), renamed("answers", &["store_responses"])]),
     (&["nodes", "*", "replication", "mode=quorum"], &[
         renamed("patience", &["replica_timeout"]),
         renamed("handoff", &["hinted_handoff"]),
+        also("replicas", &["replication_factor"]),
+        also("read", &["read_quorum"]),
+        also("write", &["write_quorum"]),
     ]),
     (&["nodes", "*", "replication", "mode=multi-leader"], &[renamed("exchange", &["anti_entropy"])]),
     (&["faults", "*", "fault=!restart|rollout|flush|set"], &[renamed("lasts", &["duration"])]),
@@ -120,8 +157,11 @@ pub static KEYS: &[(Pattern, &[Key])] = &[
         renamed("serve", &["min_available"]),
         also("errors", &["error_rate"]),
     ]),
-    (&["claims", "*"], &[renamed("share", &["ratio", "percentage"])]),
-    (&["story", "cues", "*"], &[renamed("lasts", &["duration"])]),
+    (&["faults", "*", "fault=chaos"], &[renamed("each", &["mean_duration"])]),
+    (&["claims", "*"], &[renamed("share", &["ratio", "percentage"]), renamed("says", &["text"])]),
+    (&["story", "cues", "*"], &[renamed("lasts", &["duration"]), renamed("says", &["text"])]),
+    (&["story", "tries", "*"], &[renamed("says", &["text"])]),
+    (&["story", "table", "rows", "*"], &[renamed("says", &["reported"])]),
 ];
 
 /// The options that may be written with hyphens or as one of their `OPTION_TERMS`: the object, its key and the canonical words.
@@ -153,6 +193,17 @@ pub(super) static LISTS: &[Pattern] = &[
 
 /// The name that may be written as a list of one.
 pub(super) static SINGLE: Pattern = &["nodes", "*", "kind=client", "zone"];
+
+/// The optional limits and intervals for which zero means none, as it does in most products.
+#[rustfmt::skip]
+pub(super) static ZERO_IS_NONE: &[(Pattern, &[&str])] = &[
+    (&["calls", "*"], &["timeout", "deadline"]),
+    (&["calls", "*", "connections"], &["lifetime"]),
+    (&["network"], &["bandwidth"]),
+    (&["nodes", "*", "kind=event-store"], &["snapshots"]),
+    (&["nodes", "*", "replication", "mode=quorum"], &["anti_entropy"]),
+    (&["nodes", "*", "replication", "mode=raft"], &["snapshot_after"]),
+];
 
 /// The maps whose keys are paths.
 pub(super) static PATH_MAPS: &[Pattern] = &[

@@ -11,6 +11,8 @@ groups! {
     pub struct NodeKeys in ["nodes", "*"] {
         /// The keys of leader-follower `replication`.
         followers: FollowerOptions = ["kind=store|database", "replication", "mode=leader-follower"];
+        /// The keys of a cache.
+        cache: StatedHitRatio = ["kind=cache"];
         /// The keys of a service.
         endpoints: EndpointRemoval = ["kind=service"];
         /// The keys of `autoscale`.
@@ -33,6 +35,16 @@ declare! {
         /// Whether a replica whose process has exited is removed from load balancing even without a readiness probe, as a pod is
         /// removed from its Kubernetes Service.
         remove_exited: bool = false, @fixed;
+    }
+}
+
+declare! {
+    /// A cache that is described by its hit ratio.
+    pub struct StatedHitRatio {
+        /// The probability that a lookup hits, in place of simulating capacity, expiry and invalidation. The cache starts warm. After a
+        /// crash or a flush, a key can hit only once it has been loaded again. If omitted, the hit ratio follows from the keys,
+        /// `capacity` and `ttl`.
+        hit_ratio: Option<Share> = None, in 0.0..=1.0, @fixed;
     }
 }
 

@@ -6,7 +6,7 @@
 use serde_json::{Map, Value};
 
 use super::Group;
-use crate::scenario::pattern::admits;
+use crate::scenario::pattern::each_path;
 
 /// The path of a key in an owner.
 pub(super) fn join(owner: &str, key: &str) -> String {
@@ -28,53 +28,11 @@ pub(super) fn path(pattern: &[&str], name: &str) -> String {
 pub(super) fn all<'a>(groups: &[&'a Group], scenario: &Value) -> Vec<(&'a Group, String)> {
     let mut all = Vec::new();
     for group in groups {
-        visit(scenario, group.owner, &mut String::new(), &mut |path| {
+        each_path(scenario, group.owner, &mut String::new(), &mut |path| {
             all.push((*group, path.to_owned()));
         });
     }
     all
-}
-
-fn visit(value: &Value, pattern: &[&str], path: &mut String, found: &mut dyn FnMut(&str)) {
-    let Some((&first, rest)) = pattern.split_first() else {
-        if value.is_object() {
-            found(path);
-        }
-        return;
-    };
-    if let Some((tag, word)) = first.split_once('=') {
-        if admits(tag, word, &value[tag]) {
-            visit(value, rest, path, found);
-        }
-        return;
-    }
-    let is_deep = first == "**";
-    if is_deep {
-        visit(value, rest, path, found);
-    }
-    // A name with a dot is invalid, and its path would be ambiguous.
-    let mut descend = |key: &str, inner: &Value| {
-        if !key.contains('.') {
-            let length = path.len();
-            path.extend((length > 0).then_some('.'));
-            path.push_str(key);
-            visit(inner, if is_deep { pattern } else { rest }, path, found);
-            path.truncate(length);
-        }
-    };
-    match value {
-        Value::Object(map) if first.starts_with('*') => {
-            map.iter().for_each(|(key, inner)| descend(key, inner));
-        }
-        Value::Array(items) if first.starts_with('*') => {
-            (items.iter().enumerate())
-                .for_each(|(index, inner)| descend(&index.to_string(), inner));
-        }
-        _ => value
-            .get(first)
-            .into_iter()
-            .for_each(|inner| descend(first, inner)),
-    }
 }
 
 /// The owner at a path that [`all`] returned.

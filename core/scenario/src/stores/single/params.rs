@@ -32,7 +32,7 @@ declare! {
         durable: bool = true, @fixed;
         /// Retention: how long the store keeps an idempotency key after responding to the write.
         lasts: Span = Span::from_millis(86_400_000), in 0.001..=31_536_000.0, @fixed;
-        /// Stores the first response with the idempotency key and returns that response to retries. If responses are not stored (`answers` is false), retrying a write that has already completed returns a conflict error.
+        /// Stores the first response with the idempotency key and returns that response to retries. If responses are not stored (`store_responses` is false), retrying a write that has already completed returns a conflict error.
         answers: bool = true, @fixed;
         /// How the store handles a retry that arrives while an earlier attempt with the same idempotency key is still committing.
         overlap: Overlap = Overlap::Wait, @fixed;

@@ -116,7 +116,7 @@ pub fn diagnose(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Fa
             }
         } else {
             failure.no_cure = Some(
-                "Netsplit did not search for a fix, because this check is not an SLO; add the check to `objectives` to enable the search".to_owned(),
+                "Netsplit did not search for a fix, because this check is not an SLO; add the check to `slos` to enable the search".to_owned(),
             );
         }
         failures.push(failure);

@@ -1,0 +1,246 @@
+//! Notices of request types that are never sent, of handlers that never run, and of requests and events that run no handler.
+
+use netsplit_base::internal::SortedSet;
+use netsplit_base::params::{Path, shorten};
+use netsplit_engine::plan::Notice;
+
+use crate::node_kinds::{self, endpoints};
+use crate::scenario::needs::is_variable;
+use crate::scenario::{Deed, Document, Mix, Scenario, Step, Workload, defaults};
+
+/// All three kinds of notice. There are none if a control or a `set` fault changes the way that requests take.
+pub(super) fn notices(scenario: &Scenario) -> Vec<Notice> {
+    let mut walk = Walk {
+        scenario,
+        seen: SortedSet::new(),
+        ran: SortedSet::new(),
+        notices: Vec::new(),
+    };
+    walk.events();
+    for workload in scenario.workload.values() {
+        for (kind, operation) in traffic(scenario, workload) {
+            walk.request(workload.target(), kind, operation);
+        }
+    }
+    let endpoints = endpoints::names(scenario);
+    for name in scenario.requests.keys() {
+        if !scenario
+            .workload
+            .values()
+            .any(|own| own.mix().requests.contains(name))
+        {
+            let problem =
+                "no client sends this request type, because no workload lists it in `mix.requests`";
+            let path = Path::root().child("requests").child(name);
+            walk.notices.push(Notice::new(
+                &path,
+                problem.to_owned(),
+                "add it to a workload's `mix.requests`",
+            ));
+        } else if !endpoints.contains(name) && !node_kinds::OPERATIONS.contains(&name.as_str()) {
+            walk.idle_handlers(name);
+        }
+    }
+    let routes = [
+        "workload.*.to",
+        "workload.*.mix.requests",
+        "workload.*.mix.reads",
+        "nodes.*.handlers",
+        "nodes.*.topics.*.to",
+    ];
+    // A control of a step's value, such as its service time, changes no route.
+    let is_step_value = |path: &String| path.split('.').count() > 5;
+    let changes_routes = || {
+        let mut lab = scenario.clone();
+        lab.controls
+            .retain(|own| !own.path.as_ref().is_some_and(is_step_value));
+        is_variable(&lab, &routes)
+    };
+    if !walk.notices.is_empty() && changes_routes() {
+        return Vec::new();
+    }
+    walk.notices
+}
+
+/// The request type, if any, and the operation of each kind of request that a workload sends.
+fn traffic<'a>(scenario: &'a Scenario, workload: &'a Workload) -> Vec<(&'a str, &'static str)> {
+    let mix = workload.mix();
+    let operation = |name: &'a String| (name.as_str(), scenario.requests[name].does.word());
+    let mut all: Vec<_> = mix.requests.iter().map(operation).collect();
+    if all.is_empty() {
+        let reads = match workload {
+            Workload::Closed(own) if !own.journey.is_empty() => own.journey.contains(&Deed::Read),
+            _ => mix.reads.0 > 0.0,
+        };
+        all.extend(reads.then_some(("", "read")));
+        all.extend(workload.writes(&scenario.requests).then_some(("", "write")));
+    }
+    all
+}
+
+/// Follows requests through the call graph.
+struct Walk<'a> {
+    scenario: &'a Scenario,
+    /// The node, endpoint, request type and operation of each arrival so far.
+    seen: SortedSet<[&'a str; 4]>,
+    /// Each node with the request types that reach it.
+    ran: SortedSet<[&'a str; 2]>,
+    notices: Vec<Notice>,
+}
+
+impl<'a> Walk<'a> {
+    fn request(&mut self, target: &'a str, kind: &'a str, operation: &'a str) {
+        let mut next = vec![[target, "", kind, operation]];
+        while let Some(arrival @ [name, endpoint, _, operation]) = next.pop() {
+            let Some(node) = self
+                .scenario
+                .nodes
+                .get(name)
+                .filter(|_| self.seen.insert(arrival))
+            else {
+                continue;
+            };
+            let node = node_kinds::of(node);
+            self.ran.insert([name, kind]);
+            let Some(handlers) = node.handlers() else {
+                let traits = node.traits();
+                // Other nodes, such as an orchestrator, choose the operation themselves.
+                let operation = if traits.forwards { operation } else { "" };
+                let callees = node.callees(node_kinds::site(self.scenario, name));
+                let known = callees
+                    .iter()
+                    .filter_map(|own| self.scenario.nodes.get_key_value(own));
+                let known = known.filter(|_| node.topics().is_empty());
+                next.extend(known.map(|(callee, _)| [callee.as_str(), endpoint, kind, operation]));
+                continue;
+            };
+            let chosen = [endpoint, kind, operation, "any"]
+                .into_iter()
+                .find_map(|own| handlers.get(own));
+            if chosen.is_none() && !operation.is_empty() && !handlers.is_empty() {
+                let what = if kind.is_empty() { operation } else { kind };
+                self.unhandled(name, &format!("{} requests", shorten(what)), what);
+            }
+            let lists = handlers.values().filter(|own| {
+                operation.is_empty() || chosen.is_some_and(|chosen| std::ptr::eq(*own, chosen))
+            });
+            for step in lists.flatten().flat_map(Step::flat) {
+                let endpoint = if let Step::Endpoint(call) = step {
+                    call.endpoint.as_str()
+                } else {
+                    ""
+                };
+                next.extend(
+                    step.own_callees()
+                        .iter()
+                        .map(|callee| [callee.as_str(), endpoint, kind, operation]),
+                );
+            }
+        }
+    }
+
+    /// Reports subscribers that have no handler for a topic.
+    fn events(&mut self) {
+        let scenario = self.scenario;
+        for broker in scenario.nodes.values().map(node_kinds::of) {
+            for topic in broker.topics() {
+                for name in broker.subscribers(topic) {
+                    let handlers = scenario
+                        .nodes
+                        .get(name)
+                        .and_then(|own| node_kinds::of(own).handlers());
+                    let has_none = |all: &std::collections::BTreeMap<_, _>| {
+                        !all.is_empty()
+                            && ![topic, "write", "any"]
+                                .iter()
+                                .any(|own| all.contains_key(*own))
+                    };
+                    if handlers.is_some_and(has_none) {
+                        self.unhandled(name, &format!("{} events", shorten(topic)), topic);
+                    }
+                }
+            }
+        }
+    }
+
+    fn unhandled(&mut self, node: &str, what: &str, handler: &str) {
+        let path = Path::root().child("nodes").child(node).child("handlers");
+        let problem = format!("no handler matches {what}, so they succeed without any work");
+        let notice = Notice::new(
+            &path,
+            problem,
+            format!("add a handler named `{}` or `any`", shorten(handler)),
+        );
+        if !self.notices.contains(&notice) {
+            self.notices.push(notice);
+        }
+    }
+
+    /// Reports the handlers of a request type that does not reach their service.
+    fn idle_handlers(&mut self, kind: &'a str) {
+        for (name, node) in &self.scenario.nodes {
+            let has_handler = node_kinds::of(node)
+                .handlers()
+                .is_some_and(|all| all.contains_key(kind));
+            if has_handler
+                && !self.ran.contains(&[name.as_str(), kind])
+                && !node_kinds::site(self.scenario, name)
+                    .topics()
+                    .contains(&kind)
+            {
+                let path = Path::root()
+                    .child("nodes")
+                    .child(name)
+                    .child("handlers")
+                    .child(kind);
+                let problem =
+                    "no request of this type reaches the service, so the handler never runs";
+                let advice = "call the service for this request type; the handler of an event is named after its topic";
+                self.notices
+                    .push(Notice::new(&path, problem.to_owned(), advice));
+            }
+        }
+    }
+}
+
+/// Notices of a `keys` or `skew` that loses between a `mix` and its request types. See `Mix::keys_of`.
+pub(crate) fn overridden_keys(document: &Document, scenario: &Scenario) -> Vec<Notice> {
+    let mut notices = Vec::new();
+    for (client, workload) in &scenario.workload {
+        let (mix, usual): (_, Mix) = (workload.mix(), defaults());
+        for (key, is_set) in [("keys", mix.keys != usual.keys), ("skew", mix.skew > 0.0)] {
+            let mut is_used = false;
+            for name in mix.requests.iter().filter(|_| is_set) {
+                let own = &scenario.requests[name];
+                let inherits = if key == "keys" {
+                    own.keys == usual.keys
+                } else {
+                    own.skew <= 0.0
+                };
+                let path = Path::root().child("requests").child(name).child(key);
+                is_used |= inherits;
+                if inherits && document.get(path.as_str()).is_some() {
+                    let problem = format!(
+                        "has no effect, because it is the default, which `mix.{key}` of {client} replaces"
+                    );
+                    notices.push(Notice::new(
+                        &path,
+                        problem,
+                        format!("move `{key}` from `mix` to the request types"),
+                    ));
+                }
+            }
+            if is_set && !is_used && !mix.requests.is_empty() {
+                let path = Path::root()
+                    .child("workload")
+                    .child(client)
+                    .child("mix")
+                    .child(key);
+                let problem =
+                    format!("has no effect, because every request type sets its own `{key}`");
+                notices.push(Notice::new(&path, problem, "remove it"));
+            }
+        }
+    }
+    notices
+}

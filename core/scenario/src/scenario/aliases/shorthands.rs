@@ -1,0 +1,80 @@
+//! Shorthands: values that stand for a longer form, such as an SLO without `want`.
+
+use serde_json::{Map, Value, json};
+
+use super::Context;
+use super::table::{LISTS, SINGLE, ZERO_IS_NONE};
+use crate::scenario::pattern::each_value;
+
+impl Context<'_> {
+    /// Expands the shorthands in a value that is to be set at a canonical path.
+    pub(super) fn shorthands(self, path: &[&str], value: &mut Value) {
+        let each = |value: &mut Value, pattern, visit: &mut dyn FnMut(&mut Value)| {
+            if let Some(rest) = self.below(pattern, path) {
+                each_value(value, rest, visit);
+            }
+        };
+        for pattern in LISTS {
+            each(value, pattern, &mut |names| {
+                // Settings may give a list as text, with commas or as JSON.
+                if names
+                    .as_str()
+                    .is_some_and(|text| !text.is_empty() && !text.contains([',', '[']))
+                {
+                    *names = Value::Array(vec![names.take()]);
+                }
+            });
+        }
+        each(value, SINGLE, &mut |name| {
+            if let Some([only]) = name.as_array().map(Vec::as_slice) {
+                *name = only.clone();
+            }
+        });
+        each(value, &["objectives", "*"], &mut |slo| {
+            if slo.is_string() {
+                *slo = json!({ "want": slo.take() });
+            }
+        });
+        // Setting a call itself to `null` removes it.
+        if path.len() < 2 {
+            each(value, &["calls", "*"], &mut |call| {
+                if call.is_null() {
+                    *call = Map::new().into();
+                }
+            });
+        }
+        for key in [
+            &["faults", "*", "target"][..],
+            &["faults", "*", "from", "*"],
+            &["faults", "*", "to", "*"],
+        ] {
+            each(value, key, &mut name_leader);
+        }
+        for (owner, keys) in ZERO_IS_NONE {
+            match path.split_last() {
+                Some((key, parent)) if keys.contains(key) && self.matches(owner, parent) => {
+                    clear_zero(value);
+                }
+                _ => each(value, owner, &mut |object| {
+                    for key in *keys {
+                        each_value(object, &[key], &mut clear_zero);
+                    }
+                }),
+            }
+        }
+    }
+}
+
+/// Rewrites `db/leader` and `db/primary` as `leader:db`.
+fn name_leader(target: &mut Value) {
+    let parts = target.as_str().and_then(|text| text.split_once('/'));
+    if let Some((node, "leader" | "primary")) = parts.filter(|(node, _)| !node.contains(':')) {
+        *target = format!("leader:{node}").into();
+    }
+}
+
+fn clear_zero(value: &mut Value) {
+    if value.as_f64() == Some(0.0) || matches!(value.as_str(), Some("0" | "0s" | "0ms" | "0B")) {
+        *value = Value::Null;
+    }
+}

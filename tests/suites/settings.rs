@@ -1,0 +1,411 @@
+//! A setting is honoured or reported, and its ordinary spellings are accepted.
+
+mod search;
+
+use netsplit_core::experiment;
+use netsplit_core::input::{self, print_source, update_source};
+use netsplit_core::internal::{inactive_parameters, result_id};
+use netsplit_core::plan::Goal;
+use netsplit_core::scenario::{self, Document, apply, parameters};
+use netsplit_core::summary::{Holds, Summary};
+use netsplit_core::{evaluation, presets};
+use serde_json::{Value, json};
+
+const SYSTEM: &str = "v: 1
+duration: 20s
+warm_up: 5s
+nodes:
+  users: { kind: client }
+  lb: { kind: balancer }
+  app: { kind: service, handlers: { any: [{ cached: redis, load: [{ call: db }] }] } }
+  redis: { kind: cache }
+  db: { kind: store, replication: { mode: leader-follower } }
+calls:
+  lb->app:
+workload:
+  users: { loop: open, to: lb, rate: 400 }
+slos: [p99 < 200ms]
+";
+
+/// The system with values set by path.
+fn with(set: &Value) -> Document {
+    let mut document = input::scenario(SYSTEM).expect("it is valid");
+    for (path, value) in set.as_object().expect("values by path") {
+        document
+            .set(path, value.clone())
+            .expect("the path is there");
+    }
+    document
+}
+
+fn run(set: &Value) -> Summary {
+    experiment::summarise(&with(set), 1).unwrap_or_else(|issues| panic!("{set}: {issues}"))
+}
+
+fn metric(summary: &Summary, id: &str) -> f64 {
+    summary
+        .metric(id)
+        .and_then(|own| own.value)
+        .expect("it is measured")
+}
+
+#[test]
+fn a_setting_without_effect_has_a_notice() {
+    let types = json!({ "view": {}, "post": { "operation": "write" } });
+    let both = json!({ "requests": ["view", "post"] });
+    let bus = json!({ "kind": "broker", "topics": { "posted": { "to": ["fanout"] } } });
+    let fanout = json!({ "kind": "service", "handlers": { "post": [{ "work": "1s" }] } });
+    let events = json!({
+        "requests": types, "workload.users.mix": both, "nodes.bus": bus, "nodes.fanout": fanout,
+        "nodes.app.handlers.post": [{ "publish": "posted", "to": "bus" }],
+    });
+    for (set, start) in [
+        (
+            json!({ "calls.lb->app.retry": { "attempts": 3, "base": "100ms" } }),
+            "calls.lb->app.retry.base: has no effect without `backoff",
+        ),
+        (
+            json!({ "calls.lb->app.retry": { "attempts": 3, "max_backoff": "1s" } }),
+            "calls.lb->app.retry.max_backoff: has no",
+        ),
+        (
+            json!({ "calls.lb->app.retry.budget": {} }),
+            "calls.lb->app.retry.budget: has no effect unless `attempts`",
+        ),
+        (
+            json!({ "nodes.db.connections.max": 5 }),
+            "nodes.db.connections: has no",
+        ),
+        (
+            json!({ "nodes.db.replication.bound": "1s" }),
+            "nodes.db.replication.bound: has no",
+        ),
+        (
+            json!({ "nodes.redis.write": "behind" }),
+            "nodes.redis.write: has no",
+        ),
+        (
+            json!({ "nodes.redis.hit_ratio": "90%", "nodes.redis.ttl": "1s" }),
+            "nodes.redis.ttl: has no",
+        ),
+        (
+            json!({ "network.inter_region": "80ms" }),
+            "network.inter_region: has no",
+        ),
+        (
+            json!({ "faults": [{ "fault": "slow", "at": "1s", "target": "lb" }] }),
+            "faults.0: a load balancer has no service time",
+        ),
+        (
+            json!({ "requests": types }),
+            "requests.view: no client sends",
+        ),
+        (
+            json!({ "requests": types, "workload.users.mix": both, "workload.users.mix.reads": "9%" }),
+            "workload.users.mix.reads: has no",
+        ),
+        (
+            json!({ "requests.view.priority": 3, "workload.users.mix.requests": ["view"] }),
+            "requests.view.priority: has no",
+        ),
+        (
+            json!({ "requests.view.keys": 5, "workload.users.mix": { "requests": ["view"], "keys": 9 } }),
+            "workload.users.mix.keys: has no",
+        ),
+        (
+            json!({ "requests.view.skew": 0, "workload.users.mix": { "requests": ["view"], "skew": 1 } }),
+            "requests.view.skew: has no",
+        ),
+        (
+            json!({ "nodes.app.handlers": { "read": [{ "call": "db" }] } }),
+            "nodes.app.handlers: no handler matches write requests",
+        ),
+        (
+            events.clone(),
+            "nodes.fanout.handlers: no handler matches posted events",
+        ),
+        (
+            events,
+            "nodes.fanout.handlers.post: no request of this type",
+        ),
+    ] {
+        let notices = run(&set).notices;
+        assert!(
+            notices.iter().any(|own| own.starts_with(start)),
+            "{start}: {notices:?}"
+        );
+    }
+}
+
+#[test]
+fn a_need_that_is_met_or_can_be_met_has_no_notice() {
+    let fault =
+        json!([{ "fault": "set", "at": "1s", "path": "calls.lb->app.retry.attempts", "value": 3 }]);
+    let mut by_path = with(&json!({}));
+    apply(&mut by_path, "calls.lb->app.retry.attempts", "3").expect("it is allowed");
+    for document in [
+        by_path,
+        with(
+            &json!({ "calls.lb->app.retry": { "attempts": 3, "backoff": "exponential", "base": "1s" } }),
+        ),
+        with(&json!({ "calls.lb->app.retry": { "jitter": "none" } })),
+        with(&json!({ "calls.lb->app.retry.budget": {}, "faults": fault })),
+        with(&json!({ "nodes.db.connections.max": 5, "calls.app->db.connections": {} })),
+    ] {
+        assert_eq!(
+            experiment::plan(&document).expect("it is valid").notices,
+            []
+        );
+    }
+}
+
+#[test]
+fn a_need_is_in_the_reference_and_in_the_inspector() {
+    let schema = scenario::schema();
+    let help = &schema["properties"]["calls"]["additionalProperties"]["properties"]["retry"]["properties"]
+        ["base"]["description"];
+    assert!(
+        help.to_string()
+            .contains("no effect without `backoff: exponential`"),
+        "{help}"
+    );
+    let inactive = inactive_parameters(&with(&json!({})), "calls.app->db");
+    let reason = |path: &str| {
+        inactive
+            .iter()
+            .find(|own| own.0 == path)
+            .map(|own| own.1.as_str())
+    };
+    assert_eq!(
+        reason("calls.app->db.retry.base"),
+        Some("No effect unless `attempts` is above 1.")
+    );
+    assert_eq!(reason("calls.app->db.retry.attempts"), None);
+}
+
+#[test]
+fn request_types_take_the_keys_of_the_mix() {
+    // An LRU cache that is full of equally popular keys hits capacity / keys of the lookups.
+    for (own, expected) in [(json!({}), 0.1), (json!({ "keys": 2000 }), 0.5)] {
+        let mix = json!({ "requests": ["view"], "keys": 10_000 });
+        let summary = run(
+            &json!({ "requests.view": own, "workload.users.mix": mix, "nodes.redis.capacity": 1000 }),
+        );
+        assert!(
+            (metric(&summary, "hit_ratio") - expected).abs() < 0.025,
+            "{own}"
+        );
+    }
+}
+
+#[test]
+fn a_cache_has_its_stated_hit_ratio_whatever_the_keys() {
+    for (keys, percent) in [(10, 30), (1_000_000, 95), (1000, 100), (1000, 0)] {
+        let summary = run(
+            &json!({ "nodes.redis.hit_ratio": format!("{percent}%"), "workload.users.mix.keys": keys }),
+        );
+        // 4,500 lookups have a standard error of at most 0.75 points.
+        let found = metric(&summary, "hit_ratio");
+        assert!(
+            (found - f64::from(percent) / 100.0).abs() < 0.025,
+            "{percent}: {found}"
+        );
+        // A hit returns the last written value. Only a read that overlaps a write can be stale.
+        assert!(
+            keys < 1000 || metric(&summary, "stale_answers") < 0.005,
+            "{keys}"
+        );
+    }
+    let flush = json!([{ "fault": "flush", "at": "4s", "target": "redis" }]);
+    let cold = run(
+        &json!({ "nodes.redis.hit_ratio": "95%", "workload.users.mix.keys": 1_000_000, "faults": flush }),
+    );
+    assert!(metric(&cold, "hit_ratio") < 0.02);
+}
+
+#[test]
+fn shorthands_mean_their_long_forms() {
+    let crash =
+        |target: &str| json!({ "faults": [{ "fault": "crash", "at": "9s", "target": target }] });
+    let validator = jsonschema::validator_for(&scenario::schema()).expect("the schema compiles");
+    for (short, long) in [
+        (
+            json!({ "workload.users.rate": 2.5 }),
+            json!({ "workload.users.rate": "2.5/s" }),
+        ),
+        (
+            json!({ "warm_up": 0, "network": { "latency": 0, "loss": 0 } }),
+            json!({ "warm_up": "0s", "network.latency": "0s" }),
+        ),
+        (
+            json!({ "calls.lb->app": { "timeout": 0, "deadline": "0s" } }),
+            json!({}),
+        ),
+        (
+            json!({ "calls": { "lb->app": null } }),
+            json!({ "calls.lb->app": {} }),
+        ),
+        (
+            json!({ "slos": ["cost < $9"] }),
+            json!({ "objectives": [{ "want": "cost < $9" }] }),
+        ),
+        (
+            json!({ "claims": [{ "text": "A.", "holds": "converges" }] }),
+            json!({ "claims": [{ "says": "A.", "holds": "converges" }] }),
+        ),
+        (crash("db/primary"), crash("leader:db")),
+    ] {
+        assert_eq!(
+            with(&short).scenario().expect("it is valid"),
+            with(&long).scenario().expect("it is valid"),
+            "{short}"
+        );
+        let mut file = with(&json!({})).value().clone();
+        for (key, value) in short
+            .as_object()
+            .expect("a map")
+            .iter()
+            .filter(|(key, _)| !key.contains('.'))
+        {
+            file[scenario::canonical_key(&Value::Null, &[], key)] = value.clone();
+        }
+        assert!(validator.is_valid(&file), "{short}");
+    }
+    assert!(
+        with(&json!({ "calls.lb->app.timeout": 5 }))
+            .scenario()
+            .is_err(),
+        "5 has no unit"
+    );
+}
+
+#[test]
+fn a_strict_bound_excludes_its_value() {
+    let slos = [
+        ("availability >= 100%", Holds::Yes),
+        ("availability > 100%", Holds::No),
+        ("availability = 100%", Holds::Yes),
+        ("Lost writes <= 0", Holds::Yes),
+        ("lost_writes < 0", Holds::No),
+        ("lost_writes == 0", Holds::Yes),
+        ("error_rate < 1%", Holds::Yes),
+        ("error_rate > 0%", Holds::No),
+        ("p99 latency < 1ms", Holds::No),
+        ("Durability of acknowledged writes", Holds::Yes),
+    ];
+    let summary = run(&json!({ "slos": slos.map(|(want, _)| want) }));
+    let found: Vec<_> = summary
+        .objectives
+        .iter()
+        .map(|own| (own.want.as_str(), own.holds))
+        .collect();
+    assert_eq!(found, slos);
+}
+
+#[test]
+fn every_title_names_its_metric_or_verdict() {
+    let catalogue = experiment::catalogue();
+    for metric in evaluation::metrics() {
+        let goal = Goal::parse(&format!("{} <= 0", metric.name), &catalogue);
+        assert!(
+            matches!(&goal, Ok(Goal::Metric { id, .. }) if id == metric.id),
+            "{}: {goal:?}",
+            metric.name
+        );
+        assert_eq!(
+            result_id(metric.id, catalogue.metrics.iter().map(|own| own.0)),
+            Some(metric.id)
+        );
+    }
+    for verdict in evaluation::verdicts() {
+        assert_eq!(
+            Goal::parse(verdict.name, &catalogue),
+            Ok(Goal::Verdict(verdict.id.to_owned()))
+        );
+    }
+}
+
+#[test]
+fn a_hint_is_right_or_absent() {
+    let crash = |target: &str| json!([{ "fault": "crash", "at": "1s", "target": target }]);
+    for (set, words) in [
+        (
+            json!({ "nodes.app.timeout": "1s" }),
+            "it is a key of an entry of `calls`",
+        ),
+        (
+            json!({ "nodes.db.replicas": 3 }),
+            "it is a key of the `replication`",
+        ),
+        (
+            json!({ "calls.lb->app.retry.min_backoff": "1s" }),
+            "\"min_backoff\"; expected attempts",
+        ),
+        (
+            json!({ "calls.lb->app.retry.max_bakoff": "1s" }),
+            "did you mean `max_backoff`?",
+        ),
+        (
+            json!({ "calls.lb->app.ejct": {} }),
+            "did you mean `outlier_detection`?",
+        ),
+        (
+            json!({ "nodes.app.colour": 1 }),
+            "another key that `netsplit schema` lists",
+        ),
+        (
+            json!({ "faults": crash("home/a") }),
+            "did you mean `zone:home/a`?",
+        ),
+        (
+            json!({ "faults": crash("app/first") }),
+            "\"app/first\" (a target is",
+        ),
+        (
+            json!({ "slos": ["max_stalenes < 1s"] }),
+            "did you mean `max_staleness`?",
+        ),
+    ] {
+        let error = experiment::plan(&with(&set))
+            .expect_err("it is invalid")
+            .to_string();
+        assert!(error.contains(words), "{set}: {error}");
+    }
+}
+
+#[test]
+fn text_and_labels_use_standard_terms_unless_the_file_does_not() {
+    let fault = json!([{ "fault": "crash", "at": "1s", "lasts": "2s", "target": "app" }]);
+    let changed = with(&json!({ "faults": fault, "slos": ["p99 < 1s", "converges"] }));
+    let edited = update_source(SYSTEM, &changed).expect("it is edited");
+    assert!(
+        edited.contains("duration: 2s") && edited.contains("slos: [p99 < 1s, converges]"),
+        "{edited}"
+    );
+    let older = SYSTEM
+        .replace("slos: [p99 < 200ms]", "objectives: []")
+        .replace("lb->app:", "lb->app: {}");
+    assert!(
+        update_source(&older, &changed)
+            .expect("it is edited")
+            .contains("lasts: 2s")
+    );
+    let labels: Vec<_> = parameters(&changed, &changed, "faults.0")
+        .into_iter()
+        .map(|own| own.label)
+        .collect();
+    assert!(
+        ["Start time", "Duration"]
+            .iter()
+            .all(|own| labels.iter().any(|label| label == own)),
+        "{labels:?}"
+    );
+    for lab in presets::all() {
+        let text = print_source(&lab.document());
+        assert!(
+            text.contains("\nslos:") && text.contains("text: "),
+            "{}",
+            lab.id
+        );
+    }
+}

@@ -1,0 +1,278 @@
+//! Searches the schema for settings that are silently ignored.
+//!
+//! For each key, it finds labs and behaviour cases in which another value changes the results. It then removes the settings beside the
+//! key, one at a time. If the key stops changing the results in all of those scenarios, the run must have a notice, or `reviewed.txt`
+//! must say in which other run the key still matters. A key that changes the results must never have the notice.
+//!
+//! It takes minutes, so without `NETSPLIT_FULL` it searches only the keys of a cache.
+
+use std::collections::BTreeMap;
+use std::fs;
+
+use netsplit_core::params::{Field, Kind, Param};
+use netsplit_core::scenario::{self, Document};
+use netsplit_core::{experiment, presets};
+use netsplit_tests::labs;
+use rayon::prelude::*;
+use serde_json::{Value, json};
+
+/// The scenarios that are tried for a key, and the number of them in which it should matter.
+const CANDIDATES: usize = 8;
+const WITNESSES: usize = 2;
+
+/// Larger scenarios are left out.
+const MAX_EVENTS: f64 = 150_000.0;
+
+/// The sections that affect a run, and the keys in them that do not, or that name a part of the scenario.
+const SECTIONS: [&str; 7] = [
+    "nodes", "calls", "network", "requests", "workload", "global", "faults",
+];
+const NAMES: [&str; 4] = ["label", "place", "name", "enabled"];
+
+/// A key in one scenario.
+struct Site<'a> {
+    document: &'a Document,
+    path: String,
+    param: Param,
+    value: Value,
+}
+
+/// The labs, their tries and the behaviour cases without their controls, the cheapest first.
+fn scenarios() -> Vec<Document> {
+    let mut all = Vec::new();
+    for lab in presets::all().iter().map(presets::Preset::document) {
+        let tries = lab.scenario().expect("a lab").story.tries.0.clone();
+        all.extend(
+            tries
+                .iter()
+                .filter_map(|own| scenario::changed(&lab, &own.set).ok()),
+        );
+        all.push(lab);
+    }
+    let folder =
+        fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/behaviour")).expect("the folder exists");
+    for file in folder {
+        let text = fs::read_to_string(file.expect("a file").path()).expect("text");
+        for mut case in serde_json::from_str::<Vec<Value>>(&text).expect("a list of cases") {
+            case["scenario"]["v"] = json!(1);
+            all.extend(Document::from_value(case["scenario"].take()));
+        }
+    }
+    let costed = all.into_iter().filter_map(|mut document| {
+        for key in ["controls", "claims", "story"] {
+            document.set(key, Value::Null).ok()?;
+        }
+        let events = experiment::plan(&document).ok()?.expected.events;
+        (events <= MAX_EVENTS).then(|| ((events as u64, document.text()), document))
+    });
+    costed.collect::<BTreeMap<_, _>>().into_values().collect()
+}
+
+/// A path with the kind of a node or fault, and the mode of a store, in place of names.
+fn key_of(full: &Document, path: &str) -> String {
+    let parts: Vec<_> = path.split('.').collect();
+    let tag = |depth: usize| {
+        let owner = full.get(&parts[..=depth].join("."));
+        ["kind", "fault", "mode", "by", "loop"]
+            .iter()
+            .find_map(|tag| owner?.get(tag)?.as_str())
+    };
+    let word = |(depth, part): (usize, &&str)| {
+        let is_name = depth == 1 && !["network", "global"].contains(&parts[0])
+            || depth > 0
+                && ["handlers", "topics", "links", "transactions"].contains(&parts[depth - 1])
+            || part.parse::<u32>().is_ok();
+        tag(depth)
+            .or((!is_name).then_some(*part))
+            .map(str::to_owned)
+    };
+    let start = parts
+        .iter()
+        .rposition(|part| part.parse::<u32>().is_ok())
+        .filter(|_| parts.contains(&"handlers"));
+    match start {
+        Some(index) => format!("step.{}", parts[index + 1..].join(".")),
+        None => parts
+            .iter()
+            .enumerate()
+            .filter_map(word)
+            .collect::<Vec<_>>()
+            .join("."),
+    }
+}
+
+/// The sites of each key. Those that set the key come first, because they were probably written to test it.
+fn sites(scenarios: &[Document]) -> BTreeMap<String, Vec<Site<'_>>> {
+    let mut all = BTreeMap::<_, Vec<Site<'_>>>::new();
+    for document in scenarios {
+        let (scenario, mut params) = (document.scenario().expect("it was planned"), Vec::new());
+        scenario.list("", &mut params);
+        let full = labs::document(scenario.write());
+        for (path, param) in params {
+            let is_simulated = SECTIONS.iter().any(|own| path.starts_with(own))
+                && !path.split('.').any(|key| NAMES.contains(&key));
+            let value = full.get(&path).cloned().unwrap_or_default();
+            if is_simulated && !param.tag && !other_values(&param, &value).is_empty() {
+                all.entry(key_of(&full, &path)).or_default().push(Site {
+                    document,
+                    path,
+                    param,
+                    value,
+                });
+            }
+        }
+    }
+    for sites in all.values_mut() {
+        sites.sort_by_cached_key(|site| site.value == site.param.default);
+        sites.dedup_by(|one, other| {
+            one.document.get("title") == other.document.get("title")
+                && one.document.get("nodes") == other.document.get("nodes")
+        });
+        sites.truncate(CANDIDATES);
+    }
+    all
+}
+
+/// Values that differ much from the current one. Names and whole groups with required keys have none.
+fn other_values(param: &Param, now: &Value) -> Vec<Value> {
+    let mut all = match param.kind {
+        Kind::Flag => vec![json!(true), json!(false)],
+        Kind::Choice(words) => words.iter().rev().take(3).map(|word| json!(word)).collect(),
+        Kind::Several(words) => vec![json!(words[..1]), json!(words)],
+        Kind::Distribution => vec![json!("70ms")],
+        Kind::Group if param.optional && !param.bare.is_null() => vec![if now.is_null() {
+            param.bare.clone()
+        } else {
+            Value::Null
+        }],
+        Kind::Text | Kind::Names | Kind::Group | Kind::Any => Vec::new(),
+        kind => {
+            let size = kind
+                .magnitude(now)
+                .filter(|size| *size > 0.0)
+                .unwrap_or(0.5);
+            [size / 20.0, size * 4.0]
+                .map(|own| kind.value(own.clamp(param.min, param.max)))
+                .into()
+        }
+    };
+    all.retain(|value| value != now);
+    all
+}
+
+/// The results of a run, and whether a notice says that the setting at `path`, or its group, has no effect.
+fn outcome(document: &Document, path: &str) -> Option<(Vec<(String, String)>, bool)> {
+    let plan = experiment::plan(document)
+        .ok()
+        .filter(|plan| plan.expected.events <= 4.0 * MAX_EVENTS)?;
+    let mut notices = plan.notices.iter();
+    let is_reported = notices.any(|own| {
+        format!("{path}.").starts_with(&format!("{}.", own.path))
+            && own.problem.contains("no effect")
+    });
+    Some((
+        labs::figures(&experiment::summarise(document, 1).ok()?),
+        is_reported,
+    ))
+}
+
+/// Whether another value of a key changes the results, and whether a run has the notice; `None` if no other value is valid.
+fn effect(document: &Document, site: &Site<'_>) -> Option<(bool, bool)> {
+    let (before, mut is_reported) = outcome(document, &site.path)?;
+    let mut is_valid = false;
+    for value in other_values(&site.param, &site.value) {
+        let mut changed = document.clone();
+        let after = changed
+            .set(&site.path, value)
+            .ok()
+            .and_then(|()| outcome(&changed, &site.path));
+        match after {
+            Some((after, has_notice)) if after != before => {
+                return Some((true, has_notice && is_reported));
+            }
+            Some((_, has_notice)) => (is_valid, is_reported) = (true, is_reported || has_notice),
+            None => {}
+        }
+    }
+    is_valid.then_some((false, is_reported))
+}
+
+/// The findings for one key; `None` if it changes no run.
+fn search(key: &str, sites: &[Site<'_>]) -> Option<Vec<String>> {
+    let (mut findings, mut is_silent) = (Vec::new(), BTreeMap::new());
+    let effects = sites
+        .iter()
+        .filter_map(|site| Some((site, effect(site.document, site)?)));
+    let witnesses: Vec<_> = effects
+        .filter(|(_, (matters, _))| *matters)
+        .take(WITNESSES)
+        .collect();
+    for (site, (_, is_reported)) in &witnesses {
+        findings.extend(is_reported.then(|| format!("{key} despite its notice")));
+        let (owner, own) = site.path.rsplit_once('.')?;
+        for other in site
+            .document
+            .get(owner)
+            .and_then(Value::as_object)
+            .into_iter()
+            .flat_map(|all| all.keys())
+        {
+            let mut without = site.document.clone();
+            without.set(&format!("{owner}.{other}"), Value::Null).ok()?;
+            let is_new = other != own
+                && !NAMES.contains(&other.as_str())
+                && is_silent.get(other) != Some(&false)
+                && without.scenario() != site.document.scenario();
+            if let Some((matters, is_reported)) = is_new.then(|| effect(&without, site)).flatten() {
+                findings.extend(
+                    (matters && is_reported)
+                        .then(|| format!("{key} despite its notice without {other}")),
+                );
+                is_silent.insert(other, !matters && !is_reported);
+            }
+        }
+    }
+    is_silent.retain(|_, is_silent| *is_silent);
+    findings.extend(
+        is_silent
+            .keys()
+            .map(|other| format!("{key} without {other}")),
+    );
+    (!witnesses.is_empty()).then_some(findings)
+}
+
+#[test]
+fn a_key_that_can_no_longer_matter_has_a_notice() {
+    let is_full = std::env::var_os("NETSPLIT_FULL").is_some();
+    let scenarios = scenarios();
+    let mut keys = sites(&scenarios);
+    keys.retain(|key, _| is_full || key.starts_with("nodes.cache."));
+    let results: Vec<_> = keys
+        .par_iter()
+        .map(|(key, sites)| (key, search(key, sites)))
+        .collect();
+    let idle: Vec<_> = results
+        .iter()
+        .filter(|(_, own)| own.is_none())
+        .map(|(key, _)| key)
+        .collect();
+    println!(
+        "{} of {} keys change a run. The others: {idle:?}",
+        keys.len() - idle.len(),
+        keys.len()
+    );
+    assert!(idle.len() * 2 < keys.len(), "{idle:?}");
+    let is_reviewed = |finding: &String| {
+        let (key, other) = finding.split_once(" without ").unwrap_or((finding, ""));
+        let lines = include_str!("reviewed.txt").lines();
+        let mut rows = lines.filter_map(|line| line.split_once(": ")?.0.split_once(" without "));
+        rows.any(|(own, others)| own == key && others.split(' ').any(|own| own == other))
+    };
+    let findings = results.into_iter().filter_map(|(_, own)| own).flatten();
+    let findings: Vec<_> = findings.filter(|own| !is_reviewed(own)).collect();
+    assert!(
+        findings.is_empty(),
+        "declare a need, or add a line to reviewed.txt:\n{}",
+        findings.join("\n")
+    );
+}
