@@ -56,9 +56,14 @@ function nextVersion(last, content, keepsLast) {
   return { ...last, ...content, revision: last.revision + 1, savedAt: now };
 }
 
+/** @type {Promise<unknown> | undefined} */
+let persistence;
+
 /** @param {Version} version */
 async function store(version) {
   await commit(version);
+  // Otherwise the browser may evict the designs when space is short. It may refuse, and the API needs HTTPS.
+  persistence ??= navigator.storage?.persist?.().catch(() => {});
   if (unsaved.get(version.id) === version) unsaved.delete(version.id);
 }
 

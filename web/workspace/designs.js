@@ -12,6 +12,19 @@ const autosave = () => /** @type {Autosave | null} */ (document.querySelector("n
 /** @param {Version} version */
 const nameOf = ({ title }) => title || "Untitled design";
 
+/**
+ * A design's name. Two tabs that edit one design make two with the same title, which are numbered in the order in which they branched off.
+ * @param {Version[]} own
+ * @param {Version[][]} all
+ */
+function distinctName(own, all) {
+  const lineage = (/** @type {Version[]} */ versions) => versions.flatMap(({ id, parent }) => [id, parent?.id ?? id]);
+  const copies = all.filter((other) => nameOf(other[0]) === nameOf(own[0]) && lineage(other).some((id) => lineage(own).includes(id)));
+  const branchedAt = (/** @type {Version[]} */ versions) => Math.min(versions[0].createdAt, ...versions.filter((one) => copies.some((other) => !other.includes(one))).map(({ createdAt }) => createdAt));
+  const index = copies.sort((one, other) => branchedAt(one) - branchedAt(other)).indexOf(own);
+  return index ? `${nameOf(own[0])} (${index + 1})` : nameOf(own[0]);
+}
+
 /** @param {Version} version */
 function summary({ id, savedAt, draft }) {
   const time = new Date(savedAt).toLocaleString(undefined, { dateStyle: "medium", timeStyle: "medium" });
@@ -56,7 +69,7 @@ class Designs extends HTMLElement {
     const stored = await readAll().catch((error) => this.#fail(error));
     const designs = designsOf([...(stored ?? []).filter(({ id }) => !unsaved.has(id)), ...unsaved.values()]);
     const hadFocus = this.#list.contains(document.activeElement);
-    this.#list.replaceChildren(...designs.map((versions) => this.#item(versions)));
+    this.#list.replaceChildren(...designs.map((versions) => this.#item(versions, distinctName(versions, designs))));
     if (stored && !designs.length) this.#list.append(element("li", {}, "No designs yet. Choose New design, or Edit in any lab."));
     if (hadFocus) this.#list.focus();
   }
@@ -78,10 +91,10 @@ class Designs extends HTMLElement {
     this.dispatchEvent(new Event("change", { bubbles: true }));
   }
 
-  /** @param {Version[]} versions */
-  #item([head, ...older]) {
+  /** @type {(versions: Version[], title: string) => HTMLElement} */
+  #item([head, ...older], title) {
     if (head.format !== FORMAT) return element("li", {}, `${nameOf(head)}: expected format ${FORMAT}, found ${head.format}. It needs a newer Netsplit.`);
-    const name = button(nameOf(head), () => this.#send("open", handOver(head, true)), "do");
+    const name = button(title, () => this.#send("open", handOver(head, true)), "do");
     const actions = [
       Object.assign(button("Rename", () => this.#rename(head, name)), head.draft !== null && { disabled: true, title: "The name is part of the text. Open the draft to change it." }),
       button("Duplicate", () => this.#apply(commit(newVersion(titled(head, `${nameOf(head)} (copy)`))))),

@@ -58,7 +58,7 @@ class TextEditor extends HTMLElement {
     if (!tools) return this.replaceChildren(element("p", { className: "refused", role: "alert" }, failure));
     if (!this.isConnected) return;
     const extensions = [
-      [lineNumbers(), lintGutter(), history(), yaml(), syntaxHighlighting(classHighlighter), assistance(tools)],
+      [lineNumbers(), EditorView.lineWrapping, lintGutter(), history(), yaml(), syntaxHighlighting(classHighlighter), assistance(tools)],
       keymap.of([...KEYS, ...standardKeymap, ...historyKeymap]),
       EditorView.contentAttributes.of({ "aria-label": "The scenario as text", tabindex: "0" }),
       // The list of errors must not cover the line that is being typed.

@@ -55,11 +55,11 @@ async function connect() {
 }
 
 /**
- * Writes a version. On an open connection it commits within the current task, so the write survives a closing tab.
+ * Writes a version. On an open connection it commits within the current task, so the write survives a closing tab. It resolves only once the write is on disk.
  * @param {Version} version
  */
 export async function commit(version) {
-  const transaction = (database ?? (await connect())).transaction(STORE, "readwrite");
+  const transaction = (database ?? (await connect())).transaction(STORE, "readwrite", { durability: "strict" });
   const request = transaction.store.put(version);
   transaction.commit();
   await Promise.all([transaction.done, request]);

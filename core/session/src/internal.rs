@@ -1,5 +1,8 @@
 //! Items that only other Netsplit crates need. They are no API, and any release may change them.
 
+pub use crate::editor::naming::NAMED;
+pub use crate::editor::operations::{OperationChoice, operation_choices};
+pub use crate::editor::zones::fault_domains;
 pub use crate::session::calm::{
     all_controls, calm_figure, default_controls, default_metrics, is_slider, named_controls,
     opening_controls, question, scene_range,

@@ -75,7 +75,7 @@ export const tests = {
     assert.ok((await text(next)).startsWith(SHOP));
   },
 
-  "the design before a reset can be restored, and a reload keeps a comparison": async (world) => {
+  "an own design has no Reset, the design before an undo can be restored, and a reload keeps a comparison": async (world) => {
     const page = await world.open(tree(2, 1));
     await analyse(page, "Pin this run");
     await afterRun(page, () => slider(page, "rate").press("End"));
@@ -85,7 +85,8 @@ export const tests = {
     await saved(page);
     await analyse(page, "Stop comparing");
     await afterRun(page, () => slider(page, "rate").press("Home"));
-    await afterRun(page, () => button(page, /^reset$/i).click());
+    assert.equal(await button(page, /^reset$/i).count(), 0);
+    await afterRun(page, () => button(page, "Undo").click());
     await button(page, "My designs").click();
     await dialog(page).getByText("Earlier versions (2)").click();
     await afterOpening(page, () => button(page, "Restore").click());
@@ -105,6 +106,10 @@ export const tests = {
       await saved(page);
     }
     assert.deepEqual([await reopen(other, 0), await reopen(other, 1)], [`${SHOP}#B2`, `${SHOP}#A`]);
+    await button(other, "My designs").click();
+    await designs(other).nth(1).waitFor();
+    const names = await designs(other).locator(".do").allTextContents();
+    assert.ok(names.includes("Shop") && names.includes("Shop (2)"), names.join());
   },
 
   "full storage is reported, with a download and a retry": async (world) => {

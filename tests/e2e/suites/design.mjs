@@ -1,7 +1,7 @@
 // A design of one's own: drawn from nothing by mouse, by keyboard and by touch.
 
 import assert from "node:assert/strict";
-import { replaceText } from "../workspace.mjs";
+import { replaceText, text } from "../workspace.mjs";
 import { afterRun, button, metrics, settled, shows, small, typed } from "../page.mjs";
 
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
@@ -105,6 +105,46 @@ export const tests = {
     assert.match(await told(page).textContent(), /Also removed: .*fault cut/);
     await afterRun(page, () => page.keyboard.press("Control+z"));
     assert.equal(await node(page, "orders").count(), 1);
+  },
+
+  "a chat system with separate read and write paths is built on the canvas": async (world) => {
+    const page = await world.open();
+    await begin(page, (target) => target.click());
+    const select = (name) => node(page, name).click({ position: { x: 20, y: 12 } });
+    const deselect = () => editor(page).getByRole("group", { name: "Canvas" }).click({ position: { x: 4, y: 4 } });
+    await select("service");
+    await afterRun(page, () => editor(page).getByLabel("Name", { exact: true }).fill("Chat"));
+    // The click that ends the edit still names the old key.
+    await add(page, "Database").click();
+    await node(page, "store").waitFor();
+    await select("chat");
+    await afterRun(page, () => add(page, "Broker").click());
+    await select("broker-worker");
+    await afterRun(page, () => listed(page)("broker-worker", "store"));
+    for (const [call, choice] of [["chat->store", "Reads only"], ["chat->broker", "Writes only"]]) {
+      await page.locator(`[data-call="${call}"]`).first().dispatchEvent("click");
+      await afterRun(page, () => add(page, choice).click());
+    }
+    await page.locator('[data-metric="backlog"]').waitFor();
+    await page.getByText("No effect unless attempts is above 1.").first().waitFor({ state: "attached" });
+    await select("users");
+    await page.locator('.primary-fields [data-control="workload.users.mix.reads"]').getByText("Read ratio").waitFor();
+    await select("chat");
+    await typed(page, "nodes.chat.replicas").fill("2");
+    await afterRun(page, () => page.keyboard.press("Enter"));
+    await afterRun(page, () => add(page, "Add zone").click());
+    await deselect();
+    await editor(page).getByLabel("New SLO").fill("consumer_lag < soon");
+    await add(page, "Add SLO").click();
+    await told(page).getByText("expected a threshold").waitFor();
+    await editor(page).getByLabel("New SLO").fill("Peak consumer lag < 100");
+    await afterRun(page, () => add(page, "Add SLO").click());
+    const track = page.locator("[data-timeline]");
+    await track.getByText("20 s", { exact: true }).click({ force: true });
+    await afterRun(page, () => add(page, "Fail zone home/b").click());
+    const source = await text(page);
+    for (const part of [/read: \[.*call: store/, /write: \[.*publish: broker/, /slos:/, /Peak consumer lag < 100/, /at: 20s/, /duration: 10s/, /zone:home\/b/]) assert.match(source, part);
+    assert.doesNotMatch(source, /users->service/);
   },
 
   "a node spreads over zones": async (world) => {

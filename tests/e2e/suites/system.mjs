@@ -119,10 +119,10 @@ export const tests = {
     assert.equal(await dialog(page).getByRole("progressbar").count(), 0);
   },
 
-  "a dropped scenario still opens at once": async (world) => {
+  "a dropped scenario opens at once, in the workspace": async (world) => {
     const page = await world.open();
     await afterRun(page, () => drop(page, { "mine.json": JSON.stringify({ ...small(), title: "Mine" }) }));
-    assert.equal(await title(page), "Mine");
+    assert.equal(await page.getByRole("region", { name: "Edit the design" }).getByLabel("Title").inputValue(), "Mine");
   },
 
   "the inspector shows provenance, and an edited value is declared": async (world) => {

@@ -14,8 +14,8 @@ pub(crate) struct HeaderProps {
     pub seed: u32,
     /// Whether undo and redo are available.
     pub steps: (bool, bool),
-    /// True if anything differs from the original.
-    pub changed: bool,
+    /// Whether anything differs from the original; `None` for the user's own design, which a reset would erase.
+    pub changed: Option<bool>,
     pub theme: Theme,
     /// Whether the calm view is shown; `None` where only Explore applies.
     pub is_calm: Option<bool>,
@@ -98,7 +98,9 @@ pub(crate) fn Header(props: &HeaderProps) -> Html {
             { props.status.clone() }
             { icon_button(Icon::Undo, "Undo", !props.steps.0, send(|| Action::Undo)) }
             { icon_button(Icon::Redo, "Redo", !props.steps.1, send(|| Action::Redo)) }
-            <button type="button" class="quiet optional" disabled={!props.changed} onclick={send(|| Action::Reset)}>{ "Reset" }</button>
+            if let Some(changed) = props.changed {
+                <button type="button" class="quiet optional" disabled={!changed} onclick={send(|| Action::Reset)}>{ "Reset" }</button>
+            }
             <span class="seed optional">{ "seed " }<b>{ props.seed }</b></span>
             { icon_button(Icon::Dice, "New seed", false, send(|| Action::Seed(browser::new_seed()))) }
             { props.is_calm.map(|is_calm| view_switch(is_calm, &props.dispatch)).unwrap_or_default() }

@@ -146,7 +146,7 @@ fn lesson(state: &Handle, glossary: &Shared<Vec<Term>>) -> Html {
 fn head(state: &Handle) -> Html {
     html! {
         <Header title={state.outline.title.clone()} seed={state.seed()} steps={(state.can_undo(), state.can_redo())}
-            changed={state.is_changed()} theme={state.theme} is_calm={(!state.is_challenge() && state.workspace.editing.is_none()).then_some(state.view.is_calm)} status={designs::autosave(state)} dispatch={state.dispatcher()} />
+            changed={(state.is_challenge() || !state.is_own_design()).then(|| state.is_changed())} theme={state.theme} is_calm={(!state.is_challenge() && state.workspace.editing.is_none()).then_some(state.view.is_calm)} status={designs::autosave(state)} dispatch={state.dispatcher()} />
     }
 }
 

@@ -148,6 +148,9 @@ impl State {
             (Amended::Refused(issues), _) => self.refuse(intention, &issues),
             (Amended::Opened(opened), _) => self.replace(&opened, mode),
             (Amended::Compared(a, b), _) => self.compare(a.into(), b.into()),
+            (Amended::Edited { design, new, .. }, Intention::Set(name, _)) => {
+                self.follow_key(name, design.into(), new.as_deref());
+            }
             (
                 Amended::Edited {
                     design,

@@ -57,6 +57,7 @@ pub(crate) fn Parameters(props: &ParametersProps) -> Html {
         entries: use_entries(&props.entries, listing.is_current),
         controls: &listing.value.controls,
         provenance: &listing.value.provenance,
+        inactive: &listing.value.inactive,
     };
     if props.original.locks().is_some() {
         return challenge_form(&form, &listing.value);
@@ -121,6 +122,8 @@ struct Form<'a> {
     /// Paths of the parameters that are controls.
     controls: &'a [String],
     provenance: &'a [(String, String)],
+    /// The path of each parameter that has no effect now, with the reason.
+    inactive: &'a [(String, String)],
 }
 
 /// Retains accepted inputs until the listing is refreshed, so that a slider does not jump back.
@@ -173,14 +176,22 @@ fn group(form: &Form<'_>, mut states: &[ControlState]) -> Html {
 
 fn parameter(form: &Form<'_>, state: &ControlState) -> Html {
     let entry = FieldInput::find(&form.entries, &state.name);
+    let need = need(form, state);
     html! {
-        <div key={state.name.clone()} class={classes!(form.props.editing.then_some("offered"))}>
+        <div key={state.name.clone()} class={classes!(form.props.editing.then_some("offered"), need.is_some().then_some("inactive"))}>
             if form.props.editing { { pin_button(form, state) } }
             <Control control={state.clone()} {entry} dispatch={form.props.dispatch.clone()} />
+            { for need }
             <div class="usual">{ provenance(form, state) }{ presets(form, state) }{ about(form, state) }</div>
             { latency_import(form, state) }
         </div>
     }
+}
+
+/// Says why a parameter has no effect now. It stays editable, because the user may meet the need next.
+fn need(form: &Form<'_>, state: &ControlState) -> Option<Html> {
+    let (_, reason) = form.inactive.iter().find(|(path, _)| *path == state.name)?;
+    Some(html! { <p class="hint need">{ reason.replace('`', "") }</p> })
 }
 
 /// Says whether the value of an imported scenario is measured, declared or assumed.
@@ -300,6 +311,7 @@ fn part(form: &Form<'_>, state: &ControlState, inside: &[ControlState]) -> Html 
             </div>
             <div class="usual">{ about(form, state) }</div>
             <p class="help">{ &state.help }</p>
+            { for need(form, state) }
             { refusal(form, state) }
             { group(form, inside) }
         </details>

@@ -1,6 +1,8 @@
 //! Notices about the run, and the reasons why a scenario is invalid.
 
 use netsplit_base::internal::other_notices;
+use netsplit_base::params::Issue;
+use netsplit_model::internal::standard_path;
 use yew::prelude::*;
 
 use crate::store::State;
@@ -23,12 +25,21 @@ pub(crate) fn before_a_run(state: &State) -> Html {
     refused(state, "This scenario is invalid.")
 }
 
+/// A validation error with its path in standard terms.
+pub(crate) fn issue_text(issue: &Issue) -> String {
+    Issue {
+        path: standard_path(&issue.path),
+        problem: issue.problem.clone(),
+    }
+    .to_string()
+}
+
 /// Lists the validation errors, if any.
 pub(crate) fn refused(state: &State, what: &str) -> Html {
     if !state.is_stale() {
         return Html::default();
     }
-    let text = state.errors().0.iter().map(ToString::to_string);
+    let text = state.errors().0.iter().map(issue_text);
     html! {
         <div class="refused" role="alert">
             <b>{ what }</b>

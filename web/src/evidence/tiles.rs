@@ -73,7 +73,15 @@ fn order(metrics: &[Metric], featured: &[String], highlighted: &[String]) -> Vec
     let index_of = |id: &String| metrics.iter().position(|metric| metric.id == *id);
     let mut candidates: Vec<_> = featured.iter().filter_map(index_of).collect();
     if candidates.is_empty() {
-        candidates.extend(0..metrics.len().min(DEFAULT_TILES));
+        // Requests succeed while consumers fall behind, so no other tile would show that.
+        let lag = metrics.iter().position(|metric| metric.id == "backlog");
+        let lag = lag.filter(|index| *index >= DEFAULT_TILES);
+        candidates.extend(
+            (0..metrics
+                .len()
+                .min(DEFAULT_TILES - usize::from(lag.is_some())))
+                .chain(lag),
+        );
     }
     candidates.extend(highlighted.iter().filter_map(index_of));
     let mut order = Vec::new();

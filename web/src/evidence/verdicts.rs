@@ -200,7 +200,7 @@ fn slo_editor(badge: &Badge<'_>, props: &VerdictsProps) -> Option<Html> {
     let name = format!("objectives.{index}.want");
     let entry = FieldInput::find(props.entries.as_ref()?, &name);
     let mut control = plain_control(name, "Edit SLO", Editor::Text, want.to_owned());
-    "Enter a metric and a bound, such as p99 <= 250ms, or a verdict id."
+    "Enter a metric and a bound, such as p99 <= 250ms, or a verdict. An empty field removes the SLO."
         .clone_into(&mut control.help);
     Some(
         html! { <div class="slo explained"><Control key={index} {control} {entry} dispatch={props.dispatch.clone()} /></div> },

@@ -244,6 +244,13 @@ impl Drag {
 fn seek(props: &TrackProps, drag_state: Option<&Drag>, at: f64, width: f64) {
     let duration = props.summary.duration;
     let (mut target, mut reach) = (round_time(at, duration), SNAP * duration / width.max(1.0));
+    // A pixel is wider than a millisecond, so take the roundest time that is within a pixel or two.
+    let mut steps = [10.0, 1.0, 0.1, 0.01]
+        .into_iter()
+        .map(|step| (at / step).round() * step);
+    if let Some(round) = steps.find(|round| (round - at).abs() <= reach / 2.0) {
+        target = round_time(round, duration).min(duration);
+    }
     for (cue, _) in &props.outline.cues {
         if (cue - at).abs() < reach {
             (target, reach) = (*cue, (cue - at).abs());

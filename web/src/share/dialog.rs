@@ -197,7 +197,7 @@ fn open(props: &ShareProps) -> Html {
             .and_then(|input| input.files())
             .and_then(|files| files.get(0));
         if let Some(file) = file {
-            files::open(&file, dispatch.clone());
+            files::open(&file, false, dispatch.clone());
         }
     });
     html! {

@@ -78,7 +78,7 @@ fn open(data: &DataTransfer, can_import: bool, dispatch: UseReducerDispatcher<St
                 },
             );
         } else if let Some(first) = files.get(0).dyn_ref::<File>() {
-            files::open(first, dispatch);
+            files::open(first, can_import, dispatch);
         }
     });
 }

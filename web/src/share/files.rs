@@ -12,7 +12,7 @@ use crate::browser::{self, scripts};
 use crate::store::{Action, HistoryMode, Ownership, State};
 
 /// Opens a file. On failure, reports the error and keeps the current scenario.
-pub(crate) fn open(file: &File, dispatch: UseReducerDispatcher<State>) {
+pub(crate) fn open(file: &File, opens_workspace: bool, dispatch: UseReducerDispatcher<State>) {
     let (name, blob): (String, &Blob) = (file.name(), file);
     // Check the size first, because a large file might exhaust memory.
     let bytes = blob.size();
@@ -23,7 +23,14 @@ pub(crate) fn open(file: &File, dispatch: UseReducerDispatcher<State>) {
     let (reading, file) = (blob.text(), JsValue::from(file));
     spawn_local(async move {
         let text = reading.await.ok().and_then(|text| text.as_string());
-        load(&name, text.unwrap_or_default(), &file, &dispatch).await;
+        load(
+            &name,
+            text.unwrap_or_default(),
+            &file,
+            opens_workspace,
+            &dispatch,
+        )
+        .await;
     });
 }
 
@@ -31,12 +38,18 @@ pub(crate) fn open(file: &File, dispatch: UseReducerDispatcher<State>) {
 pub(crate) fn paste(text: String, dispatch: UseReducerDispatcher<State>) {
     if text.contains("nodes\":") || text.contains("nodes:") {
         let source = JsValue::from(&text);
-        spawn_local(async move { load("Clipboard", text, &source, &dispatch).await });
+        spawn_local(async move { load("Clipboard", text, &source, false, &dispatch).await });
     }
 }
 
 /// Opens `source`, a file or a string, whose `text` was read as UTF-8. Other encodings and YAML need the tools binary.
-async fn load(name: &str, text: String, source: &JsValue, dispatch: &UseReducerDispatcher<State>) {
+async fn load(
+    name: &str,
+    text: String,
+    source: &JsValue,
+    opens_workspace: bool,
+    dispatch: &UseReducerDispatcher<State>,
+) {
     let read = async {
         let text = if text.contains(['\0', char::REPLACEMENT_CHARACTER]) {
             scripts::call_tools("scenarioText", source).await?
@@ -49,7 +62,8 @@ async fn load(name: &str, text: String, source: &JsValue, dispatch: &UseReducerD
         Ok((json, text)) => {
             let ownership = Ownership {
                 text: Some(text),
-                ..Ownership::default()
+                opens_workspace,
+                version: None,
             };
             show(name, &json, ownership, dispatch);
         }

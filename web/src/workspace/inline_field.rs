@@ -1,5 +1,6 @@
 //! A text of the design that is edited in place.
 
+use netsplit_session::internal::NAMED;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
@@ -64,6 +65,13 @@ pub(super) fn InlineField(props: &InlineFieldProps) -> Html {
     };
     let own = props.clone();
     let onblur = move |_: FocusEvent| {
+        if let Some((earlier, _)) = texts.as_ref().filter(|_| own.path.starts_with("nodes.")) {
+            own.dispatch.dispatch(Action::Set {
+                name: format!("{}{NAMED}", own.path),
+                text: earlier.clone(),
+                dragging: false,
+            });
+        }
         texts.set(None);
         own.dispatch.dispatch(Action::EndGesture);
         own.on_close.as_ref().inspect(|on_close| on_close.emit(()));

@@ -5,8 +5,10 @@ pub(crate) mod designs;
 pub(crate) mod guidance;
 pub(crate) mod import;
 mod inline_field;
+mod operations;
 mod palette;
 mod selection;
+mod slos;
 pub(crate) mod state;
 mod text;
 mod zones;
@@ -24,7 +26,7 @@ use palette::Palette;
 pub(crate) fn draw(state: &Handle, results: Html) -> Html {
     let dispatch = state.dispatcher();
     let failed_fields = state.edits.entries.iter().filter(|entry| {
-        ["title", "claim", "label", "positions"]
+        ["title", "claim", "label", "positions", slos::NEW]
             .iter()
             .any(|key| entry.name.ends_with(key))
     });

@@ -6,7 +6,9 @@ use yew::prelude::*;
 
 use super::inline_field::InlineField;
 use super::on_click;
-use super::zones::ZonePicker;
+use super::operations::Operations;
+use super::slos::NewSlo;
+use super::zones::{Outages, ZonePicker};
 use crate::store::{Action, Handle, Selection};
 use crate::ui::{chosen, lock};
 
@@ -16,7 +18,13 @@ pub(super) fn actions(state: &Handle) -> Html {
         if is_challenge {
             return html! { <p class="hint">{ "Select a node or call to change it. Rules lists what this challenge allows." }</p> };
         }
-        return html! { <p class="hint">{ "Select a node or call to add a node there. Drag a node onto another to connect them." }</p> };
+        return html! {
+            <>
+                <NewSlo dispatch={state.dispatcher()} />
+                <Outages design={state.design().clone()} dispatch={state.dispatcher()} />
+                <p class="hint">{ "Select a node or call to add a node there. Drag a node onto another to connect them." }</p>
+            </>
+        };
     };
     let (name, dispatch) = (selection.node_or_call().to_owned(), state.dispatcher());
     let remove = on_click(&dispatch, Edit::Remove(name.clone()));
@@ -24,6 +32,7 @@ pub(super) fn actions(state: &Handle) -> Html {
         return html! {
             if !is_challenge {
                 <button type="button" onclick={remove}>{ "Remove the call" }</button>
+                <Operations design={state.design().clone()} call={name} {dispatch} />
                 <span class="hint">{ "A new node is inserted into this call." }</span>
             }
         };

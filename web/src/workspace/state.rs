@@ -3,9 +3,12 @@
 use netsplit_base::params::Issues;
 use netsplit_model::figures::DIAGRAM;
 use netsplit_session::editor::Edit;
-use netsplit_session::session::{Amended, Intention};
+use netsplit_session::internal::NAMED;
+use netsplit_session::session::{Amended, Design, Intention};
 
-use crate::store::{Action, Ownership, Selection, SourceText, State, TYPING_GESTURE, history};
+use crate::store::{
+    Action, Ownership, PendingChange, Selection, SourceText, State, TYPING_GESTURE, history,
+};
 use crate::ui::shared::Shared;
 
 const DRAFT_FIRST: &str =
@@ -39,6 +42,48 @@ impl State {
         let message = (!dropped.is_empty()).then(message);
         if let Some(editing) = &mut self.workspace.editing {
             *editing = Shared::new(message.into_iter().collect());
+        }
+    }
+
+    /// Records the key that a node got from its first name, in the undo step of that name. The selection and the changes that wait
+    /// still have the old key: the click that ended the edit may have made one.
+    pub(crate) fn follow_key(&mut self, setting: &str, design: Shared<Design>, new: Option<&str>) {
+        let Some((old, new)) = setting.split('.').nth(1).zip(new) else {
+            return;
+        };
+        self.edit(design, self.seed(), setting.strip_suffix(NAMED));
+        let rename = |name: &mut String| {
+            let ends: Vec<_> = name
+                .split("->")
+                .map(|end| if end == old { new } else { end })
+                .collect();
+            *name = ends.join("->");
+        };
+        match &mut self.selection {
+            Some(Selection::Node(name) | Selection::Call(name)) => rename(name),
+            other => drop(other.take_if(|own| own.node_or_call() == old)),
+        }
+        for change in &mut self.edits.queue {
+            let PendingChange::Amend(intention, mode) = &**change else {
+                continue;
+            };
+            let (mut intention, mode) = (intention.clone(), *mode);
+            match &mut intention {
+                Intention::Edit(
+                    Edit::Add { at: Some(name), .. }
+                    | Edit::Duplicate(name)
+                    | Edit::Remove(name)
+                    | Edit::Zone { node: name, .. },
+                ) => rename(name),
+                Intention::Edit(Edit::Connect { from, to }) => {
+                    [from, to].into_iter().for_each(rename);
+                }
+                Intention::Set(name, _) => {
+                    *name = name.replacen(&format!(".{old}."), &format!(".{new}."), 1);
+                }
+                _ => {}
+            }
+            *change = Shared::new(PendingChange::Amend(intention, mode));
         }
     }
 

@@ -4,6 +4,7 @@ use serde_json::json;
 use yew::prelude::*;
 
 use crate::browser::scripts;
+use crate::evidence::notices::issue_text;
 use crate::store::{Action, Handle};
 use crate::ui::script::use_script;
 
@@ -18,7 +19,7 @@ pub(super) fn draw(state: &Handle) -> Html {
     let issues = state.errors().0.iter();
     let mut design = state.content();
     design["issues"] = issues
-        .map(|issue| json!([issue.path, issue.to_string()]))
+        .map(|issue| json!([issue.path, issue_text(issue)]))
         .collect();
     // The editor's own undo history must not reach into another design.
     let key = state.history.now().origin.number;

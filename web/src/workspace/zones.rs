@@ -1,7 +1,8 @@
-//! Assigns a node to existing or new zones.
+//! Assigns a node to existing or new zones, and fails a zone or region.
 
 use netsplit_session::editor::Edit;
 use netsplit_session::session::Design;
+use serde_json::json;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
@@ -59,4 +60,26 @@ fn choice(props: &ZonePickerProps, (zone, is_there): &(String, bool), refused: &
     let disabled = refused.contains(zone);
     let title = disabled.then_some("The challenge needs a replica in each zone that fails. To use another zone, add a replica.");
     html! { <button key={zone.clone()} type="button" aria-pressed={is_there.to_string()} {disabled} {title} onclick={toggle}>{ zone }</button> }
+}
+
+#[derive(Properties, PartialEq)]
+pub(super) struct OutagesProps {
+    pub design: Shared<Design>,
+    pub dispatch: Dispatch,
+}
+
+/// A button for each region and zone, which takes its hosts down at the cursor. Clients keep sending, wherever they are.
+#[component]
+pub(super) fn Outages(props: &OutagesProps) -> Html {
+    let answer = use_query(Some(queries::FaultDomains {
+        scenario: props.design.text().to_owned(),
+    }));
+    let button = |target: &String| {
+        let fault = json!({ "fault": "crash", "scope": "host", "target": target, "lasts": "10s" })
+            .to_string();
+        let dispatch = props.dispatch.clone();
+        let onclick = move |_: MouseEvent| dispatch.dispatch(Action::InjectFault(fault.clone()));
+        html! { <button key={target.clone()} type="button" title="Its hosts fail for 10 s, from the current time" {onclick}>{ "Fail " }{ target.replacen(':', " ", 1) }</button> }
+    };
+    html! { { for answer.value.iter().map(button) } }
 }

@@ -5,13 +5,15 @@
 
 mod controls;
 mod leftovers;
+pub(crate) mod naming;
+pub(crate) mod operations;
 mod palette;
 mod provenance;
 mod references;
 #[cfg(test)]
 mod tests;
 mod wiring;
-mod zones;
+pub(crate) mod zones;
 
 pub use palette::{Palette, Part, Wire, palette};
 pub use provenance::provenance;

@@ -343,3 +343,100 @@ fn removing_a_node_removes_the_step_lists_that_only_called_it() {
     let left = document.get("nodes.service.handlers.any");
     assert_eq!(left, Some(&json!([{ "parallel": [b] }])));
 }
+
+/// The design after choosing the requests that make a call.
+fn restricted(document: &Document, call: &str, label: &str) -> Document {
+    let mut choices = operations::operation_choices(document, call).into_iter();
+    let (path, text) = choices.find(|own| own.label == label).unwrap().setting;
+    let mut document = document.clone();
+    netsplit_model::scenario::apply(&mut document, &path, &text).unwrap();
+    document
+}
+
+#[test]
+fn reads_and_writes_take_separate_paths() {
+    let store = add(&blank(), "store", Some("service")).document;
+    let both = add(&store, "broker", Some("service")).document;
+    let reads = restricted(&both, "service->store", "Reads only");
+    let split = restricted(&reads, "service->broker", "Writes only");
+    let summary = experiment::summarise(&split, 1).unwrap();
+    let attempts = |call: &str| {
+        summary
+            .routes
+            .iter()
+            .find(|own| own.route == call)
+            .unwrap()
+            .attempts as f64
+    };
+    // The workload has 80 % reads.
+    assert!((attempts("service->store") / attempts("users->service") - 0.8).abs() < 0.04);
+    assert!((attempts("service->broker") / attempts("users->service") - 0.2).abs() < 0.04);
+    let back = restricted(&split, "service->store", "Reads and writes");
+    let back = restricted(&back, "service->broker", "Reads and writes");
+    assert_eq!(
+        back.get("nodes.service.handlers.read")
+            .unwrap()
+            .as_array()
+            .unwrap()
+            .len(),
+        3
+    );
+    assert_eq!(
+        restricted(&reads, "service->store", "Reads and writes")
+            .get("nodes.service.handlers.write")
+            .map(Value::is_array),
+        Some(true)
+    );
+    assert!(operations::operation_choices(&split, "users->service").is_empty());
+}
+
+#[test]
+fn a_key_follows_the_first_name_only() {
+    let mut document = add(&blank(), "store", Some("service")).document;
+    document.intervene(json!({ "fault": "crash", "at": "1s", "target": "service/1" }));
+    document
+        .set("nodes.service.label", "Chat API".into())
+        .unwrap();
+    assert_eq!(naming::follow_label(&document, "service", "Gateway"), None);
+    let (named, key) = naming::follow_label(&document, "service", "Service").unwrap();
+    assert_eq!(key, "chat-api");
+    assert_eq!(calls(&named), ["chat-api->store", "users->chat-api"]);
+    assert_eq!(named.get("faults.0.target"), Some(&json!("chat-api/1")));
+    assert_eq!(
+        named.get("calls"),
+        Some(&json!({ "users->chat-api": { "timeout": "1s" } }))
+    );
+    for label in ["Store", "\u{65e5}\u{672c}", "7"] {
+        document.set("nodes.service.label", label.into()).unwrap();
+        assert_eq!(
+            naming::follow_label(&document, "service", "Service"),
+            None,
+            "{label}"
+        );
+    }
+}
+
+#[test]
+fn clients_outlive_their_region() {
+    let mut document = blank();
+    assert_eq!(zones::fault_domains(&document), [""; 0]);
+    for (path, value) in [
+        ("nodes.service.replicas", json!(2)),
+        ("nodes.service.zones", json!(["home/a", "us/a"])),
+        (
+            "calls.users->service",
+            json!({ "timeout": "300ms", "retry": { "attempts": 2 } }),
+        ),
+    ] {
+        document.set(path, value).unwrap();
+    }
+    let targets = zones::fault_domains(&document);
+    assert_eq!(
+        targets,
+        ["region:home", "region:us", "zone:home/a", "zone:us/a"]
+    );
+    document
+        .intervene(json!({ "fault": "crash", "scope": "host", "at": "0s", "target": targets[0] }));
+    let summary = experiment::summarise(&document, 1).unwrap();
+    assert!(summary.metric("goodput").unwrap().value > Some(45.0));
+}

@@ -37,6 +37,32 @@ impl Zones {
     }
 }
 
+/// The fault targets for the regions and zones of the servers. The only region, or the only zone, is left out.
+pub fn fault_domains(document: &Document) -> Vec<String> {
+    let Ok(scenario) = document.scenario() else {
+        return Vec::new();
+    };
+    let servers = scenario
+        .nodes
+        .values()
+        .filter(|node| !node_kinds::of(node).traits().sends);
+    let zones: SortedSet<&str> = servers.flat_map(zones).map(String::as_str).collect();
+    let regions: SortedSet<_> = zones
+        .iter()
+        .filter_map(|zone| zone.split('/').next())
+        .collect();
+    let mut targets = Vec::new();
+    for (form, names) in [("region", regions), ("zone", zones)] {
+        targets.extend(
+            names
+                .iter()
+                .filter(|_| names.len() > 1)
+                .map(|name| format!("{form}:{name}")),
+        );
+    }
+    targets
+}
+
 fn zones(node: &Node) -> &[String] {
     node_kinds::of(node).hosting().zones
 }

@@ -11,6 +11,7 @@ use serde_json::Value;
 
 use super::design::runnable;
 use super::{Design, Documents, Opened, Source, settings};
+use crate::editor::naming::{NAMED, follow_label};
 use crate::editor::{self, Edit};
 
 /// An edit command: a change to the scenario that the user requested.
@@ -82,6 +83,15 @@ impl Intention {
         };
         let design = |document| planned(document, None);
         match self {
+            Self::Set(name, earlier) if name.ends_with(NAMED) => {
+                let (now, node) = (now()?, name.split('.').nth(1).unwrap_or_default());
+                let (document, new) = follow_label(&now, node, earlier).unzip();
+                Ok(Amended::Edited {
+                    design: design(document.unwrap_or_else(|| Document::clone(&now)))?,
+                    new,
+                    dropped: Vec::new(),
+                })
+            }
             Self::Open(source) => Ok(Amended::Opened(Box::new(source.open()?))),
             Self::Set(..) | Self::Change(_) | Self::Intervene(..) | Self::Remove(_) => {
                 design(self.apply_to(&*now()?)?).map(Amended::Changed)

@@ -9,7 +9,7 @@ use super::design::runnable;
 /// Sets a control, or a parameter by its path.
 pub(super) fn set(document: &mut Document, name: &str, text: &str) -> Result<(), Issues> {
     let is_free_text = match name.split('.').collect::<Vec<_>>()[..] {
-        ["objectives", _, "want"] => return set_slo(document, name, text),
+        ["objectives", index, "want"] => return set_slo(document, index, text),
         ["title"] => document
             .scenario()?
             .controls
@@ -25,9 +25,26 @@ pub(super) fn set(document: &mut Document, name: &str, text: &str) -> Result<(),
     Ok(apply(document, name, text)?)
 }
 
+/// Replaces an SLO, removes it if `text` is empty, or adds one at the index `new`.
+///
 /// Only the planner can check an SLO, so an invalid one is refused here instead of in the next run.
-fn set_slo(document: &mut Document, path: &str, text: &str) -> Result<(), Issues> {
-    document.set(path, text.trim().into())?;
+fn set_slo(document: &mut Document, index: &str, text: &str) -> Result<(), Issues> {
+    let (mut all, text) = (
+        document.value()["objectives"]
+            .as_array()
+            .cloned()
+            .unwrap_or_default(),
+        text.trim(),
+    );
+    match index.parse::<usize>() {
+        Ok(index) if text.is_empty() && index < all.len() => drop(all.remove(index)),
+        Err(_) if index == "new" => all.push(text.into()),
+        _ => {
+            document.set(&format!("objectives.{index}.want"), text.into())?;
+            return runnable(&document.text()).map(drop);
+        }
+    }
+    document.set("objectives", all.into())?;
     runnable(&document.text()).map(drop)
 }
 

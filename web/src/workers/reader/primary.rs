@@ -2,13 +2,13 @@
 
 use netsplit_model::scenario::{ControlState, Document, Editor, parameters};
 
-/// The keys of a node or call that come first, in order.
-const KEYS: [&str; 5] = ["replicas", "work", "read", "write", "timeout"];
+/// The keys of a client, node, call or fault that come first, in order.
+const KEYS: &str = "at lasts rate users reads mode replicas hit_ratio work read write timeout";
 
 /// Further service times stay with their handlers, and further timeouts with their calls.
 const MAX_PER_KEY: usize = 2;
 
-/// Removes replicas, service times and the timeout from `groups`, and adds the timeouts of `calls`.
+/// Removes the primary parameters from `groups`, and adds the timeouts of `calls`.
 pub(super) fn take(
     groups: &mut [Vec<ControlState>],
     calls: &[(String, String)],
@@ -16,7 +16,7 @@ pub(super) fn take(
     original: &Document,
 ) -> Vec<ControlState> {
     let mut primary = Vec::new();
-    for key in KEYS {
+    for key in KEYS.split(' ') {
         for group in &mut *groups {
             let found = group.extract_if(.., |state| label(state, key).is_some());
             primary.extend(found.take(MAX_PER_KEY).map(|state| ControlState {
@@ -48,8 +48,16 @@ fn label(state: &ControlState, key: &str) -> Option<String> {
         ["nodes", _, "handlers" | "endpoints", handler, _, "work"] => {
             Some(format!("Service time ({handler})"))
         }
-        ["nodes", _, "read" | "write"] => Some(format!("{} time", state.label)),
-        ["nodes" | "calls", _, _] => Some(state.label.clone()),
+        ["nodes", _, "read" | "write"] if state.editor == Editor::Text => {
+            Some(format!("{} time", state.label))
+        }
+        ["nodes", _, "replication", "mode"] => Some("Replication".to_owned()),
+        // The users of an open loop are optional, and rarely set.
+        ["workload", _, "users"] if state.optional => None,
+        ["nodes" | "calls" | "workload", _, _]
+        | ["faults", _, "at" | "lasts"]
+        | ["workload", _, "mix", "reads"]
+        | ["nodes", _, "replication" | "replicated", "replicas"] => Some(state.label.clone()),
         _ => None,
     }
 }

@@ -2,8 +2,10 @@
 
 use netsplit_analysis::experiment::mishaps;
 use netsplit_base::params::{Field, Issues, capital};
+use netsplit_model::internal::inactive_parameters;
 use netsplit_model::scenario::{ControlState, Document, apply, differences, parameters};
 use netsplit_session::editor::{Edit, Zones, edit, provenance};
+use netsplit_session::internal::{OperationChoice, fault_domains, operation_choices};
 use netsplit_session::session::{Documents, WantedLink};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -54,6 +56,8 @@ queries!(
     FaultOptions,
     Policies,
     NodeZones,
+    FaultDomains,
+    CallOperations,
     Differences,
     EqualExcept,
     Addresses,
@@ -100,6 +104,7 @@ impl Query for Parameters {
                 .chain(&primary)
                 .filter_map(source)
                 .collect(),
+            inactive: inactive_parameters(&now, self.paths.first().map_or("", String::as_str)),
             primary,
             groups,
             controls: paths.filter_map(Value::as_str).map(str::to_owned).collect(),
@@ -110,7 +115,9 @@ impl Query for Parameters {
 /// The answer to [`Parameters`].
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub struct Listing {
-    /// Replicas, service times and timeouts.
+    /// The path of each parameter that has no effect now, with the reason.
+    pub inactive: Vec<(String, String)>,
+    /// The parameters that most designs set.
     pub primary: Vec<ControlState>,
     /// The other parameters at each path that has any.
     pub groups: Vec<Vec<ControlState>>,
@@ -226,6 +233,41 @@ impl Query for NodeZones {
             .cloned()
             .collect();
         Ok((zones, refused))
+    }
+}
+
+/// Lists the regions and zones that can fail, as fault targets.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub struct FaultDomains {
+    /// The scenario.
+    pub scenario: String,
+}
+
+impl Query for FaultDomains {
+    type Answer = Vec<String>;
+
+    fn answer(&self, documents: &Documents) -> Result<Self::Answer, Issues> {
+        Ok(fault_domains(&*documents.read(&self.scenario)?))
+    }
+}
+
+/// Lists the choices of the requests that make a call: reads, writes or both.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub struct CallOperations {
+    /// The call, as `caller->callee`.
+    pub call: String,
+    /// The scenario.
+    pub scenario: String,
+}
+
+impl Query for CallOperations {
+    type Answer = Vec<OperationChoice>;
+
+    fn answer(&self, documents: &Documents) -> Result<Self::Answer, Issues> {
+        Ok(operation_choices(
+            &*documents.read(&self.scenario)?,
+            &self.call,
+        ))
     }
 }
 

@@ -1,0 +1,101 @@
+//! Gives a new node the key that its first name suggests, so that the text says `orders` instead of `service2`.
+
+use netsplit_base::params::{Issues, is_item_name};
+use netsplit_model::scenario::{Document, POSITIONS};
+use serde_json::Value;
+
+use super::{Design, references};
+
+/// Appended to the path of a node's label, it names the setting that ends an edit of that label. Its value is the earlier label.
+pub const NAMED: &str = ".done";
+
+/// The document with the node's new key, and that key; `None` if the node keeps its key.
+pub(crate) fn follow_label(
+    document: &Document,
+    node: &str,
+    earlier: &str,
+) -> Option<(Document, String)> {
+    let mut design = Design::of(document).ok()?;
+    let kind = design.kind(node).ok()?;
+    let number = node.strip_prefix(kind)?;
+    let is_first =
+        format!("{} {number}", design.palette.part(kind).ok()?.title).trim_end() == earlier;
+    let label = design.label(node).to_ascii_lowercase();
+    let words: Vec<_> = label
+        .split(|c: char| !c.is_ascii_alphanumeric())
+        .filter(|word| !word.is_empty())
+        .collect();
+    let key = words.join("-");
+    if !is_first
+        || design.label(node) == earlier
+        || !is_item_name(&key)
+        || design.value["nodes"].get(&key).is_some()
+    {
+        return None;
+    }
+    design.rename(node, &key).ok()?;
+    // Whatever else names the node, such as a claim, would be dropped.
+    let design = design.tried().ok().filter(|own| own.dropped.is_empty())?;
+    let mentions = |section| {
+        design.value[section]
+            .to_string()
+            .contains(&format!(".{node}."))
+    };
+    if ["story", "claims", "provenance"].into_iter().any(mentions) {
+        return None;
+    }
+    Some((Document::clone(&*design.document().ok()?), key))
+}
+
+impl Design {
+    fn rename(&mut self, old: &str, new: &str) -> Result<(), Issues> {
+        for (from, to) in self.routes()? {
+            if to == old {
+                self.redirect(&from, old, new);
+            }
+        }
+        self.copy_policies(old, new);
+        self.drop_policies(old);
+        for section in ["nodes", "workload", POSITIONS] {
+            if let Some(Value::Object(all)) = self.value.get_mut(section)
+                && let Some(own) = all.remove(old)
+            {
+                all.insert(new.to_owned(), own);
+            }
+        }
+        references::rename(&mut self.value["nodes"][new], old, new);
+        for section in ["faults", "controls"] {
+            let items = self.value.get_mut(section).and_then(Value::as_array_mut);
+            for item in items.into_iter().flatten() {
+                for key in ["target", "targets", "from", "to", "path"] {
+                    item.get_mut(key)
+                        .into_iter()
+                        .for_each(|own| rename_in(own, old, new));
+                }
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Renames a node in fault targets and parameter paths, where its name follows the first `.`, a `->` or `leader:`.
+fn rename_in(value: &mut Value, old: &str, new: &str) {
+    match value {
+        Value::Array(items) => items.iter_mut().for_each(|own| rename_in(own, old, new)),
+        Value::String(text) if !text.starts_with("zone:") && !text.starts_with("region:") => {
+            let mut parts: Vec<_> = text.split('.').map(str::to_owned).collect();
+            let index = usize::from(parts.len() > 1);
+            let ends = parts[index].split("->").map(|end| {
+                let name = end.trim_start_matches("leader:").split(['/', '+']).next();
+                if name == Some(old) {
+                    end.replacen(old, new, 1)
+                } else {
+                    end.to_owned()
+                }
+            });
+            parts[index] = ends.collect::<Vec<_>>().join("->");
+            *text = parts.join(".");
+        }
+        _ => {}
+    }
+}

@@ -1,0 +1,102 @@
+//! Restricts a service's call to its reads or to its writes.
+
+use netsplit_base::params::{Field, Issues};
+use netsplit_model::scenario::Document;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+use super::{Design, references};
+
+/// One choice of the requests that make a call.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct OperationChoice {
+    /// The name of the choice.
+    pub label: String,
+    /// True if the design has it now.
+    pub is_current: bool,
+    /// The path of the caller's handlers, and their JSON with this choice.
+    pub setting: (String, String),
+}
+
+/// The choices for a call `caller->callee`. There are none unless the caller's handler for reads or writes makes the call.
+pub fn operation_choices(document: &Document, call: &str) -> Vec<OperationChoice> {
+    let choices = |(from, to)| {
+        Design::of(document)
+            .and_then(|own| own.operation_choices(from, to))
+            .ok()
+    };
+    call.split_once("->").and_then(choices).unwrap_or_default()
+}
+
+impl Design {
+    fn operation_choices(&self, from: &str, to: &str) -> Result<Vec<OperationChoice>, Issues> {
+        let node = &self.value["nodes"][from];
+        let defaults =
+            || Some(self.original.scenario().ok()?.nodes.get(from)?.write()["handlers"].take());
+        let handlers = node
+            .get("handlers")
+            .cloned()
+            .or_else(defaults)
+            .unwrap_or_default();
+        let own = |operation| {
+            handlers
+                .get(operation)
+                .or(handlers.get("any"))
+                .cloned()
+                .unwrap_or_else(|| json!([]))
+        };
+        let now = ["read", "write"].map(own);
+        let without = now.clone().map(|mut steps| {
+            references::cut(&mut steps, to);
+            steps
+        });
+        let calls = [0, 1].map(|index| now[index] != without[index]);
+        if calls == [false; 2] {
+            return Ok(Vec::new());
+        }
+        let mut with = now.clone();
+        for index in (0..2).filter(|index| !calls[*index]) {
+            with[index] = if without[1 - index] == now[index] {
+                now[1 - index].clone()
+            } else {
+                let mut design = self.clone();
+                design.value["nodes"][from]["handlers"] = json!({ "any": now[index] });
+                design.wire(from, to)?;
+                design.value["nodes"][from]["handlers"]["any"].take()
+            };
+        }
+        let choice = |(label, wanted): (&str, [bool; 2])| {
+            let [read, write] = [0, 1].map(|index| {
+                if wanted[index] {
+                    &with[index]
+                } else {
+                    &without[index]
+                }
+            });
+            let mut handlers = handlers.as_object().cloned().unwrap_or_default();
+            handlers.retain(|name, _| !["read", "write", "any"].contains(&name.as_str()));
+            let lists = if read == write {
+                vec![("any", read)]
+            } else {
+                vec![("read", read), ("write", write)]
+            };
+            for (name, steps) in lists {
+                handlers.insert(name.to_owned(), steps.clone());
+            }
+            OperationChoice {
+                label: label.to_owned(),
+                is_current: wanted == calls,
+                setting: (
+                    format!("nodes.{from}.handlers"),
+                    Value::from(handlers).to_string(),
+                ),
+            }
+        };
+        let all = [
+            ("Reads and writes", [true, true]),
+            ("Reads only", [true, false]),
+            ("Writes only", [false, true]),
+        ];
+        Ok(all.map(choice).into())
+    }
+}

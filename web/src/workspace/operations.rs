@@ -1,0 +1,35 @@
+//! Chooses whether reads, writes or both make the selected call.
+
+use netsplit_session::internal::OperationChoice;
+use netsplit_session::session::Design;
+use yew::prelude::*;
+
+use crate::store::{Action, Dispatch};
+use crate::ui::shared::Shared;
+use crate::workers::reader::hook::use_query;
+use crate::workers::reader::queries;
+
+#[derive(Properties, PartialEq)]
+pub(super) struct OperationsProps {
+    pub design: Shared<Design>,
+    pub call: String,
+    pub dispatch: Dispatch,
+}
+
+#[component]
+pub(super) fn Operations(props: &OperationsProps) -> Html {
+    let answer = use_query(Some(queries::CallOperations {
+        call: props.call.clone(),
+        scenario: props.design.text().to_owned(),
+    }));
+    let button = |choice: &OperationChoice| {
+        let (dispatch, setting) = (props.dispatch.clone(), choice.setting.clone());
+        let onclick = move |_: MouseEvent| dispatch.dispatch(Action::Change(vec![setting.clone()]));
+        html! { <button type="button" aria-pressed={choice.is_current.to_string()} disabled={!answer.is_current} {onclick}>{ &choice.label }</button> }
+    };
+    html! {
+        if !answer.value.is_empty() {
+            <span class="palette" role="group" aria-label="Requests that make this call">{ for answer.value.iter().map(button) }</span>
+        }
+    }
+}

@@ -1,0 +1,38 @@
+//! Adds an SLO. Its badge edits and removes it.
+
+use web_sys::HtmlInputElement;
+use yew::prelude::*;
+
+use crate::store::{Action, Dispatch};
+
+/// The setting that adds an SLO.
+pub(super) const NEW: &str = "objectives.new.want";
+
+#[derive(Properties, PartialEq)]
+pub(super) struct NewSloProps {
+    pub dispatch: Dispatch,
+}
+
+#[component]
+pub(super) fn NewSlo(props: &NewSloProps) -> Html {
+    let (field, dispatch) = (use_node_ref(), props.dispatch.clone());
+    let own = field.clone();
+    let onsubmit = move |event: SubmitEvent| {
+        event.prevent_default();
+        if let Some(input) = own.cast::<HtmlInputElement>() {
+            dispatch.dispatch(Action::Set {
+                name: NEW.to_owned(),
+                text: input.value(),
+                dragging: false,
+            });
+            // The text stays, because it may be refused. Typing replaces it.
+            input.select();
+        }
+    };
+    html! {
+        <form class="row" {onsubmit}>
+            <input ref={field} type="text" size="14" required=true placeholder="p99 < 200ms" aria-label="New SLO" />
+            <button type="submit">{ "Add SLO" }</button>
+        </form>
+    }
+}
