@@ -1,5 +1,5 @@
 use netsplit_model::scenario::*;
-use netsplit_scenario::internal::tested::pattern::{each_schema, each_value};
+use netsplit_scenario::internal::tested::pattern::each_schema;
 use netsplit_scenario::internal::tested::table::KEYS;
 use serde_json::json;
 
@@ -58,27 +58,17 @@ fn every_option_with_a_space_has_an_alias() {
 }
 
 #[test]
-fn every_lab_is_canonical_and_reads_the_same_with_aliases() {
-    let mut renamed = 0;
+fn every_lab_is_written_in_standard_terms() {
     for lab in presets::all() {
-        let original: Value = serde_json::from_str(lab.text).unwrap();
-        let mut aliased = original.clone();
-        for (owner, keys) in KEYS.iter().rev() {
-            each_value(&mut aliased, owner, &mut |object| {
-                for key in *keys {
-                    if let Some(value) = object
-                        .as_object_mut()
-                        .and_then(|own| own.remove(key.canonical))
-                    {
-                        object[key.aliases[0]] = value;
-                        renamed += 1;
-                    }
-                }
-            });
-        }
-        assert!(normalized(aliased).unwrap() == original, "{}", lab.id);
+        let written: Value = serde_json::from_str(lab.text).unwrap();
+        let document = lab.document();
+        assert!(written != *document.value(), "{}", lab.id);
+        assert!(
+            written == netsplit_model::internal::standardized(document.value()),
+            "{}",
+            lab.id
+        );
     }
-    assert!(renamed > 500, "{renamed}");
 }
 
 #[test]
