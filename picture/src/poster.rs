@@ -6,7 +6,7 @@ use netsplit_base::params::{Issue, Issues};
 use netsplit_base::time::Span;
 use netsplit_formats::block::Resolved;
 use netsplit_model::figures::{self, DIAGRAM};
-use netsplit_model::internal::question;
+use netsplit_model::internal::{opening_figure, question};
 use netsplit_model::link::Link;
 use netsplit_model::runner::{self, Run};
 use netsplit_model::scenario::{Document, Scenario, Shown, Try, change, changed};
@@ -199,7 +199,7 @@ impl Panel {
                 Subject::Chart(link.shown("chart").or(first).unwrap_or_default().to_owned())
             }
             Some("diagram") if figure.is_none() => Subject::Figure(DIAGRAM.to_owned()),
-            _ => Subject::Figure(offered(figure.unwrap_or(&scenario.story.figure), &run)),
+            _ => Subject::Figure(offered(figure.unwrap_or(opening_figure(&document)), &run)),
         };
         Ok(Self {
             name: name.to_owned(),

@@ -113,7 +113,8 @@ impl Filler<'_> {
     fn fan_in(&mut self) {
         let (shape, recording) = (&self.moment.plan.shape, self.moment.recording);
         let routes = shape.topology.routes.iter().zip(&recording.routes);
-        let inbound = routes.filter(|(route, _)| route.to as usize == self.seat.node && !route.is_between_peers());
+        let inbound = routes
+            .filter(|(route, _)| route.to as usize == self.seat.node && !route.is_between_peers());
         let calls: u64 = inbound.map(|(_, series)| series.originals).sum();
         let each = calls / (recording.operations.len() as u64).max(1);
         if each >= 10 && recording.sampled == 0 && self.seat.processes.len() > 1 {
