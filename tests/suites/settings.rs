@@ -49,17 +49,19 @@ fn metric(summary: &Summary, id: &str) -> f64 {
         .expect("it is measured")
 }
 
+fn assert_notices(cases: &[(Value, &str)]) {
+    for (set, start) in cases {
+        let notices = run(set).notices;
+        assert!(
+            notices.iter().any(|own| own.starts_with(start)),
+            "{start}: {notices:?}"
+        );
+    }
+}
+
 #[test]
 fn a_setting_without_effect_has_a_notice() {
-    let types = json!({ "view": {}, "post": { "operation": "write" } });
-    let both = json!({ "requests": ["view", "post"] });
-    let bus = json!({ "kind": "broker", "topics": { "posted": { "to": ["fanout"] } } });
-    let fanout = json!({ "kind": "service", "handlers": { "post": [{ "work": "1s" }] } });
-    let events = json!({
-        "requests": types, "workload.users.mix": both, "nodes.bus": bus, "nodes.fanout": fanout,
-        "nodes.app.handlers.post": [{ "publish": "posted", "to": "bus" }],
-    });
-    for (set, start) in [
+    assert_notices(&[
         (
             json!({ "calls.lb->app.retry": { "attempts": 3, "base": "100ms" } }),
             "calls.lb->app.retry.base: has no effect without `backoff",
@@ -96,6 +98,20 @@ fn a_setting_without_effect_has_a_notice() {
             json!({ "faults": [{ "fault": "slow", "at": "1s", "target": "lb" }] }),
             "faults.0: a load balancer has no service time",
         ),
+    ]);
+}
+
+#[test]
+fn traffic_without_effect_has_a_notice() {
+    let types = json!({ "view": {}, "post": { "operation": "write" } });
+    let both = json!({ "requests": ["view", "post"] });
+    let bus = json!({ "kind": "broker", "topics": { "posted": { "to": ["fanout"] } } });
+    let fanout = json!({ "kind": "service", "handlers": { "post": [{ "work": "1s" }] } });
+    let events = json!({
+        "requests": types, "workload.users.mix": both, "nodes.bus": bus, "nodes.fanout": fanout,
+        "nodes.app.handlers.post": [{ "publish": "posted", "to": "bus" }],
+    });
+    assert_notices(&[
         (
             json!({ "requests": types }),
             "requests.view: no client sends",
@@ -128,13 +144,7 @@ fn a_setting_without_effect_has_a_notice() {
             events,
             "nodes.fanout.handlers.post: no request of this type",
         ),
-    ] {
-        let notices = run(&set).notices;
-        assert!(
-            notices.iter().any(|own| own.starts_with(start)),
-            "{start}: {notices:?}"
-        );
-    }
+    ]);
 }
 
 #[test]

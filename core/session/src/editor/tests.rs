@@ -374,7 +374,7 @@ fn reads_and_writes_take_separate_paths() {
     let back = restricted(&split, "service->store", "Reads and writes");
     let back = restricted(&back, "service->broker", "Reads and writes");
     assert_eq!(
-        back.get("nodes.service.handlers.read")
+        back.get("nodes.service.handlers.any")
             .unwrap()
             .as_array()
             .unwrap()
@@ -382,10 +382,8 @@ fn reads_and_writes_take_separate_paths() {
         3
     );
     assert_eq!(
-        restricted(&reads, "service->store", "Reads and writes")
-            .get("nodes.service.handlers.write")
-            .map(Value::is_array),
-        Some(true)
+        restricted(&reads, "service->store", "Reads and writes"),
+        both
     );
     assert!(operations::operation_choices(&split, "users->service").is_empty());
 }
