@@ -7,5 +7,4 @@ export interface Options {
 }
 
 /** A remark plugin that turns `netsplit` code blocks into `<netsplit-lab>` elements. The page must also load `runtime/embed.js`. */
-export default function remarkNetsplit(): (tree: { type: string }) => void;
-export default function remarkNetsplit(options: Options): (tree: { type: string }, file?: { path?: string }) => void | Promise<void>;
+export default function remarkNetsplit(options?: Options): (tree: { type: string }, file?: { path?: string }) => void;

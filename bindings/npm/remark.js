@@ -1,5 +1,8 @@
 // A remark plugin that turns `netsplit` code blocks into <netsplit-lab> elements at build time, so React hydrates the HTML that it rendered.
 
+import { spawnSync } from "node:child_process";
+import { fileURLToPath } from "node:url";
+
 /** @typedef {{ type: string, lang?: string | null, value?: string, data?: object, children?: MarkdownNode[] }} MarkdownNode */
 /** @typedef {{ path?: string }} SourceFile */
 /** @typedef {{ folder?: string, url?: string }} Options */
@@ -8,22 +11,20 @@
 const element = (tag, properties, ...children) => ({ type: "netsplitLab", data: { hName: tag, hProperties: properties }, children });
 
 /**
- * Replaces the code block in an element, which readers without scripts get, with its poster.
- * @param {MarkdownNode} lab
+ * Draws a block's poster in a process of its own, because the configuration loader of Docusaurus cannot load the engine's module.
+ * @param {string} block
  * @param {Options} options
  * @param {SourceFile} [file]
  */
-async function addPoster(lab, { folder = "", url }, file) {
-  try {
-    const { writePoster } = await import("./poster.js");
-    const { name, title } = writePoster(lab.children?.[0].value ?? "", file?.path ?? "page.md", folder);
-    const address = `${url?.replace(/\/?$/, "/")}posters/${name}`;
-    const narrow = element("source", { media: "(max-width: 540px)", srcSet: `${address}.narrow.svg` });
-    const image = element("img", { src: `${address}.svg`, alt: title || "A simulation", loading: "lazy", style: "width:100%" });
-    lab.children = [element("picture", {}, narrow, image)];
-  } catch (error) {
-    console.warn(`${file?.path ?? "netsplit"}: a netsplit block has no poster: ${error instanceof Error ? error.message : error}`);
-  }
+function poster(block, { folder, url }, file) {
+  if (folder === undefined) return undefined;
+  const args = [fileURLToPath(new URL("poster.js", import.meta.url)), file?.path ?? "page.md", folder];
+  const { status, stdout } = spawnSync(process.execPath, args, { input: block, encoding: "utf8", stdio: ["pipe", "pipe", "inherit"] });
+  if (status !== 0) return undefined;
+  const { name, title } = JSON.parse(stdout);
+  const address = `${url?.replace(/\/?$/, "/")}posters/${name}`;
+  const narrow = element("source", { media: "(max-width: 540px)", srcSet: `${address}.narrow.svg` });
+  return element("picture", {}, narrow, element("img", { src: `${address}.svg`, alt: title || "A simulation", style: "width:100%" }));
 }
 
 /** @param {Options} [options] */
@@ -31,17 +32,15 @@ export default function remarkNetsplit(options = {}) {
   if ((options.folder === undefined) !== (options.url === undefined)) {
     throw new TypeError("netsplit/remark: expected both `folder` and `url`, or neither, found one of them");
   }
-  /** @type {(parent: MarkdownNode) => [MarkdownNode[], number][]} */
-  const places = ({ children = [] }) =>
-    children.flatMap((node, index) => (node.type === "code" && node.lang === "netsplit" ? [[children, index]] : places(node)));
-
-  // Without posters it stays synchronous, for `processSync`.
-  return (/** @type {MarkdownNode} */ tree, /** @type {SourceFile=} */ file) => {
-    const pending = places(tree).map(([siblings, index]) => {
-      const code = siblings[index];
-      const lab = (siblings[index] = element("netsplit-lab", { source: code.value, style: "margin-block:1em" }, { ...code, lang: "yaml" }));
-      return options.folder === undefined ? undefined : addPoster(lab, options, file);
-    });
-    return options.folder === undefined ? undefined : Promise.all(pending).then(() => undefined);
+  /** @type {(parent: MarkdownNode, file?: SourceFile) => void} */
+  const replaceBlocks = ({ children = [] }, file) => {
+    for (const [index, node] of children.entries()) {
+      if (node.type === "code" && node.lang === "netsplit") {
+        // Readers without scripts get the poster, or else the code block.
+        const fallback = poster(node.value ?? "", options, file) ?? { ...node, lang: "yaml" };
+        children[index] = element("netsplit-lab", { source: node.value, style: "margin-block:1em" }, fallback);
+      } else replaceBlocks(node, file);
+    }
   };
+  return replaceBlocks;
 }

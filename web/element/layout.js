@@ -14,7 +14,7 @@ export function reservedHeight({ height, maxHeight = Infinity, hide = [], design
   const isNarrow = width <= 540;
   const rows = width < 640 ? designs : width >= 320 * designs ? 1 : 2;
   const race = width < 640 ? (isNarrow ? 270 : 180) + 290 * rows : 180 + (rows === 1 ? 320 : 540);
-  const single = (isNarrow ? 640 : 560) + (view === "both" && width < 670 ? 160 : 0);
+  const single = (isNarrow ? 640 : 560) + (view === "both" && width < 670 ? 220 : 0);
   /** @type {Record<string, number>} */
   const saved = { title: 40, timeline: 50, sentence: designs ? 0 : 40 };
   const natural = hide.reduce((sum, part) => sum - (saved[part] ?? 0), designs ? race : single);

@@ -153,9 +153,9 @@ export const tests = {
     {
       body: block(`lab: start\nset:\n  attempts: "${MARKUP}"`) + block("lab: quorom") + block("", 'src="gone.yaml"') + block("", 'src="shop.yaml"') + block('{ "src": "shop.yaml" }'),
       files: { "/shop.yaml": YAML },
+      absent: /\.yaml$/,
     },
-    async (page, _, world) => {
-      world.absent = /\.yaml$/;
+    async (page) => {
       for (const [index, expected] of [/Line 3: .*<img src=x/s, /Line 1: .*quorum/, /gone\.yaml: expected status 200, found 404/].entries()) {
         await reveal(lab(page, index));
         assert.match(await lab(page, index).getByRole("alert").innerText(), expected);

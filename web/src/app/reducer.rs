@@ -99,9 +99,7 @@ impl State {
             Action::Name(run, name) => self.name(run, &name),
             Action::Swap => self.enqueue(PendingChange::Swap),
             Action::Compare(a, b) => self.request_change(Intention::Compare(a, b)),
-            Action::Raced(index, result) => {
-                self.comparison.race.change()[index].result = Some(result);
-            }
+            Action::Raced(index, result) => self.receive_variant(index, result),
             Action::Study(topic) => self.enqueue(PendingChange::Study(topic)),
             Action::Problem(sentence) => self.errors.problems.change().push(sentence),
             Action::Dismiss => self.dismiss(),

@@ -49,6 +49,10 @@ impl State {
         !self.comparison.race.is_empty()
     }
 
+    pub(crate) fn receive_variant(&mut self, index: usize, result: Shared<VariantResult>) {
+        self.comparison.race.change()[index].result = Some(result);
+    }
+
     /// True if a design of the race has no result for the current settings yet.
     pub(crate) fn is_race_pending(&self) -> bool {
         let is_current = |result: &Shared<VariantResult>| {
