@@ -2,6 +2,7 @@
 
 import { mkdirSync, readFileSync, readdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import process from "node:process";
 import { text } from "node:stream/consumers";
 
 const site = new URL("site/", import.meta.url);

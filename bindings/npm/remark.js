@@ -1,6 +1,7 @@
 // A remark plugin that turns `netsplit` code blocks into <netsplit-lab> elements at build time, so React hydrates the HTML that it rendered.
 
 import { spawnSync } from "node:child_process";
+import process from "node:process";
 import { fileURLToPath } from "node:url";
 
 /** @typedef {{ type: string, lang?: string | null, value?: string, data?: object, children?: MarkdownNode[] }} MarkdownNode */
