@@ -52,12 +52,33 @@ fn transit(run: &Profile) -> f64 {
         .max(1) as f64
 }
 
+/// The sum of the mean latencies of all kinds of links. It includes those between replicas, which no trace shows.
+fn link_latency(run: &Profile) -> f64 {
+    let links = run.plan.settings[0].profiles.iter();
+    links.filter_map(|link| link.latency.mean()).sum()
+}
+
+/// True if the settings of the network differ between the runs.
+fn has_network_changed(pair: Pair<'_>) -> bool {
+    [true, false].into_iter().any(|is_worse| {
+        let (good, bad) = pair.ordered(is_worse);
+        loses_packets(pair, is_worse) || link_latency(bad) > link_latency(good) * FACTOR
+    })
+}
+
+/// A slower network gives replication more time before the next read arrives.
+pub(super) fn later_reads(pair: Pair<'_>, is_staler: bool) -> Option<String> {
+    let (fresh, stale) = pair.ordered(is_staler);
+    let phrase = "reads spend {less time|longer} on the network, which gives writes {less|more} time to spread";
+    (transit(fresh) > transit(stale) * 1.25).then(|| inflect(phrase, direction(is_staler)))
+}
+
 /// Lost packets or slower messages.
 pub(super) fn network(pair: Pair<'_>, is_worse: bool) -> Option<String> {
     let (good, bad) = pair.ordered(is_worse);
     let phrase = if loses_packets(pair, is_worse) {
         "{more|fewer} packets are lost on the network"
-    } else if transit(bad) > transit(good) * 1.25 {
+    } else if transit(bad) > transit(good) * 1.25 || link_latency(bad) > link_latency(good) * 1.25 {
         "messages take {longer|less time} to cross the network"
     } else {
         return None;
@@ -118,6 +139,10 @@ pub(super) fn saturation(pair: Pair<'_>, name: &str, is_worse: bool) -> Option<S
     let phrase = match causes.max_by(|one, other| factors[*one].total_cmp(&factors[*other])) {
         Some(0) => {
             let ((spent, place), ..) = largest_growth(times.0, times.1)?;
+            // The network does not change the work of a request, only which requests are in the sample.
+            if *spent == Spent::Work && has_network_changed(pair) {
+                return None;
+            }
             holder(pair, (*spent, place), name, is_worse)
         }
         Some(1)
@@ -142,6 +167,12 @@ pub(super) fn saturation(pair: Pair<'_>, name: &str, is_worse: bool) -> Option<S
         None => return None,
     };
     Some(bad.locate(&inflect(&phrase, direction(is_worse)), name))
+}
+
+/// True for a store that has replicas.
+pub(super) fn is_replicated(run: &Profile, name: &str) -> bool {
+    run.node(name)
+        .is_some_and(|node| run.plan.shape.peer_routes[node].is_some())
 }
 
 /// The activity that holds a node's threads for longer.

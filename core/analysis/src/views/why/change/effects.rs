@@ -4,21 +4,21 @@ use super::profile::Profile;
 use super::{Pair, because, causes, inflect};
 
 /// A metric's id; the kinds of node that `@` names; the mechanism that the metric counts, by its definition; and the quantities that
-/// drive that mechanism. A driver is another metric, with `-` if it works inversely, or `network` or `retries`.
+/// drive that mechanism. A driver is another metric, with `-` if it works inversely, or `network`, `retries` or `later_reads`.
 type Effect = (&'static str, &'static str, &'static str, &'static str);
 
 /// The metrics of wrong or unfinished data come first.
 #[rustfmt::skip]
 const EFFECTS: &[Effect] = &[
-    ("writes_lost", "store database", "failover or conflict resolution at @ discards {more|fewer|no} acknowledged writes", "replication_lag conflicts"),
-    ("stale_reads", "store database", "{more|fewer|no} reads reach a replica of @ before the latest write does", "replication_lag network"),
-    ("stale_answers", "", "{more|fewer|no} responses come from a copy that lacks the latest write", "projection_lag replication_lag hit_ratio network"),
-    ("stale_cost", "", "{more|fewer|no} costly responses come from a copy that lacks the latest write", "replication_lag network"),
+    ("writes_lost", "store database", "failover or conflict resolution at @ discards {more|fewer|no} acknowledged writes", "replication_lag conflicts goodput"),
+    ("stale_reads", "store database", "{more|fewer|no} reads reach a replica of @ before the latest write does", "replication_lag network later_reads"),
+    ("stale_answers", "", "{more|fewer|no} responses come from a copy that lacks the latest write", "projection_lag replication_lag hit_ratio network later_reads"),
+    ("stale_cost", "", "{more|fewer|no} costly responses come from a copy that lacks the latest write", "replication_lag network goodput"),
     ("duplicates", "", "{more|fewer|no} writes are executed twice", "redelivered retries"),
     ("updates_lost", "store", "merges between the replicas of @ drop {more|fewer|no} concurrent updates", "conflicts"),
     ("items_back", "store", "merges between the replicas of @ bring {more|fewer|no} deleted items back", "conflicts"),
     ("anomalies", "database", "{more|fewer|no} transactions at @ commit on values that another has changed meanwhile", ""),
-    ("events_lost", "broker", "{more|fewer|no} events are discarded at @ before a subscriber has processed them", ""),
+    ("events_lost", "broker", "{more|fewer|no} events are discarded at @ before a subscriber has processed them", "backlog"),
     ("events_twice", "broker", "subscribers process {more|fewer|no} events of @ twice", "redelivered"),
     ("dead_letters", "broker", "{more|fewer|no} events of @ fail so often that they go to the dead-letter queue", ""),
     ("rows_untold", "table database", "{more|fewer|no} rows are committed at @ without their event being published", ""),
@@ -29,7 +29,7 @@ const EFFECTS: &[Effect] = &[
     ("sagas_compensated", "orchestrator", "{more|fewer|no} sagas have a step that fails, which @ must compensate", "network"),
     ("transactions_aborted", "orchestrator", "{more|fewer|no} transactions are aborted, because a participant refuses or does not answer", "network"),
     ("aborts", "database", "{more|fewer|no} transactions at @ collide with another and abort", ""),
-    ("backlog", "broker", "{more|fewer|no} events wait in @ for a subscriber", "ownerless offered"),
+    ("backlog", "broker", "{more|fewer|no} events wait in @ for a subscriber", "ownerless offered network"),
     ("leaderless", "store database", "@ spends {longer|less time|no time} without a working leader", "network terms"),
     ("terms", "store database", "the replicas of @ start {more|fewer} elections", "network"),
     ("ballots", "store", "competing proposers of @ need {more|fewer} ballots to agree on a value", "network"),
@@ -54,7 +54,7 @@ const EFFECTS: &[Effect] = &[
     ("keys_moved", "router", "@ moves {more|fewer|no} keys to another shard", ""),
     ("rebalancing", "router", "the shards take {longer|less time} to hand their keys over", "keys_moved network"),
     ("busiest_shard", "router", "@ spreads the calls {less|more} evenly over the shards", ""),
-    ("detection", "cluster", "the members of @ notice a crash {later|sooner}", "network"),
+    ("detection", "cluster", "the members of @ notice a crash {later|sooner}", "network -false_alarms"),
     ("false_alarms", "cluster", "the members of @ mistake {more|fewer|no} silent members for crashed ones", "network"),
     ("misdirected", "registry", "callers send {more|fewer|no} attempts to a crashed instance that their list from @ still names", "forgotten"),
     ("forgotten", "registry", "callers learn of a crash from @ {later|sooner}", ""),
@@ -63,7 +63,7 @@ const EFFECTS: &[Effect] = &[
     ("liveness_restarts", "", "failed liveness probes restart {more|fewer|no} replicas", "network"),
     ("throttled_periods", "", "replicas use up their CPU limit in {more|fewer|no} periods", "offered"),
     ("scaling_reversals", "", "the autoscaler changes direction {more|less} often", ""),
-    ("recovery", "", "after the last fault, requests take {longer|less time|no time} to succeed again", "retries"),
+    ("recovery", "", "after the last fault, requests take {longer|less time|no time} to succeed again", "retries network"),
     ("wasted", "", "servers spend {more|less|no} time on requests whose caller has already given up", "network"),
     ("amplification", "", "each request causes {more|fewer} attempts", "retries"),
     ("peak", "", "the busiest call receives {more|fewer} attempts at the same moment", ""),
@@ -87,8 +87,14 @@ pub(super) fn harms<'a>() -> impl Iterator<Item = &'a str> {
 
 pub(super) fn sentence(pair: Pair<'_>, id: &str, values: (f64, f64)) -> Option<String> {
     let (.., drivers) = EFFECTS.iter().find(|(own, ..)| *own == id)?;
-    let has_risen = values.1 > values.0;
-    let cause = drivers.split_whitespace().find_map(|driver| match driver {
+    let cause = cause(pair, drivers, values.1 > values.0);
+    Some(because(cause, clause(pair.after, id, values)?))
+}
+
+/// The first of these drivers that has moved in the direction that an effect needs.
+pub(super) fn cause(pair: Pair<'_>, drivers: &str, has_risen: bool) -> Option<String> {
+    drivers.split_whitespace().find_map(|driver| match driver {
+        "later_reads" => causes::later_reads(pair, has_risen),
         "network" => causes::network(pair, has_risen),
         "retries" => causes::retries(pair, has_risen),
         _ => {
@@ -97,8 +103,7 @@ pub(super) fn sentence(pair: Pair<'_>, id: &str, values: (f64, f64)) -> Option<S
             ((new > old) == (has_risen == (id == driver)))
                 .then(|| clause(pair.after, id, (old, new)))?
         }
-    });
-    Some(because(cause, clause(pair.after, id, values)?))
+    })
 }
 
 /// The change of a metric in words. A node is named only if no other could be meant.

@@ -6,7 +6,7 @@ use netsplit_engine::vocabulary::Outcome;
 
 use super::super::Place;
 use super::profile::{Cause, Profile, largest_growth};
-use super::{Pair, Spent, because, causes, inflect};
+use super::{Pair, Spent, because, causes, effects, inflect};
 
 /// The ratio of all requests that fails with each cause.
 fn by_cause(run: &Profile, kind: Option<&str>) -> SortedMap<Cause, f64> {
@@ -109,15 +109,20 @@ fn reason(pair: Pair<'_>, cause: &Cause, is_worse: bool) -> Option<String> {
             .then(|| timeout(pair, at, is_worse))
             .flatten()
     };
-    match (cause.outcome, cause.mostly) {
-        (Some(Outcome::Rejected), _) | (_, Some(Spent::Queue)) => {
-            causes::saturation(pair, at, is_worse).or_else(timeout)
-        }
-        (Some(Outcome::Timeout) | None, Some(Spent::Travel | Spent::Inside | Spent::InVain)) => {
-            timeout().or_else(|| causes::network(pair, is_worse))
-        }
-        _ => timeout(),
-    }
+    let drivers = match (cause.outcome, cause.mostly) {
+        (Some(Outcome::Timeout), Some(Spent::Queue)) => "network",
+        (Some(Outcome::Timeout) | None, Some(Spent::Inside)) => "ballots network",
+        (Some(Outcome::Timeout) | None, Some(Spent::Travel | Spent::InVain)) => "network",
+        (Some(Outcome::NotLeader | Outcome::Deposed), _) => "terms",
+        (Some(Outcome::Refused), _) => "liveness_restarts",
+        _ => "",
+    };
+    let is_queue = cause.outcome == Some(Outcome::Rejected) || cause.mostly == Some(Spent::Queue);
+    let saturation = is_queue.then(|| causes::saturation(pair, at, is_worse));
+    saturation
+        .flatten()
+        .or_else(timeout)
+        .or_else(|| effects::cause(pair, drivers, is_worse))
 }
 
 /// A shorter timeout on a call to a place.

@@ -143,7 +143,17 @@ pub(super) fn sentence(pair: Pair<'_>, band: Band<'_>, values: (f64, f64)) -> Op
             return of_mean(pair, band, is_worse);
         }
         Spent::Queue => (causes::saturation(pair, at, is_worse), phrase),
-        Spent::Inside => (causes::network(pair, is_worse), phrase),
+        Spent::Inside => match causes::network(pair, is_worse) {
+            Some(cause) if causes::is_replicated(bad, at) => (
+                Some(cause),
+                "wait {longer|less} for the replicas of @ to answer each other".to_owned(),
+            ),
+            Some(cause) => (
+                Some(cause),
+                "wait {longer|less} while @ exchanges messages".to_owned(),
+            ),
+            None => (None, phrase),
+        },
         Spent::Travel => {
             let [few, many] = [calls(good, &fast, at), calls(bad, &slow, at)].map(f64::round);
             let (old, new) = if is_worse { (few, many) } else { (many, few) };
