@@ -5,7 +5,7 @@ use std::sync::Arc;
 use netsplit_core::experiment;
 use netsplit_core::figures::{DIAGRAM, Figure};
 use netsplit_core::frame::Frame;
-use netsplit_core::internal::question;
+use netsplit_core::internal::{opening_figure, question};
 use netsplit_core::link::DEFAULT_SEED;
 use netsplit_core::presets::{Listed, Preset};
 use netsplit_core::replay::Replay;
@@ -57,7 +57,7 @@ impl Snapshot {
         let run = experiment::run(&document, DEFAULT_SEED).map_err(said)?;
         let at = Instant::from_secs(scenario.first_moment());
         let frame = Replay::first_frame(&run.plan, &run.recording, at);
-        let wanted = &scenario.story.figure;
+        let wanted = opening_figure(&document);
         let figure = (wanted != DIAGRAM)
             .then(|| Replay::new(Arc::clone(&run.plan), Arc::clone(&run.recording)))
             .and_then(|replay| replay.figure(wanted, at));
