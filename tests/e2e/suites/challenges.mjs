@@ -55,7 +55,7 @@ export const tests = {
     await node(page, "db").click();
     await page.locator("button:disabled", { hasText: "west/a" }).waitFor();
     assert.equal(await page.getByLabel("Connect to").or(button(page, "Add zone")).count(), 0);
-    await afterRun(page, () => button(page, "north/a").click());
+    await afterRun(page, () => button(page, /^north\/a$/).click());
     await page.getByText("Rules", { exact: true }).click();
     await shows(page.locator("netsplit-challenge details"), "Database: replication replicas, at least 2");
     const phone = await world.open("?lab=challenge-black-friday", { viewport: { width: 390, height: 844 } });
@@ -72,7 +72,7 @@ export const tests = {
     /** @type {string[]} */
     const urls = [];
     gallery.on("request", (request) => urls.push(request.url()));
-    await gallery.goto(new URL("labs/", page.url()).href);
+    await gallery.goto(new URL("labs/", world.address()).href);
     await shows(gallery.locator(".progress").first(), "2 of 8 done");
     const widths = await gallery.$$eval(".featured img", (all) => all.map((one) => /** @type {HTMLImageElement} */ (one).naturalWidth));
     assert.deepEqual(widths.map(Boolean), [true, true, true, true]);
