@@ -54,7 +54,9 @@ export async function preview({ url, src, source, steps }, setup) {
   const isNeutral = (/** @type {string} */ name) => NEUTRAL.includes(name) || (name === "e" && url.searchParams.get(name) === engine);
   const isUnchanged = !url.hash && !steps && [...url.searchParams.keys()].every(isNeutral);
   const file = src === undefined ? { text: source, url: undefined } : await readFile(src);
-  const linked = url.searchParams.get("lab") ?? /\/labs\/([a-z0-9-]+)\//.exec(url.pathname)?.[1] ?? (url.hash || src ? "" : "start");
+  // While the page is being parsed, an empty element may still get its block.
+  const isEmpty = !url.hash && !src && document.readyState !== "loading";
+  const linked = url.searchParams.get("lab") ?? /\/labs\/([a-z0-9-]+)\//.exec(url.pathname)?.[1] ?? (isEmpty ? "start" : "");
   const block = peek(file.text ?? `lab: ${linked}`);
   const [labTitle, labHash] = Object.hasOwn(labs, block.lab ?? "") ? labs[block.lab ?? ""] : [];
   const scenario = block.src ? (await readFile(block.src, file.url)).text : undefined;
