@@ -352,11 +352,11 @@ impl Filler<'_> {
         match state {
             GateState::Tokens(left, all) => {
                 self.slots(Content::Pool, all, vec![(left, Ink::Good)]);
-                if !effect.is_empty() {
+                if effect.is_empty() {
+                    self.note(Ink::Plain, format!("{} left", counted(left, "token")));
+                } else {
                     self.note(Ink::Bad, "rejecting".to_owned());
                     self.find(4, Ink::Bad, "rejects requests");
-                } else {
-                    self.note(Ink::Plain, format!("{} left", counted(left, "token")));
                 }
             }
             GateState::Entries(entries) => {

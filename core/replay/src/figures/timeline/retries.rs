@@ -41,10 +41,7 @@ impl Retries {
         };
         if requests.is_empty() {
             own.drawing.callout = Ink::Good.says("No request is retried");
-            let nodes = plan.shape.topology.nodes.iter().zip(&plan.shape.traits);
-            let clients = nodes.filter(|(_, traits)| traits.sends).take(MAX_LANES);
-            let lane = |(node, _): (&NodeShape, _)| Lane::new(&node.name, &node.label);
-            own.drawing.lanes = clients.map(lane).collect();
+            own.drawing.lanes = idle_lanes(plan);
             return own;
         }
         let x = |at| 0.01 + 0.96 * fraction(range.0, range.1, at);
@@ -94,6 +91,14 @@ impl Retries {
         };
         own
     }
+}
+
+/// An empty lane for each client.
+fn idle_lanes(plan: &Plan) -> Vec<Lane> {
+    let nodes = plan.shape.topology.nodes.iter().zip(&plan.shape.traits);
+    let clients = nodes.filter(|(_, traits)| traits.sends).take(MAX_LANES);
+    let lane = |(node, _): (&NodeShape, _)| Lane::new(&node.name, &node.label);
+    clients.map(lane).collect()
 }
 
 fn has_succeeded(attempt: &Attempt) -> bool {
