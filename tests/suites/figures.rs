@@ -34,7 +34,7 @@ fn texts(elements: &[Element]) -> Vec<(&str, Rect)> {
         {
             let mut attributes = element.attributes().into_iter();
             let size = attributes.find(|(name, _)| *name == "font-size");
-            let height = size.map_or(face.size(), |(_, size)| size.parse().unwrap());
+            let height = size.map_or(face.size(), |(_, size)| size.parse().expect("a number"));
             let width = face.width(content) * height / face.size();
             let left = match anchor {
                 Anchor::Start => at.x,

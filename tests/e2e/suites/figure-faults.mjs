@@ -48,8 +48,8 @@ export const tests = {
     assert.deepEqual(await choices(page), ["Partition", "Slow"]);
     const at = await cursor(page);
     await afterRun(page, () => page.keyboard.press("Enter"));
-    await shows(lastFault(page), /App 3.*Database/);
-    assert.equal(await page.locator(":focus").getAttribute("data-part"), "app/3->db");
+    await shows(lastFault(page), /Users.*Load balancer/);
+    assert.equal(await page.locator(":focus").getAttribute("data-part"), "users->lb");
     await page.waitForFunction((at) => Number(document.querySelector('[data-timeline=""]').ariaValueNow) > at, at);
   },
 

@@ -18,14 +18,23 @@ fn lab(id: &str, settings: &[(&str, &str)]) -> (Run, Replay) {
     let settings = settings
         .iter()
         .map(|(name, value)| ((*name).to_owned(), (*value).into()));
-    let document = changed(&presets::find(id).unwrap().document(), &settings.collect()).unwrap();
+    let document = changed(
+        &presets::find(id).expect("a lab").document(),
+        &settings.collect(),
+    )
+    .expect("its controls");
     let run = labs::run(&document, 1);
     let replay = Replay::new(run.plan.clone(), run.recording.clone());
     (run, replay)
 }
 
 fn drawn(replay: &Replay, id: &str, seconds: f64) -> Drawing {
-    drawing::of(&replay.figure(id, Instant::from_secs(seconds)).unwrap()).clone()
+    drawing::of(
+        &replay
+            .figure(id, Instant::from_secs(seconds))
+            .expect("offered"),
+    )
+    .clone()
 }
 
 #[test]
@@ -126,7 +135,7 @@ fn five_nodes() -> Document {
         },
         "workload": { "customers": { "loop": "open", "to": "gateway", "rate": "20/s" } },
     });
-    Document::from_value(scenario).unwrap()
+    Document::from_value(scenario).expect("valid")
 }
 
 #[test]

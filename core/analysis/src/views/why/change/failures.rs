@@ -110,9 +110,9 @@ fn reason(pair: Pair<'_>, cause: &Cause, is_worse: bool) -> Option<String> {
             .flatten()
     };
     let drivers = match (cause.outcome, cause.mostly) {
-        (Some(Outcome::Timeout), Some(Spent::Queue)) => "network",
         (Some(Outcome::Timeout) | None, Some(Spent::Inside)) => "ballots network",
-        (Some(Outcome::Timeout) | None, Some(Spent::Travel | Spent::InVain)) => "network",
+        (Some(Outcome::Timeout), Some(Spent::Queue))
+        | (Some(Outcome::Timeout) | None, Some(Spent::Travel | Spent::InVain)) => "network",
         (Some(Outcome::NotLeader | Outcome::Deposed), _) => "terms",
         (Some(Outcome::Refused), _) => "liveness_restarts",
         _ => "",
