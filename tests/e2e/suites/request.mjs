@@ -17,7 +17,7 @@ export const tests = {
     const description = (await page.locator(`${FIGURE} svg`).getAttribute("aria-label")) ?? "";
     await page.reload();
     await page.getByLabel(description, { exact: true }).waitFor();
-    await page.getByLabel("Request to follow").selectOption({ index: 3 });
+    await page.getByLabel("Request to follow").selectOption({ index: 1 });
     await shows(page.locator(FIGURE), /Missing event/);
   },
 
