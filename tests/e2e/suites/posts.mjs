@@ -2,11 +2,10 @@
 
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
 import path from "node:path";
 import ghost from "@tryghost/kg-markdown-html-renderer";
 import { BASE, EXAMPLE, GENERATORS, build, execute } from "../generators/recipes.mjs";
-import { FULL, Skipped, host } from "../harness.mjs";
+import { FULL, RESULTS, Skipped, host } from "../harness.mjs";
 import { afterRun, dialog, metrics, share, slider, typed, violations } from "../page.mjs";
 
 /** Has what a generator might damage: indentation, an empty line, quotes, braces and markup. */
@@ -96,7 +95,8 @@ async function matchesCli(lab, folder, ...args) {
 
 /** Runs a test with a page, and an empty folder that is served as `world.blog`. */
 async function withBlog(world, test) {
-  const folder = mkdtempSync(path.join(tmpdir(), "netsplit-post-"));
+  // Astro finds the linked packages only if their path and the site's start with the same folder.
+  const folder = mkdtempSync(path.join(RESULTS, "post-"));
   const blog = await host(folder);
   world.blog = blog.origin;
   world.absent = /favicon/;
