@@ -124,10 +124,10 @@ pub(crate) fn Diagram(props: &DiagramProps) -> Html {
     }
 }
 
-/// The height in pixels that the header, verdicts, tiles and timeline leave for the diagram.
+/// The height in pixels that the header, verdicts, tiles, explanation and timeline leave for the diagram.
 fn room_on_screen() -> f64 {
-    const OTHERS: f64 = 410.0;
-    const MIN: f64 = 300.0;
+    const OTHERS: f64 = 455.0;
+    const MIN: f64 = 260.0;
     (f64::from(crate::browser::root().client_height()) - OTHERS).max(MIN)
 }
 
