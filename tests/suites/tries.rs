@@ -1,5 +1,7 @@
 //! Things to try in the labs have the effects that they announce.
 
+mod answers;
+
 use netsplit_core::experiment::{lint, validate_tries};
 use netsplit_core::internal::slo_warnings;
 use netsplit_core::presets;
@@ -126,6 +128,7 @@ fn tries_have_their_effects_and_one_meets_every_slo() {
             let name = format!("{}: {}", preset.id, one.says);
             let done = Done::of(&document, &before, one);
             check(&name, &done, one);
+            answers::check(&name, one, &done.after);
             check_warnings(&name, &done.after, tries);
             has_cure |= is_cure(&name, &done.after);
         }

@@ -1,0 +1,109 @@
+//! The figures that a step's answer quotes equal the tiles beside it.
+
+use netsplit_core::scenario::{Shown, Try};
+use netsplit_core::summary::Summary;
+
+/// A number within this factor of a tile's value, in the same unit, is taken to quote it.
+const NEAR: f64 = 1.35;
+
+/// Settings and predictions in the answers that happen to be near a tile's value.
+const NOT_RESULTS: [&str; 8] = [
+    "50 % uptime",
+    "80 % target",
+    "cannot exceed 100 %",
+    "predicted 99.98 %",
+    "10 ms of latency",
+    "100 ms of CPU time",
+    "200 ms replication lag",
+    "takes 5 s for each",
+];
+
+/// A number in a text. Times are in seconds.
+struct Quantity {
+    value: f64,
+    /// The error that its rounding, or a word such as "about", allows.
+    tolerance: f64,
+    unit: &'static str,
+}
+
+impl Quantity {
+    fn parse(before: &str, word: &str, after: &str) -> Option<Self> {
+        let digits = word.trim_start_matches('$').replace(',', "");
+        let value: f64 = digits.parse().ok()?;
+        let (unit, scale) = match after {
+            _ if word.starts_with('$') => ("$", 1.0),
+            "%" => ("%", 1.0),
+            "s" => ("s", 1.0),
+            "ms" => ("s", 1e-3),
+            _ => ("", 1.0),
+        };
+        let decimals = digits.split_once('.').map_or("", |(_, own)| own);
+        let tolerance = match before.to_lowercase().as_str() {
+            "about" => value * 0.1,
+            "than" | "under" | "least" | "exceeds" => value * (NEAR - 1.0),
+            _ if word.ends_with(",000") => 500.0,
+            _ => decimals.chars().fold(0.5, |half, _| half / 10.0),
+        };
+        Some(Self {
+            value: value * scale,
+            tolerance: tolerance * scale,
+            unit,
+        })
+    }
+
+    fn is_near(&self, other: &Self) -> bool {
+        self.unit == other.unit && (1.0 / NEAR..NEAR).contains(&(self.value / other.value))
+    }
+
+    fn agrees_with(&self, other: &Self) -> bool {
+        self.is_near(other) && (self.value - other.value).abs() <= self.tolerance + other.tolerance
+    }
+}
+
+fn quantities(text: &str) -> Vec<Quantity> {
+    let padded = format!("- {text} -");
+    let words: Vec<_> = padded
+        .split_whitespace()
+        .map(|word| word.trim_matches(['(', ')', ',', '.', ':', ';', '?']))
+        .collect();
+    let parse = |three: &[&str]| Quantity::parse(three[0], three[1], three[2]);
+    words.windows(3).filter_map(parse).collect()
+}
+
+/// True if the answer has a number near a tile's value that agrees with no tile, and no number that agrees with that tile.
+fn misquotes(answer: &str, tiles: &str) -> bool {
+    let strip = |text: String, phrase: &&str| text.replace(phrase, "");
+    let quoted = quantities(&NOT_RESULTS.iter().fold(answer.to_owned(), strip));
+    let tiles = quantities(tiles);
+    let is_stray = |own: &&Quantity| !tiles.iter().any(|tile| own.agrees_with(tile));
+    tiles.iter().any(|tile| {
+        !quoted.iter().any(|own| own.agrees_with(tile))
+            && quoted.iter().filter(is_stray).any(|own| own.is_near(tile))
+    })
+}
+
+pub(super) fn check(name: &str, step: &Try, summary: &Summary) {
+    let printed = |shown: &Shown| {
+        let Shown::Metric(id) = shown else {
+            return None;
+        };
+        let metric = summary.metric(id)?;
+        Some(metric.unit.print(metric.value?))
+    };
+    let tiles: Vec<_> = step.shows.iter().filter_map(printed).collect();
+    let tiles = tiles.join("; ");
+    assert!(
+        !misquotes(&step.answer, &tiles),
+        "{name}: the tiles show {tiles}, but the answer is {:?}",
+        step.answer
+    );
+}
+
+#[test]
+fn a_figure_that_is_slightly_off_is_found() {
+    assert!(misquotes("The run leaks 1,195 reservations.", "1,197"));
+    assert!(misquotes("It rises from 19 ms to about 130 ms.", "113 ms"));
+    assert!(misquotes("31.5 % of reads are stale.", "8.97 s; 33.9 %"));
+    assert!(!misquotes("It rises from 95 % to 99 %.", "99.26 %"));
+    assert!(!misquotes("It falls from 2 s to 0.6 s.", "596 ms"));
+}
