@@ -26,7 +26,8 @@ function required(story, one = {}, previous = {}) {
   const metrics = shows.filter(({ metric }) => metric).map(({ metric }) => `[data-metric="${metric}"] .value`);
   const changed = Object.keys(one.set ?? {}).filter((name) => one.set[name] !== previous.set?.[name]);
   // Beyond three controls, and for the run's duration, the step lists its settings as text.
-  const control = (name) => (changed.length > 3 || name === "duration" ? ".step-controls .hint" : `[data-step-control="${name}"]`);
+  // A control keeps its released name, which is `lasts` for a fault's `duration`.
+  const control = (name) => (changed.length > 3 || name === "duration" ? ".step-controls .hint" : `[data-step-control="${name.replace(/\.duration$/, ".lasts")}"]`);
   const verdicts = shows.some(({ verdict }) => verdict) ? [".badge.pointed"] : [];
   return [".step-bar", ".step-text", figure, ...metrics, ...verdicts, ...changed.map(control)];
 }
