@@ -7,7 +7,7 @@ use netsplit_core::summary::Summary;
 const NEAR: f64 = 1.35;
 
 /// Settings and predictions in the answers that happen to be near a tile's value.
-const NOT_RESULTS: [&str; 8] = [
+const NOT_RESULTS: [&str; 9] = [
     "50 % uptime",
     "80 % target",
     "cannot exceed 100 %",
@@ -16,6 +16,7 @@ const NOT_RESULTS: [&str; 8] = [
     "100 ms of CPU time",
     "200 ms replication lag",
     "takes 5 s for each",
+    "alone takes 170 ms",
 ];
 
 /// A number in a text. Times are in seconds.
@@ -41,7 +42,7 @@ impl Quantity {
         let tolerance = match before.to_lowercase().as_str() {
             "about" => value * 0.1,
             "than" | "under" | "least" | "exceeds" => value * (NEAR - 1.0),
-            _ if word.ends_with(",000") => 500.0,
+            _ if word.ends_with(",000") => value * 0.01,
             _ => decimals.chars().fold(0.5, |half, _| half / 10.0),
         };
         Some(Self {
