@@ -38,6 +38,14 @@ const inSight = (page, selector) =>
   }, selector);
 
 export const tests = {
+  "a standard slider keeps its place when it changes": async (world) => {
+    const page = await world.open(link());
+    const range = slider(page, "global.errors");
+    const before = await range.boundingBox();
+    await afterRun(page, () => range.press("PageUp"));
+    assert.deepEqual(await range.boundingBox(), before);
+  },
+
   "a scenario opens on its figure, and the link follows the switcher": async (world) => {
     const page = await world.open(link(), DESKTOP);
     await inSight(page, ".mechanism");
