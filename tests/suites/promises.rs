@@ -4,8 +4,11 @@
 //! stores is a line in `MODES` and a column in `TABLE`.
 
 use netsplit_core::experiment::Run;
+use netsplit_core::history;
+use netsplit_core::run_export::Format;
 use netsplit_core::scenario::Document;
 use netsplit_core::summary::{Holds, Verdict};
+use netsplit_core::verdicts::linearizability::{self, Options};
 use netsplit_tests::dice::Dice;
 use netsplit_tests::labs;
 use serde_json::{Value, json};
@@ -330,8 +333,19 @@ fn promised(run: &Run, id: &str) -> Verdict {
     found.expect("a store is judged by its promise").clone()
 }
 
+/// A history that exhausts a run's step limit is checked again with ten times as many steps.
 fn linearizable(mode: Mode, faults: Faults, seed: u32) -> Verdict {
-    promised(&run(mode, faults, seed), "linearizable")
+    let run = run(mode, faults, seed);
+    let verdict = promised(&run, "linearizable");
+    if !verdict.says.contains("step limit") {
+        return verdict;
+    }
+    let text = Format::Edn.write(&run).expect("a store has a history");
+    let history = history::read(text.as_bytes()).expect("an exported history is valid");
+    let mut options = Options::default();
+    options.steps *= 10;
+    let finding = linearizability::check(&history, &options).expect("a register's operations");
+    linearizability::verdict(&history, &finding)
 }
 
 /// Problem of one cell of the table, if there is one.
@@ -345,8 +359,9 @@ fn wrong(mode: Mode, faults: Faults, promise: Promise) -> Option<String> {
             .find(|verdict| verdict.holds != Holds::Yes)
             .map(|verdict| format!("{name} under {faults:?}: {}", verdict.says)),
         Linearizable => verdicts(netsplit_tests::seeds(SEEDS))
-            .find(|verdict| verdict.holds != Holds::Yes)
-            .map(|verdict| format!("{name} under {faults:?}: {}", verdict.says)),
+            .zip(1..)
+            .find(|(verdict, _)| verdict.holds != Holds::Yes)
+            .map(|(own, seed)| format!("{name} under {faults:?}, seed {seed}: {}", own.says)),
         Unsaid => None,
         Broken => verdicts(SEEDS_TO_SHOW)
             .all(|verdict| verdict.holds != Holds::No)
