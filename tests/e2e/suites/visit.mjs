@@ -43,6 +43,20 @@ async function idle(page, world, { served }) {
   for (let count = -1; count !== served.length; await page.waitForTimeout(3000)) count = served.length;
 }
 
+/** Ends the visit as a browser's restart would. Chromium may keep a new service worker waiting for as long as the old one runs. */
+async function activateUpdate(page) {
+  if (!process.env.FIREFOX) {
+    const session = await page.context().newCDPSession(page);
+    await session.send("ServiceWorker.enable");
+    await session.send("ServiceWorker.stopAllWorkers");
+  }
+  const isActive = async () => {
+    const { installing, waiting, active } = await navigator.serviceWorker.ready;
+    return !installing && !waiting && active.state === "activated";
+  };
+  while (!(await page.evaluate(isActive))) await page.waitForTimeout(200);
+}
+
 async function reopens(page, link) {
   await page.goto(link);
   await settled(page);
@@ -130,6 +144,7 @@ export const tests = {
       await idle(page, world, site);
       assert.equal(await cached(page, world.address("products.js?outdated")), undefined);
       assert.deepEqual(world.complaints, []);
+      await activateUpdate(page);
       site.close();
       await reopens(page, world.address("?lab=quorum"));
       assert.match(await page.title(), /^Quorum reads and writes/);
