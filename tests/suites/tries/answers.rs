@@ -1,12 +1,12 @@
-//! The figures that a step's answer quotes equal the tiles beside it.
+//! Checks the numbers in a step's answer against the metrics that the step shows.
 
 use netsplit_core::scenario::{Shown, Try};
 use netsplit_core::summary::Summary;
 
-/// A number within this factor of a tile's value, in the same unit, is taken to quote it.
+/// A number is treated as a quotation of a metric if it has the same unit and differs by less than this factor.
 const NEAR: f64 = 1.35;
 
-/// Settings and predictions in the answers that happen to be near a tile's value.
+/// Phrases that the check ignores, because their numbers are settings or predictions.
 const NOT_RESULTS: [&str; 9] = [
     "50 % uptime",
     "80 % target",
@@ -19,10 +19,10 @@ const NOT_RESULTS: [&str; 9] = [
     "alone takes 170 ms",
 ];
 
-/// A number in a text. Times are in seconds.
+/// A number parsed from text, with its unit. Durations are converted to seconds.
 struct Quantity {
     value: f64,
-    /// The error that its rounding, or a word such as "about", allows.
+    /// Maximum absolute error, derived from the number's precision or from a qualifier such as "about".
     tolerance: f64,
     unit: &'static str,
 }
@@ -71,7 +71,7 @@ fn quantities(text: &str) -> Vec<Quantity> {
     words.windows(3).filter_map(parse).collect()
 }
 
-/// True if the answer has a number near a tile's value that agrees with no tile, and no number that agrees with that tile.
+/// Returns true if the answer quotes a metric only with a wrong value. Numbers that match another metric are ignored.
 fn misquotes(answer: &str, tiles: &str) -> bool {
     let strip = |text: String, phrase: &&str| text.replace(phrase, "");
     let quoted = quantities(&NOT_RESULTS.iter().fold(answer.to_owned(), strip));
