@@ -137,7 +137,7 @@ export const tests = {
     assert.equal((await resultOf(page, () => assign(element, "seed", "7"))).seed, 7);
   }),
 
-  "steps set the text, settings, time and figure": onPost({ body: block(STEPS) }, async (page) => {
+  "steps set the text, settings, time and figure": onPost({ body: block(STEPS, 'autoplay="0"') }, async (page) => {
     const frame = inside(lab(page));
     const go = (way) => resultOf(page, () => frame.locator(`[data-go=${way}]`).click());
     const first = await started(lab(page));
