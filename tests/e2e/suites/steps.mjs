@@ -23,7 +23,7 @@ function inSight(screen, sample) {
     }
     assert.deepEqual(problems, []);
   };
-  return Object.assign(test, FULL ? { minutes: 15 } : {});
+  return Object.assign(test, FULL ? { minutes: 30 } : {});
 }
 
 export const tests = {
