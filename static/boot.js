@@ -3,6 +3,19 @@
 // origin may run it even where the program itself is kept from it, and so can say what is missing.
 {
   const root = document.documentElement;
+
+  const fail = (textContent) => {
+    document.body.append(Object.assign(document.createElement("p"), { role: "alert", className: "dead", textContent }));
+    root.dataset.state = "error";
+  };
+
+  // Until the first picture replaces the shell, an uncaught error would leave the page blank.
+  const failAtStart = (error) => {
+    if (error && root.dataset.state !== "error" && document.getElementById("shell")) fail(`Netsplit could not start. Reload the page. ${error}`);
+  };
+  addEventListener("error", ({ error }) => failAtStart(error));
+  addEventListener("unhandledrejection", ({ reason }) => failAtStart(reason));
+
   const asked = new URLSearchParams(location.search);
 
   /** The theme that was chosen last, where the browser lets a page remember. */
@@ -68,7 +81,7 @@
     root.dataset.link = plain ? "" : "changed";
     showPoster();
   };
-  const isLab = !location.hash && /^[a-z0-9-]+$/.test(lab);
+  const isLab = !location.hash && /^[a-z0-9-]+$/.test(lab ?? "");
   if (isLab && !told && !framed && !opaque) tell().catch(() => {});
   else if (isLab && !elementTheme && location.protocol !== "file:") showPoster();
 
@@ -128,11 +141,6 @@
     // Compilation reports a broken download.
     trackProgress(response.clone().body).catch(() => {});
     return response;
-  };
-
-  const fail = (textContent) => {
-    document.body.append(Object.assign(document.createElement("p"), { role: "alert", className: "dead", textContent }));
-    root.dataset.state = "error";
   };
 
   const start = async () => {

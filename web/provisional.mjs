@@ -1,11 +1,13 @@
 // Lets `cargo xtask serve` show the playground before the site generator has run, which replaces these files.
 
-import { copyFileSync, cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { filesIn } from "./site.mjs";
 
 /** A copy of Trunk's `index.html`, which the generator overwrites. */
 export const TEMPLATE = ".template.html";
+
+const FIRST_LAB = "start";
 
 const STILL_BUILDING = `<!doctype html>
 <html lang="en">
@@ -23,6 +25,28 @@ const STILL_BUILDING = `<!doctype html>
 </html>
 `;
 
+/** The page that needs the tools binary. `serve.mjs` restores it. */
+export const CHECKER_PAGE = "check/index.html";
+
+/** @param {string} text */
+const placeholder = (text) =>
+  `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 680 300"><text x="340" y="160" text-anchor="middle" font-family="sans-serif" font-size="32" fill="gray">${text}</text></svg>`;
+
+/**
+ * The page of a lab, without its text and picture. Because of `data-building`, it reports missing tools as still building.
+ * @param {string} template
+ * @param {string} id
+ * @param {string} base
+ */
+const labPage = (template, id, base) =>
+  template.replace("<html ", `<html data-building data-lab="${id}" `).replace("<!-- lab:base -->", `<base href="${base}">`);
+
+/**
+ * The names and texts of the files in a folder of `core/model`.
+ * @param {string} folder
+ */
+const modelFiles = (folder) => filesIn(`core/model/${folder}`).map((name) => [name, readFileSync(`core/model/${folder}/${name}`, "utf8")]);
+
 /** @param {string} site */
 export function writeProvisional(site) {
   /** @type {(name: string, text: string) => void} */
@@ -30,17 +54,27 @@ export function writeProvisional(site) {
     mkdirSync(path.dirname(path.join(site, name)), { recursive: true });
     writeFileSync(path.join(site, name), text);
   };
+  const template = readFileSync(path.join(site, "index.html"), "utf8");
   const manual = filesIn("docs").filter((name) => /^[a-z].*\.md$/.test(name)).map((name) => `docs/${path.parse(name).name}`);
-  for (const page of ["labs", "glossary", "reference", "docs", ...manual]) save(`${page}/index.html`, STILL_BUILDING);
-  const listed = filesIn("core/model/presets").map((name) => {
-    const text = readFileSync(path.join("core/model/presets", name), "utf8");
-    const { id, family, title, story } = JSON.parse(text);
+  for (const page of ["labs", "glossary", "reference", "docs", "docs/labs", ...manual]) save(`${page}/index.html`, STILL_BUILDING);
+  save(CHECKER_PAGE, STILL_BUILDING);
+
+  const [labs, challenges] = ["presets", "challenges"].map((folder) => modelFiles(folder).map(([, text]) => ({ ...JSON.parse(text), text })));
+  for (const { id, text } of [...labs, ...challenges]) {
     save(`labs/${id}.json`, text);
-    for (const folder of ["labs", "posters"]) save(`${folder}/${id}.svg`, '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 680 300"/>');
-    return { id, family, title, claim: story.claim, keywords: story.keywords, controls: [], metrics: [] };
-  });
+    save(`labs/${id}.curves.json`, JSON.stringify({ events: 0, curves: [] }));
+    save(`labs/${id}/index.html`, labPage(template, id, "../../"));
+    for (const ending of [".svg", ".narrow.svg"]) {
+      save(`labs/${id}${ending}`, placeholder("Preview still building"));
+      for (const name of id === FIRST_LAB ? [id, `${id}.home`] : [id]) save(`posters/${name}${ending}`, placeholder(""));
+    }
+  }
+  const revisions = modelFiles("revisions");
+  for (const [name, text] of revisions) save(`labs/${name}`, text);
+  const listed = labs.map(({ id, family, title, story }) => ({ id, family, title, claim: story.claim, keywords: story.keywords, controls: [], metrics: [] }));
   save("labs/index.json", JSON.stringify(listed));
-  for (const folder of ["revisions", "challenges"]) cpSync(`core/model/${folder}`, path.join(site, "labs"), { recursive: true });
+  save("labs.json", JSON.stringify({ labs: labs.map(({ id, text }) => [id, text]), revisions }));
   copyFileSync("site/glossary.json", path.join(site, "glossary/terms.json"));
-  copyFileSync(path.join(site, "index.html"), path.join(site, TEMPLATE));
+  save("index.html", labPage(template, FIRST_LAB, "./"));
+  save(TEMPLATE, template);
 }

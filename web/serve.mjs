@@ -4,14 +4,14 @@
 import { copyFileSync, existsSync, readFileSync, statSync } from "node:fs";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { TEMPLATE } from "./provisional.mjs";
+import { CHECKER_PAGE, TEMPLATE } from "./provisional.mjs";
 import { writeRuntime } from "./runtime.mjs";
 import { filesIn, generate } from "./site.mjs";
 import { buildTools, copyTools } from "./tools.mjs";
 
 const POLL_MS = 300;
 
-const [site, ...sheets] = process.argv.slice(2);
+const [site, address, ...sheets] = process.argv.slice(2);
 const template = path.join(site, TEMPLATE);
 
 /**
@@ -50,16 +50,24 @@ function copySheets() {
   for (const name of filesIn("static").filter((own) => own.endsWith(".css"))) copyFileSync(path.join("static", name), path.join(site, name));
 }
 
+/** Trunk starts its server after the first build. */
+async function serverStarted() {
+  while (!(await fetch(address, { method: "HEAD" }).then(({ ok }) => ok, () => false))) await delay(POLL_MS);
+}
+
 async function generatePages() {
-  console.log("The playground is ready. Building the tools, the gallery and the manual in the background.");
+  if (!existsSync(path.join(site, "runtime"))) writeRuntime(site);
+  await serverStarted();
+  console.log(`The playground is ready at ${address}\nBuilding the tools, the gallery and the manual in the background.`);
   const [[tools]] = links(template, /data-tools="([^"]+)"/g);
-  if (!existsSync(path.join(site, "runtime"))) {
+  if (!existsSync(path.join(site, `${tools}.js`))) {
     await buildTools();
     copyTools(site, tools);
-    writeRuntime(site);
+    copyFileSync(path.join("static", CHECKER_PAGE), path.join(site, CHECKER_PAGE));
+    console.log("The tools are ready.");
   }
   await generate(site, template);
-  console.log("The tools, the gallery and the manual are ready.");
+  console.log("The gallery and the manual are ready.");
 }
 
 process.stdin.on("close", () => process.exit()).resume();

@@ -35,7 +35,8 @@ export async function buildTools() {
  * @param {string} name
  */
 export function copyTools(site, name) {
-  for (const { suffix, file } of TOOL_FILES) copyFileSync(file, path.join(site, name + suffix));
+  // The script comes last: an open page that finds it goes on to load the binary.
+  for (const { suffix, file } of TOOL_FILES.toReversed()) copyFileSync(file, path.join(site, name + suffix));
 }
 
 // Trunk runs this file beside its own build. While serving, serve.mjs builds the tools after the page.

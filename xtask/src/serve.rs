@@ -10,15 +10,19 @@ use std::process::{Command, Stdio};
 /// Number of ports to try before giving up.
 const TRIES: u16 = 100;
 
-/// The folder of the served site, under `target`. It is not `dist`, which a concurrent build or test would change. Trunk empties it
-/// after every build, so it must not be the folder of a Cargo profile either.
+/// The folder under `target` that has a site for each port. It is not `dist`, which a concurrent build or test would change. Trunk empties
+/// a site after every build, so this must not be the folder of a Cargo profile either.
 const SITE_FOLDER: &str = "served-site";
 
 /// Serves the page until it is interrupted. `web/serve.mjs` handles the changes that need no WebAssembly build.
 pub(crate) fn serve(port: u16, optimised: Optimised) -> Outcome {
-    let site = places::target().join(SITE_FOLDER);
-    let mut trunk = build::trunk("serve", optimised, &site)?;
     let port = free_port(port)?;
+    let address = format!("http://127.0.0.1:{port}/");
+    let sites = places::target().join(SITE_FOLDER);
+    fs::create_dir_all(&sites)
+        .map_err(|cause| format!("cannot create {}: {cause}", sites.display()))?;
+    let site = sites.join(port.to_string());
+    let mut trunk = build::trunk("serve", optimised, &site)?;
     // An earlier site would start the generator before the page is built. There may be none.
     let _ = fs::remove_dir_all(&site);
     let sheets = printed(&mut command("git", ["ls-files", "*.css"])).unwrap_or_default();
@@ -27,7 +31,10 @@ pub(crate) fn serve(port: u16, optimised: Optimised) -> Outcome {
         .filter(|own| places::root().join(own).is_file());
     let mut node = optimised.command("node")?;
     node.arg("web/serve.mjs");
-    node.arg(&site).args(sheets.clone()).stdin(Stdio::piped());
+    node.arg(&site)
+        .arg(&address)
+        .args(sheets.clone())
+        .stdin(Stdio::piped());
     node.envs((optimised == Optimised::Everything).then_some(("TRUNK_PROFILE", "release")));
     let watcher = node
         .spawn()
@@ -36,7 +43,7 @@ pub(crate) fn serve(port: u16, optimised: Optimised) -> Outcome {
     trunk.stdin(watcher.stdin.map_or_else(Stdio::null, Stdio::from));
     trunk.args(sheets.flat_map(|sheet| ["--ignore", sheet]));
     trunk.args(["--address", "127.0.0.1", "--port", &port.to_string()]);
-    println!("Building the page, then serving it at http://127.0.0.1:{port}/ (Ctrl-C ends it).");
+    println!("Building the page, then serving it at {address} (Ctrl-C ends it).");
     println!("It is rebuilt as you save; reload to see the changes.");
     hand_over(trunk.env("NETSPLIT_SERVING", "1"))
 }

@@ -38,6 +38,14 @@ export const tests = {
     await changesItsTheme(await without(world, fill));
   },
 
+  "any error at start-up shows a message": async (world) => {
+    for (const takeAway of [() => delete window.URLSearchParams, () => delete window.PerformanceObserver]) {
+      const page = await without(world, takeAway);
+      assert.match(await alert(page).textContent(), /Netsplit could not start.*ReferenceError/);
+      assert.match(world.complaints.pop(), /an exception was not caught/);
+    }
+  },
+
   "no workers": async (world) => {
     const page = await without(world, () => delete window.Worker);
     assert.match(await alert(page).textContent(), /worker/i);
