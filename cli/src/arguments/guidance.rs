@@ -78,12 +78,16 @@ Examples:
   netsplit new payments > mine.json
   netsplit new payments place=several > mine.json
   netsplit new data=content load=reads > mine.json
+  netsplit new payments --json | jq .objectives
 
 `netsplit guide` lists the questions.")]
 pub(crate) struct New {
     /// A template name, answers to the questions in `netsplit guide`, or both.
     #[arg(value_name = "NAME|QUESTION=ANSWER")]
     pub(crate) wanted: Vec<String>,
+    /// Prints the scenario with the stable keys that scripts read, such as `objectives` for `slos`.
+    #[arg(long, requires = "wanted")]
+    pub(crate) json: bool,
 }
 
 fn measured(text: &str) -> Result<u32, String> {

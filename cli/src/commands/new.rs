@@ -44,5 +44,8 @@ pub(super) fn new(new: &New) -> Result<bool, Issues> {
         }
     }
     let design = design(&guide, &title, &answers)?;
+    if new.json {
+        return output::print_json(design.value());
+    }
     output::print_json(&netsplit_core::internal::standardized(design.value()))
 }

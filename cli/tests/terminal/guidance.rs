@@ -63,6 +63,18 @@ fn a_place_to_begin_is_a_scenario_without_advice() {
 }
 
 #[test]
+fn new_prints_the_stable_keys_for_scripts() {
+    let standard = netsplit(&["new", "payments"]);
+    let stable = netsplit(&["new", "payments", "--json"]).json();
+    assert!(stable["objectives"][0]["want"].is_string(), "{stable}");
+    assert_eq!(stable["objectives"], standard.json()["slos"]);
+    let opened = with_input(&["open", "-"], standard.out.as_bytes());
+    assert_eq!(stable, opened.json());
+    assert!(netsplit(&["new", "--help"]).out.contains("`objectives`"));
+    assert_eq!(netsplit(&["new", "--json"]).code, 2);
+}
+
+#[test]
 fn lint_says_what_a_change_is_worth() {
     let busy = changed("/workload/users/rate", json!("3000/s"));
     let said = with_input(&["lint", "-", "--seeds", "3"], busy.as_bytes()).out;
