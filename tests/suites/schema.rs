@@ -118,6 +118,28 @@ fn the_schema_and_the_engine_agree_on_aliases() {
     }
 }
 
+#[test]
+fn the_schema_and_the_engine_agree_on_shorthands() {
+    let validator = validator();
+    for (kind, key, value, is_valid) in [
+        ("store", "zones", json!("eu/a"), true),
+        ("store", "zone", json!(["eu/a", "eu/b"]), true),
+        ("cache", "zones", json!("eu/a"), true),
+        ("cache", "zone", json!(["eu/a"]), false),
+        ("client", "zones", json!("eu/a"), true),
+        ("client", "zone", json!(["eu/a"]), true),
+        ("client", "zone", json!(["eu/a", "eu/b"]), false),
+        ("event-store", "snapshot_interval", json!("0s"), true),
+        ("event-store", "snapshot_interval", json!("5s"), false),
+    ] {
+        let node = json!({ "kind": kind, key: value });
+        let file = json!({ "v": 1, "nodes": { "a": node }, "workload": {} });
+        let is_read = scenario::Scenario::read_value(&file).is_ok();
+        assert_eq!(is_read, is_valid, "engine: {node}");
+        assert_eq!(validator.is_valid(&file), is_valid, "schema: {node}");
+    }
+}
+
 /// A schema that accepts everything would pass the tests above.
 #[test]
 fn the_schema_refuses_what_the_engine_refuses() {

@@ -4,7 +4,7 @@ mod search;
 
 use netsplit_core::experiment;
 use netsplit_core::input::{self, print_source, update_source};
-use netsplit_core::internal::{inactive_parameters, result_id};
+use netsplit_core::internal::{inactive_parameters, result_id, with_units};
 use netsplit_core::plan::Goal;
 use netsplit_core::scenario::{self, Document, apply, parameters};
 use netsplit_core::summary::{Holds, Summary};
@@ -231,6 +231,24 @@ fn a_cache_has_its_stated_hit_ratio_whatever_the_keys() {
         &json!({ "nodes.redis.hit_ratio": "95%", "workload.users.mix.keys": 1_000_000, "faults": flush }),
     );
     assert!(metric(&cold, "hit_ratio") < 0.02);
+}
+
+#[test]
+fn bare_quantities_get_their_units() {
+    let short = with(&json!({
+        "workload.users.rate": 1_234.567_891, "network.loss": 0, "nodes.app.queue": 0,
+        "nodes.app.endpoint_delay": 0, "nodes.app.handlers.any": [{ "work": 0 }],
+    }));
+    let long = with(&json!({
+        "workload.users.rate": "1234.567891/s", "network.loss": "0%", "nodes.app.queue": 0,
+        "nodes.app.endpoint_delay": "0s", "nodes.app.handlers.any": [{ "work": "0s" }],
+    }));
+    assert_ne!(short.value(), long.value());
+    assert_eq!(&with_units(&short), long.value());
+    for preset in presets::all() {
+        let document = preset.document();
+        assert_eq!(&with_units(&document), document.value(), "{}", preset.id);
+    }
 }
 
 #[test]

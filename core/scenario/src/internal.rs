@@ -7,6 +7,7 @@ pub use crate::evaluation::incident::{Incident, may_cost_more};
 pub use crate::evaluation::warnings::{Caveats, RunCaveats, pooled_warnings};
 pub use crate::planner::fault_label::NOT_STARTED;
 pub use crate::runner::judge::{is_unconfirmed_pass, notice_text};
+pub use crate::scenario::aliases::shorthands::with_units;
 pub use crate::scenario::aliases::standard::{standard_entry, standard_path, standardized};
 pub use crate::scenario::extension::field::{put, take};
 pub use crate::scenario::extension::{

@@ -4,6 +4,7 @@ use js_sys::{Array, Error, JSON, Map, Object, Reflect};
 use netsplit_analysis::experiment;
 use netsplit_base::params::{Issue, Issues};
 use netsplit_base::summary::{Line, Summary};
+use netsplit_model::internal::with_units;
 use netsplit_model::link::Link;
 use netsplit_model::presets;
 use netsplit_model::scenario::{self, Document};
@@ -102,7 +103,8 @@ fn parsed(link: Link) -> Result<JsValue, JsValue> {
         "lab",
         &link.lab.map_or(JsValue::NULL, JsValue::from),
     );
-    set(&parsed, "scenario", &JSON::parse(&link.document.text())?);
+    let scenario = with_units(&link.document).to_string();
+    set(&parsed, "scenario", &JSON::parse(&scenario)?);
     set(&parsed, "seed", &link.seed.into());
     set(&parsed, "at", &link.at.map_or(JsValue::NULL, JsValue::from));
     set(&parsed, "view", &view);

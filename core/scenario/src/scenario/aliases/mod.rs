@@ -5,7 +5,7 @@
 
 mod paths;
 mod schema;
-mod shorthands;
+pub(crate) mod shorthands;
 pub(crate) mod standard;
 #[doc(hidden)]
 pub(crate) mod table;

@@ -3,7 +3,8 @@
 use netsplit_base::params::OPTION_TERMS;
 use serde_json::{Value, json};
 
-use super::table::{KEYS, LISTS, OPTIONS, SINGLE};
+use super::shorthands::ZEROS;
+use super::table::{KEYS, LISTS, OPTIONS, SINGLE, ZERO_IS_NONE};
 use crate::scenario::pattern::each_schema;
 
 const SPELLINGS: &str = "spellings";
@@ -48,28 +49,57 @@ fn option_spellings(key: &str, word: &str) -> Vec<String> {
 }
 
 /// Turns an annotated schema into a standard one that accepts every spelling.
+///
+/// In a list of types, the first is the long form and the second is its shorthand.
 pub(in crate::scenario) fn expand(schema: &mut Value) {
     for (pattern, shorthand) in [(["objectives", "*"], "string"), (["calls", "*"], "null")] {
         each_schema(schema, &pattern, &mut |own| {
             own["type"] = json!(["object", shorthand]);
         });
     }
+    for (owner, keys) in ZERO_IS_NONE {
+        for key in *keys {
+            each_schema(schema, &[owner, &[*key][..]].concat(), &mut |limit| {
+                if limit["type"] == "integer" {
+                    limit["type"] = json!(["integer", "string"]);
+                    limit["pattern"] = format!("^({})$", ZEROS.join("|")).into();
+                }
+            });
+        }
+    }
     expand_spellings(schema);
-    // Each alias of a zone has the type that its number suggests.
+    expand_zones(schema);
+}
+
+/// Accepts a name or a list under either spelling. The long form is a name for `zone`, and a list for `zones`.
+fn expand_zones(schema: &mut Value) {
     for list in LISTS {
         let owner = &list[..list.len() - 1];
         each_schema(schema, &[owner, &["zone"]].concat(), &mut |zone| {
             if zone["type"] == "array" {
-                *zone = json!({ "type": "string", "description": "A single availability zone, in place of `zones`." });
+                *zone = json!({
+                    "type": ["string", "array"], "items": { "type": "string" },
+                    "description": "A single availability zone, in place of `zones`.",
+                });
             }
+        });
+        each_schema(schema, list, &mut |zones| {
+            zones["type"] = json!(["array", "string"]);
         });
     }
     let owner = &SINGLE[..SINGLE.len() - 1];
-    each_schema(schema, &[owner, &["zones"]].concat(), &mut |zones| {
-        *zones = json!({
-            "type": "array", "items": { "type": "string" }, "minItems": 1, "maxItems": 1,
+    each_schema(schema, owner, &mut |client| {
+        let keys = &mut client["properties"];
+        keys["zone"]["type"] = json!(["string", "array"]);
+        keys["zones"] = json!({
+            "type": ["array", "string"],
             "description": "A list of one availability zone, in place of `zone`.",
         });
+        for key in ["zone", "zones"] {
+            keys[key]["items"] = json!({ "type": "string" });
+            keys[key]["minItems"] = 1.into();
+            keys[key]["maxItems"] = 1.into();
+        }
     });
 }
 

@@ -1,10 +1,15 @@
 //! Shorthands: values that stand for a longer form, such as an SLO without `want`.
 
+use netsplit_base::params::Field;
 use serde_json::{Map, Value, json};
 
 use super::Context;
 use super::table::{LISTS, SINGLE, ZERO_IS_NONE};
+use crate::scenario::Document;
 use crate::scenario::pattern::each_value;
+
+/// The strings that turn off an optional limit or interval.
+pub(super) const ZEROS: [&str; 4] = ["0", "0s", "0ms", "0B"];
 
 impl Context<'_> {
     /// Expands the shorthands in a value that is to be set at a canonical path.
@@ -65,6 +70,38 @@ impl Context<'_> {
     }
 }
 
+/// The JSON of a document with a unit on every quantity: `rate: 400` becomes `"400/s"`. An invalid document is unchanged.
+pub fn with_units(document: &Document) -> Value {
+    let mut value = document.value().clone();
+    if let Ok(scenario) = document.scenario() {
+        add_units(&mut value, &scenario.write());
+    }
+    value
+}
+
+fn add_units(value: &mut Value, long_form: &Value) {
+    match value {
+        Value::Object(map) => {
+            for (key, inner) in map {
+                add_units(inner, &long_form[key]);
+            }
+        }
+        Value::Array(items) => {
+            for (index, item) in items.iter_mut().enumerate() {
+                add_units(item, &long_form[index]);
+            }
+        }
+        Value::Number(number) if long_form.is_string() => {
+            // Any other number is a rate, which keeps all its digits.
+            *value = match number.as_f64() {
+                Some(0.0) => long_form.clone(),
+                _ => format!("{number}/s").into(),
+            };
+        }
+        _ => {}
+    }
+}
+
 /// Rewrites `db/leader` and `db/primary` as `leader:db`.
 fn name_leader(target: &mut Value) {
     let parts = target.as_str().and_then(|text| text.split_once('/'));
@@ -74,7 +111,7 @@ fn name_leader(target: &mut Value) {
 }
 
 fn clear_zero(value: &mut Value) {
-    if value.as_f64() == Some(0.0) || matches!(value.as_str(), Some("0" | "0s" | "0ms" | "0B")) {
+    if value.as_f64() == Some(0.0) || ZEROS.iter().any(|zero| value == zero) {
         *value = Value::Null;
     }
 }
