@@ -14,7 +14,7 @@
  * @param scenario a scenario as an object or as JSON or YAML text, the name of a lab (`"start"`), or a link (`"?lab=start&rate=300/s"`)
  * @returns a promise that rejects with a {@link ScenarioError}, and has no fields, if the scenario or an option is invalid
  */
-export function run(scenario: Scenario | string, options?: Options): Promise<Summary> & Summary;
+export function run(scenario: ScenarioInput | string, options?: Options): Promise<Summary> & Summary;
 
 /**
  * Parses a link, with or without the address of the page.
@@ -87,8 +87,8 @@ export interface Options {
 export interface Parsed {
   /** The lab that the link starts from, if any. */
   lab: string | null;
-  /** The scenario, with the link's settings applied and its aliases replaced. */
-  scenario: Scenario & CanonicalScenario;
+  /** The scenario, with the link's settings applied and its aliases and shorthands replaced. */
+  scenario: RefinedScenario<RequiredTexts, CanonicalScenario>;
   /** The seed. */
   seed: number;
   /** The time that the link opens at, in seconds. */
@@ -98,6 +98,55 @@ export interface Parsed {
   /** Present if the link was made with an older engine, so that its run may differ. */
   notices?: string[];
 }
+
+/** A scenario as {@link run} accepts it: with aliases, and with shorthands such as `rate: 400` and `slos: ["p99 < 200ms"]`. */
+export type ScenarioInput = ScenarioFields<unknown>;
+
+// The tuple keeps TypeScript from renaming the type, which would hide its type arguments.
+/** A scenario: a system with its workload, faults and SLOs. Values have their long form; for shorthands, use {@link ScenarioInput}. */
+export type Scenario = [RefinedScenario<any, any>][0];
+
+/** One step of a handler in a {@link ScenarioInput}. */
+export type StepInput = StepFields<unknown>;
+
+/** One step of a handler. */
+export type Step = StepFields<never>;
+
+/**
+ * A scenario whose fields also fit `Texts` and `Values`. `any` adds no constraint.
+ *
+ * TypeScript compares two instances by their type arguments, so a {@link Scenario} can replace a parsed scenario in a variable.
+ * `Texts` comes first because `map` and similar methods take the first array type of an intersection.
+ */
+export type RefinedScenario<in out Texts, in out Values> = {
+  [Key in keyof LongForm]: Constraint<Texts, Key> & LongForm[Key] & Constraint<Values, Key>;
+};
+
+/** The texts that a parsed scenario always has under `says`, whichever spelling its source used. */
+export type RequiredTexts = {
+  claims?: WithText<LongForm["claims"], string>;
+  story?: {
+    cues?: WithText<Story["cues"], string>;
+    tries?: WithText<Story["tries"], string>;
+    table?: { rows: WithText<NonNullable<Story["table"]>["rows"], string[]> } | null;
+  };
+};
+
+type LongForm = ScenarioFields<never>;
+type Story = NonNullable<LongForm["story"]>;
+type Constraint<Fields, Key> = unknown extends Fields ? unknown : Key extends keyof Fields ? Fields[Key] : unknown;
+type WithText<List, Text> = List extends (infer Item)[] ? (Item extends string ? Item : Item & { says: Text })[] : never;
+
+/** `Value` if `Short` is `unknown`, and nothing if it is `never`. */
+type Shorthand<Short, Value> = Short & Value;
+
+/** An option. As a shorthand, it may have capitals, and spaces or underscores for its hyphens. */
+type Spellings<Short, Word extends string> = Word | Shorthand<Short, Cased<Word | Separated<Word, " "> | Separated<Word, "_">>>;
+type Cased<Word extends string> = Word | Capitalize<Word> | Uppercase<Word>;
+type Separated<Word, By extends string> = Word extends `${infer First}-${infer Rest}` ? `${First}${By}${Separated<Rest, By>}` : Word & string;
+
+// Keeps the types without `export` private.
+export {};
 
 /** The error for invalid input. Its message has one line per issue. */
 export interface ScenarioError extends Error {
@@ -491,15 +540,15 @@ export type Tone =
   /** Degraded or failed, such as an open breaker, a stale replica or a failed step. */
   | "bad";
 
-/** A scenario: a system with its workload, faults and SLOs. */
-export type Scenario = {
+/** The fields of {@link Scenario} and {@link ScenarioInput}. */
+export type ScenarioFields<Short> = {
   $schema?: string;
   /** Call policies, such as timeouts and retries, keyed by `caller->callee`. A call that is not listed in `calls` uses the default policies. */
   calls?: Record<string, {
     /** Number of backup instances, taken from the end of the callee's instance list. A backup instance gets requests only when every regular instance is ejected, unhealthy or excluded by `retry.host`. Range: 0 to 1000. Default: `0`. */
     backups?: number;
     /** Load-balancing algorithm that picks an instance of the callee. Default: `"round-robin"`. */
-    balance?: "random" | "round-robin" | "two-choices" | "least-outstanding" | "nearest" | "weighted" | "consistent-hash" | "power-of-two-choices";
+    balance?: "random" | "round-robin" | Spellings<Short, "two-choices"> | "least-outstanding" | "nearest" | "weighted" | "consistent-hash" | Spellings<Short, "power-of-two-choices">;
     /** Consistent hashing with bounded loads: the maximum number of in-flight requests on one instance, as a multiple of the mean per instance. When an instance reaches its load bound, further requests for its keys spill over to other instances. A `balance_factor` of 1.25 corresponds to `hash-balance-factor 125` in HAProxy. Unbounded if omitted. Range: 1 to 100. */
     balance_factor?: number | null;
     /** Circuit breaker: stops calling a callee that keeps failing. Off if omitted. */
@@ -517,13 +566,13 @@ export type Scenario = {
       /** Backoff multiplier: the circuit breaker stays open this many times longer each time its half-open trial calls fail. Range: 1 to 100. Default: `1.0`. */
       growth?: number;
       /** Maximum time that the circuit breaker stays open when `growth` lengthens its open period. Range: 1ms to 86400s. It has no effect unless `growth` is above 1. Default: `"3600s"`. */
-      longest?: string;
+      longest?: string | Shorthand<Short, 0>;
       /** Maximum time that the circuit breaker stays open when `growth` lengthens its open period. Range: 1ms to 86400s. It has no effect unless `growth` is above 1. Default: `"3600s"`. */
-      max_duration?: string;
+      max_duration?: string | Shorthand<Short, 0>;
       /** How long the breaker stays open before it becomes half-open. Range: 1ms to 3600s. Default: `"30s"`. */
-      open?: string;
+      open?: string | Shorthand<Short, 0>;
       /** How long the breaker stays open before it becomes half-open. Range: 1ms to 3600s. Default: `"30s"`. */
-      open_duration?: string;
+      open_duration?: string | Shorthand<Short, 0>;
       /** Maximum number of concurrent trial calls (probes) while the circuit breaker is half-open. Range: 1 to 100. Default: `1`. */
       probes?: number;
       /** Opens the breaker when the failure rate in a sliding window reaches a threshold, instead of counting consecutive failures. */
@@ -531,18 +580,18 @@ export type Scenario = {
         /** Size of a count-based sliding window, which replaces the time window: the number of recent calls over which the failure rate is computed. Range: 1 to 100000. */
         calls?: number | null;
         /** Failure rate threshold: the percentage of failed calls at which the breaker opens. Range: 0.1% to 100%. Default: `"50%"`. */
-        failures?: string;
+        failures?: string | Shorthand<Short, 0>;
         /** Minimum number of calls in the sliding window before the circuit breaker can open. Range: 1 to 100000. Default: `20`. */
         minimum?: number;
         /** Slow call rate threshold: the percentage of slow calls at which the circuit breaker opens. If a slow call rate threshold is set, a slow but successful call counts only towards the slow call rate, not the failure rate. Range: 0.1% to 100%. It has no effect without the breaker's `slow` threshold. */
-        slow?: string | null;
+        slow?: string | Shorthand<Short, 0> | null;
         /** Length of the sliding time window over which the circuit breaker computes the failure rate. Range: 1ms to 3600s. It has no effect beside `calls`, which replaces it. Default: `"10s"`. */
-        window?: string;
+        window?: string | Shorthand<Short, 0>;
       } | null;
       /** Alias of `open_duration`. Default: `"30s"`. */
-      reset_timeout?: string;
+      reset_timeout?: string | Shorthand<Short, 0>;
       /** Slow call threshold: the circuit breaker counts a call that takes longer than this as a failure, even if the call succeeds. Off if omitted. Range: 10us to 3600s. */
-      slow?: string | null;
+      slow?: string | Shorthand<Short, 0> | null;
       /** Number of successful trial calls (probes) that close a half-open circuit breaker. Range: 1 to 100. Default: `1`. */
       successes?: number;
     } | null;
@@ -557,7 +606,7 @@ export type Scenario = {
       /** Queues a request at the instance that load balancing picks, even if other instances are below their `instance_permits`, as HAProxy does with hashing. Each instance then has a queue of size `queue`. Default: `false`. */
       sticky?: boolean;
       /** Maximum time that a request waits for a free slot in the bulkhead. Range: 10us to 3600s. It has no effect without a `queue`. Default: `"1s"`. */
-      wait?: string;
+      wait?: string | Shorthand<Short, 0>;
     } | null;
     /** Cancellation: the callee stops processing a request when the caller abandons that request. A cancellation reaches services further downstream only if each call along the way sets `cancel`. Default: `false`. */
     cancel?: boolean;
@@ -576,13 +625,13 @@ export type Scenario = {
       /** Backoff multiplier: the circuit breaker stays open this many times longer each time its half-open trial calls fail. Range: 1 to 100. Default: `1.0`. */
       growth?: number;
       /** Maximum time that the circuit breaker stays open when `growth` lengthens its open period. Range: 1ms to 86400s. It has no effect unless `growth` is above 1. Default: `"3600s"`. */
-      longest?: string;
+      longest?: string | Shorthand<Short, 0>;
       /** Maximum time that the circuit breaker stays open when `growth` lengthens its open period. Range: 1ms to 86400s. It has no effect unless `growth` is above 1. Default: `"3600s"`. */
-      max_duration?: string;
+      max_duration?: string | Shorthand<Short, 0>;
       /** How long the breaker stays open before it becomes half-open. Range: 1ms to 3600s. Default: `"30s"`. */
-      open?: string;
+      open?: string | Shorthand<Short, 0>;
       /** How long the breaker stays open before it becomes half-open. Range: 1ms to 3600s. Default: `"30s"`. */
-      open_duration?: string;
+      open_duration?: string | Shorthand<Short, 0>;
       /** Maximum number of concurrent trial calls (probes) while the circuit breaker is half-open. Range: 1 to 100. Default: `1`. */
       probes?: number;
       /** Opens the breaker when the failure rate in a sliding window reaches a threshold, instead of counting consecutive failures. */
@@ -590,45 +639,45 @@ export type Scenario = {
         /** Size of a count-based sliding window, which replaces the time window: the number of recent calls over which the failure rate is computed. Range: 1 to 100000. */
         calls?: number | null;
         /** Failure rate threshold: the percentage of failed calls at which the breaker opens. Range: 0.1% to 100%. Default: `"50%"`. */
-        failures?: string;
+        failures?: string | Shorthand<Short, 0>;
         /** Minimum number of calls in the sliding window before the circuit breaker can open. Range: 1 to 100000. Default: `20`. */
         minimum?: number;
         /** Slow call rate threshold: the percentage of slow calls at which the circuit breaker opens. If a slow call rate threshold is set, a slow but successful call counts only towards the slow call rate, not the failure rate. Range: 0.1% to 100%. It has no effect without the breaker's `slow` threshold. */
-        slow?: string | null;
+        slow?: string | Shorthand<Short, 0> | null;
         /** Length of the sliding time window over which the circuit breaker computes the failure rate. Range: 1ms to 3600s. It has no effect beside `calls`, which replaces it. Default: `"10s"`. */
-        window?: string;
+        window?: string | Shorthand<Short, 0>;
       } | null;
       /** Alias of `open_duration`. Default: `"30s"`. */
-      reset_timeout?: string;
+      reset_timeout?: string | Shorthand<Short, 0>;
       /** Slow call threshold: the circuit breaker counts a call that takes longer than this as a failure, even if the call succeeds. Off if omitted. Range: 10us to 3600s. */
-      slow?: string | null;
+      slow?: string | Shorthand<Short, 0> | null;
       /** Number of successful trial calls (probes) that close a half-open circuit breaker. Range: 1 to 100. Default: `1`. */
       successes?: number;
     } | null;
     /** Alias of `connections`. */
     connection_pool?: {
       /** Connect timeout: the time limit of each round trip that opens a connection. Defaults to the call's `timeout`, or else to `wait` if the callee has several instances. Range: 10us to 3600s. */
-      connect_timeout?: string | null;
+      connect_timeout?: string | Shorthand<Short, 0> | null;
       /** Holds a connection from a request's first call until its handler ends, as an open transaction or an ORM session does. A slow call to another service then exhausts the connection pool. Default: `false`. */
       hold?: boolean;
       /** Idle timeout: how long a connection may stay unused before it is closed, unless the pool is already at its minimum size. Range: 1ms to 86400s. It has no effect without `reuse`. Default: `"600s"`. */
-      idle?: string;
+      idle?: string | Shorthand<Short, 0>;
       /** Number of connections that a replica opens at startup. A replica passes its startup probe only after its initial connections are open. Range: 0 to 10000. Default: `0`. */
       initial?: number;
       /** Minimum pool size: the number of connections that stay open even when idle. The pool starts the run with its minimum number of connections already open. Range: 0 to 10000. Default: `0`. */
       least?: number;
       /** Maximum connection lifetime: a connection of this age takes no new requests and is closed once its in-flight requests finish. Unlimited if omitted. Range: 1ms to 86400s. */
-      lifetime?: string | null;
+      lifetime?: string | Shorthand<Short, 0> | null;
       /** Alias of `size`. Default: `10`. */
       max?: number;
       /** Minimum pool size: the number of connections that stay open even when idle. The pool starts the run with its minimum number of connections already open. Range: 0 to 10000. Default: `0`. */
       min?: number;
       /** How long the pool waits before it reconnects after the server refuses a connection. Range: 1ms to 3600s. Default: `"1s"`. */
-      pause?: string;
+      pause?: string | Shorthand<Short, 0>;
       /** Keeps a separate connection pool for each instance of the callee, so that load is balanced per request instead of per connection. Calls to a replicated store, a consumer group or any other node with a leader use one pool per instance, unless they find the leader through `dns`. Calls that use consistent hashing, or that set `reconnect`, `backups`, `bulkhead.instance_permits` or `outlier_detection.half_open`, always have one connection pool per callee instance. If `retry.host` sends retries to the same instance or to an untried instance, the caller always keeps one connection pool per instance. Default: `false`. */
       per_instance?: boolean;
       /** How long the pool waits before it reconnects after the server refuses a connection. Range: 1ms to 3600s. Default: `"1s"`. */
-      reconnect_delay?: string;
+      reconnect_delay?: string | Shorthand<Short, 0>;
       /** Keeps connections open for later requests (keep-alive). Without connection reuse, each connection is closed after one request. Default: `true`. */
       reuse?: boolean;
       /** Maximum number of connections in the pool. Range: 1 to 10000. Default: `10`. */
@@ -638,32 +687,32 @@ export type Scenario = {
       /** The TLS version of the pool's connections. The TLS handshake adds round trips to each new connection. To model the CPU cost of a TLS handshake, set `connections.work` on the server node. Default: `"off"`. */
       tls?: "off" | "tls-1.2" | "tls-1.3";
       /** Acquisition timeout: the maximum time that a request waits for a free connection from the pool. Range: 10us to 3600s. Default: `"30s"`. */
-      wait?: string;
+      wait?: string | Shorthand<Short, 0>;
     } | null;
     /** Connection pool: each request must acquire one of a limited number of connections to the callee. Without a connection pool, connections are unlimited and take no time to open. */
     connections?: {
       /** Connect timeout: the time limit of each round trip that opens a connection. Defaults to the call's `timeout`, or else to `wait` if the callee has several instances. Range: 10us to 3600s. */
-      connect_timeout?: string | null;
+      connect_timeout?: string | Shorthand<Short, 0> | null;
       /** Holds a connection from a request's first call until its handler ends, as an open transaction or an ORM session does. A slow call to another service then exhausts the connection pool. Default: `false`. */
       hold?: boolean;
       /** Idle timeout: how long a connection may stay unused before it is closed, unless the pool is already at its minimum size. Range: 1ms to 86400s. It has no effect without `reuse`. Default: `"600s"`. */
-      idle?: string;
+      idle?: string | Shorthand<Short, 0>;
       /** Number of connections that a replica opens at startup. A replica passes its startup probe only after its initial connections are open. Range: 0 to 10000. Default: `0`. */
       initial?: number;
       /** Minimum pool size: the number of connections that stay open even when idle. The pool starts the run with its minimum number of connections already open. Range: 0 to 10000. Default: `0`. */
       least?: number;
       /** Maximum connection lifetime: a connection of this age takes no new requests and is closed once its in-flight requests finish. Unlimited if omitted. Range: 1ms to 86400s. */
-      lifetime?: string | null;
+      lifetime?: string | Shorthand<Short, 0> | null;
       /** Alias of `size`. Default: `10`. */
       max?: number;
       /** Minimum pool size: the number of connections that stay open even when idle. The pool starts the run with its minimum number of connections already open. Range: 0 to 10000. Default: `0`. */
       min?: number;
       /** How long the pool waits before it reconnects after the server refuses a connection. Range: 1ms to 3600s. Default: `"1s"`. */
-      pause?: string;
+      pause?: string | Shorthand<Short, 0>;
       /** Keeps a separate connection pool for each instance of the callee, so that load is balanced per request instead of per connection. Calls to a replicated store, a consumer group or any other node with a leader use one pool per instance, unless they find the leader through `dns`. Calls that use consistent hashing, or that set `reconnect`, `backups`, `bulkhead.instance_permits` or `outlier_detection.half_open`, always have one connection pool per callee instance. If `retry.host` sends retries to the same instance or to an untried instance, the caller always keeps one connection pool per instance. Default: `false`. */
       per_instance?: boolean;
       /** How long the pool waits before it reconnects after the server refuses a connection. Range: 1ms to 3600s. Default: `"1s"`. */
-      reconnect_delay?: string;
+      reconnect_delay?: string | Shorthand<Short, 0>;
       /** Keeps connections open for later requests (keep-alive). Without connection reuse, each connection is closed after one request. Default: `true`. */
       reuse?: boolean;
       /** Maximum number of connections in the pool. Range: 1 to 10000. Default: `10`. */
@@ -673,54 +722,54 @@ export type Scenario = {
       /** The TLS version of the pool's connections. The TLS handshake adds round trips to each new connection. To model the CPU cost of a TLS handshake, set `connections.work` on the server node. Default: `"off"`. */
       tls?: "off" | "tls-1.2" | "tls-1.3";
       /** Acquisition timeout: the maximum time that a request waits for a free connection from the pool. Range: 10us to 3600s. Default: `"30s"`. */
-      wait?: string;
+      wait?: string | Shorthand<Short, 0>;
     } | null;
     /** Deadline for the whole call, including retries. By default, a call has no deadline. Range: 10us to 3600s. */
-    deadline?: string | null;
+    deadline?: string | Shorthand<Short, 0> | null;
     /** Deadline propagation: requests carry the caller's remaining time, and the callee stops work when that time runs out. A deadline reaches services further downstream only if each call along the way sets `deadline_propagation`. Default: `false`. */
     deadline_propagation?: boolean;
     /** Service discovery: the caller looks up the callee's instances in a service registry. Without service discovery, the caller uses a static list of all instances, including those that are down. */
     discovery?: {
       /** How often the caller fetches the callee's instances from the service registry. Range: 1ms to 86400s. Default: `"10s"`. */
-      refresh?: string;
+      refresh?: string | Shorthand<Short, 0>;
       /** The service registry in which the caller looks up the callee's instances. */
       registry: string;
     } | null;
     /** DNS caching: the caller keeps using the callee's old addresses until its cached DNS record expires. Without DNS caching, the caller learns of a failover or a new instance immediately. */
     dns?: {
       /** Time to live (TTL) of a DNS record. Range: 1ms to 86400s. Default: `"30s"`. */
-      ttl?: string;
+      ttl?: string | Shorthand<Short, 0>;
     } | null;
     /** Outlier detection: temporarily stops sending requests to instances that keep failing. Off if omitted. */
     eject?: {
       /** Always allows one instance to be ejected, even if that exceeds the maximum ejection percentage. Default: `true`. */
       always_one?: boolean;
       /** Base ejection time: the duration of a failing instance's first ejection from load balancing. An instance's nth ejection lasts n times the base ejection time. Range: 1ms to 3600s. Default: `"30s"`. */
-      duration?: string;
+      duration?: string | Shorthand<Short, 0>;
       /** Number of consecutive failures after which an instance is ejected from load balancing. Range: 1 to 1000. Default: `5`. */
       failures?: number;
       /** Sends a single trial request to an instance when its ejection ends, and restores the instance only if that request succeeds. Default: `false`. */
       half_open?: boolean;
       /** Sweep interval: how often outlier detection checks for ejected instances that are due to return to load balancing. Each sweep that finds an instance healthy shortens that instance's next ejection by the base ejection time (`duration`). Without a sweep interval, an instance returns as soon as its ejection ends, and staying healthy does not shorten its later ejections. Range: 1ms to 3600s. */
-      interval?: string | null;
+      interval?: string | Shorthand<Short, 0> | null;
       /** Base ejection time: the duration of a failing instance's first ejection from load balancing. An instance's nth ejection lasts n times the base ejection time. Range: 1ms to 3600s. Default: `"30s"`. */
-      lasts?: string;
+      lasts?: string | Shorthand<Short, 0>;
       /** Maximum time for which outlier detection ejects an instance from load balancing. Range: 1ms to 86400s. Default: `"300s"`. */
-      longest?: string;
+      longest?: string | Shorthand<Short, 0>;
       /** Maximum percentage of the callee's instances that outlier detection may eject at the same time, rounded down to whole instances. Range: 0% to 100%. Default: `"10%"`. */
-      max?: string;
+      max?: string | Shorthand<Short, 0>;
       /** Maximum time for which outlier detection ejects an instance from load balancing. Range: 1ms to 86400s. Default: `"300s"`. */
-      max_duration?: string;
+      max_duration?: string | Shorthand<Short, 0>;
       /** Maximum percentage of the callee's instances that outlier detection may eject at the same time, rounded down to whole instances. Range: 0% to 100%. Default: `"10%"`. */
-      most?: string;
+      most?: string | Shorthand<Short, 0>;
       /** The failure types that count towards ejecting an instance from load balancing. Outlier detection treats any outcome that is not listed in `on` as a success. */
-      on?: ("error" | "rejected" | "refused" | "timeout" | "not leader" | "deposed" | "unavailable" | "breaker open" | "bulkhead full" | "no connection" | "conflict" | "too many requests" | "bad request" | "unauthorized" | "forbidden" | "not found" | "bad gateway" | "service unavailable" | "gateway timeout" | "not-leader" | "breaker-open" | "bulkhead-full" | "no-connection" | "too-many-requests" | "bad-request" | "not-found" | "bad-gateway" | "service-unavailable" | "gateway-timeout")[];
+      on?: (Spellings<Short, "error"> | Spellings<Short, "rejected"> | Spellings<Short, "refused"> | Spellings<Short, "timeout"> | Spellings<Short, "not leader"> | Spellings<Short, "deposed"> | Spellings<Short, "unavailable"> | Spellings<Short, "breaker open"> | Spellings<Short, "bulkhead full"> | Spellings<Short, "no connection"> | Spellings<Short, "conflict"> | Spellings<Short, "too many requests"> | Spellings<Short, "bad request"> | Spellings<Short, "unauthorized"> | Spellings<Short, "forbidden"> | Spellings<Short, "not found"> | Spellings<Short, "bad gateway"> | Spellings<Short, "service unavailable"> | Spellings<Short, "gateway timeout"> | Spellings<Short, "not-leader"> | Spellings<Short, "breaker-open"> | Spellings<Short, "bulkhead-full"> | Spellings<Short, "no-connection"> | Spellings<Short, "too-many-requests"> | Spellings<Short, "bad-request"> | Spellings<Short, "not-found"> | Spellings<Short, "bad-gateway"> | Spellings<Short, "service-unavailable"> | Spellings<Short, "gateway-timeout">)[];
       /** Panic threshold: if less than this percentage of the instances is healthy, the caller sends requests to ejected instances too. With a panic threshold of 0%, calls fail immediately once every instance is ejected. Without a panic threshold, outlier detection never ejects the last healthy instance. Range: 0% to 100%. */
-      panic?: string | null;
+      panic?: string | Shorthand<Short, 0> | null;
       /** Counts an error response towards ejection only if the retry policy allows a retry of that response, as in nginx. Timeouts and refused connections count even without a retry. Default: `false`. */
       retried_only?: boolean;
       /** Failure window: a success resets an instance's failure count only if this much time has passed since the instance's last failure. With a failure window of 0, every success resets the count, so only consecutive failures cause an ejection. Range: 0s to 3600s. Default: `"0s"`. */
-      window?: string;
+      window?: string | Shorthand<Short, 0>;
     } | null;
     /** Fallback: the response that the caller uses when the call fails or the circuit breaker rejects the call. Default: `"none"`. */
     fallback?: "none" | "static";
@@ -729,37 +778,37 @@ export type Scenario = {
       /** Whether the health check opens a TCP connection or sends an HTTP request. Default: `"tcp"`. */
       check?: "tcp" | "http";
       /** Timeout of one health check, independent of the `timeout` for regular requests. By default, the health check timeout equals the interval between checks. Range: 100us to 3600s. */
-      check_timeout?: string | null;
+      check_timeout?: string | Shorthand<Short, 0> | null;
       /** The name of the handler that an HTTP health check runs on the callee. If `endpoint` is omitted, an HTTP health check still waits for a free thread on the callee, but runs no handler. */
       endpoint?: string | null;
       /** Unhealthy threshold: the number of consecutive failed health checks after which an instance is marked unhealthy. Range: 1 to 1000. Default: `3`. */
       fall?: number;
       /** Time from the end of one health check to the start of the next. Range: 1ms to 3600s. Default: `"2s"`. */
-      interval?: string;
+      interval?: string | Shorthand<Short, 0>;
       /** Panic threshold: if less than this percentage of the instances is healthy, the caller sends requests to all instances (fails open). A panic threshold of 0% disables panic mode; Envoy's default is 50%. Range: 0% to 100%. Default: `"0%"`. */
-      panic?: string;
+      panic?: string | Shorthand<Short, 0>;
       /** Healthy threshold: the number of consecutive successful health checks after which an instance is marked healthy. Range: 1 to 1000. Default: `2`. */
       rise?: number;
     } | null;
     /** Hedged requests: if a response is slow, the caller sends a duplicate request and uses whichever response arrives first. Off if omitted. */
     hedge?: {
       /** Hedge delay: how long the caller waits for a response before it sends a second attempt. Range: 10us to 3600s. Default: `"50ms"`. */
-      after?: string;
+      after?: string | Shorthand<Short, 0>;
       /** Hedge budget: the maximum number of hedged requests, as a percentage of all calls made in the last ten seconds. Range: 0% to 100%. Default: `"10%"`. */
-      budget?: string;
+      budget?: string | Shorthand<Short, 0>;
       /** Sets the hedge delay to this percentile of the latency of the last 200 attempts. Until the caller has measured the latency of 20 attempts, it uses the fixed hedge delay (`after`). Range: 0% to 100%. */
-      quantile?: string | null;
+      quantile?: string | Shorthand<Short, 0> | null;
       /** Tied requests: as soon as one copy of a hedged request starts executing, the other copy is cancelled. Default: `false`. */
       tied?: boolean;
     } | null;
     /** Alias of `hedge`. */
     hedging?: {
       /** Hedge delay: how long the caller waits for a response before it sends a second attempt. Range: 10us to 3600s. Default: `"50ms"`. */
-      after?: string;
+      after?: string | Shorthand<Short, 0>;
       /** Hedge budget: the maximum number of hedged requests, as a percentage of all calls made in the last ten seconds. Range: 0% to 100%. Default: `"10%"`. */
-      budget?: string;
+      budget?: string | Shorthand<Short, 0>;
       /** Sets the hedge delay to this percentile of the latency of the last 200 attempts. Until the caller has measured the latency of 20 attempts, it uses the fixed hedge delay (`after`). Range: 0% to 100%. */
-      quantile?: string | null;
+      quantile?: string | Shorthand<Short, 0> | null;
       /** Tied requests: as soon as one copy of a hedged request starts executing, the other copy is cancelled. Default: `false`. */
       tied?: boolean;
     } | null;
@@ -772,37 +821,37 @@ export type Scenario = {
       /** Applies the rate limit to each user separately, like a limit per client address in nginx. In an open-loop workload without `users`, every request comes from a new user and is never limited. Default: `false`. */
       per_user?: boolean;
       /** Rate at which the token bucket refills, in requests per second. Range: 0.001/s to 1000000/s. Default: `"100/s"`. */
-      rate?: string;
+      rate?: string | Shorthand<Short, number>;
       /** Maximum time that a request waits for a token from the rate limiter. The rate limiter immediately rejects a request that would have to wait longer than `wait`. Range: 0s to 3600s. Default: `"0s"`. */
-      wait?: string;
+      wait?: string | Shorthand<Short, 0>;
     } | {
       /** Leaky bucket: releases requests at even intervals and queues requests that arrive early. */
       by: "leaky-bucket";
       /** Maximum number of requests that can wait in the leaky bucket. A full leaky bucket rejects new requests. Range: 0 to 1000000. Default: `100`. */
       queue?: number;
       /** Rate at which the leaky bucket releases requests, per second. Range: 0.001/s to 1000000/s. Default: `"100/s"`. */
-      rate?: string;
+      rate?: string | Shorthand<Short, number>;
     } | {
       /** Fixed window: admits a set number of requests in each time window, and resets the count when the next window begins. */
       by: "fixed-window";
       /** Maximum number of requests that the rate limiter admits per time window. Range: 1 to 10000000. Default: `100`. */
       limit?: number;
       /** Length of the rate limiter's time window. Range: 1ms to 86400s. Default: `"1s"`. */
-      window?: string;
+      window?: string | Shorthand<Short, 0>;
     } | {
       /** Sliding log: records the time of every request, and admits at most a set number in any time window. */
       by: "sliding-log";
       /** Maximum number of requests that the rate limiter admits per time window. Range: 1 to 10000000. Default: `100`. */
       limit?: number;
       /** Length of the rate limiter's time window. Range: 1ms to 86400s. Default: `"1s"`. */
-      window?: string;
+      window?: string | Shorthand<Short, 0>;
     } | {
       /** Sliding window counter: estimates the recent request count as the current window's count plus a weighted share of the previous window's count. */
       by: "sliding-window";
       /** Maximum number of requests that the rate limiter admits per time window. Range: 1 to 10000000. Default: `100`. */
       limit?: number;
       /** Length of the rate limiter's time window. Range: 1ms to 86400s. Default: `"1s"`. */
-      window?: string;
+      window?: string | Shorthand<Short, 0>;
     } | {
       /** Adaptive concurrency limit with additive increase and multiplicative decrease (AIMD). The AIMD limit rises by 1 after a fast response and falls by 10% after a slow or failed call. */
       by: "aimd";
@@ -813,7 +862,7 @@ export type Scenario = {
       /** Minimum concurrency limit. Range: 1 to 100000. Default: `1`. */
       min?: number;
       /** Latency threshold: the adaptive concurrency limiter treats a call that takes longer than this as a failure. Range: 10us to 3600s. Default: `"5s"`. */
-      slow?: string;
+      slow?: string | Shorthand<Short, 0>;
     } | {
       /** Gradient-based adaptive concurrency limit: the limit falls when recent latency rises above its long-term average. */
       by: "gradient";
@@ -824,47 +873,47 @@ export type Scenario = {
       /** Minimum concurrency limit. Range: 1 to 100000. Default: `1`. */
       min?: number;
       /** Latency threshold: the adaptive concurrency limiter treats a call that takes longer than this as a failure. Range: 10us to 3600s. Default: `"5s"`. */
-      slow?: string;
+      slow?: string | Shorthand<Short, 0>;
     } | {
       /** Client-side adaptive throttling: the more requests the callee rejects, the more requests the caller drops without sending them. */
       by: "throttle";
       /** The caller starts to drop requests locally when its total request count exceeds this multiplier times the number that the callee accepted. Range: 1 to 100. Default: `2.0`. */
       multiplier?: number;
       /** Time window over which adaptive throttling counts total and accepted requests. Range: 100ms to 3600s. Default: `"120s"`. */
-      window?: string;
+      window?: string | Shorthand<Short, 0>;
     } | null;
     /** Alias of `balance`. Default: `"round-robin"`. */
-    load_balancing?: "random" | "round-robin" | "two-choices" | "least-outstanding" | "nearest" | "weighted" | "consistent-hash" | "power-of-two-choices";
+    load_balancing?: "random" | "round-robin" | Spellings<Short, "two-choices"> | "least-outstanding" | "nearest" | "weighted" | "consistent-hash" | Spellings<Short, "power-of-two-choices">;
     /** Outlier detection: temporarily stops sending requests to instances that keep failing. Off if omitted. */
     outlier_detection?: {
       /** Always allows one instance to be ejected, even if that exceeds the maximum ejection percentage. Default: `true`. */
       always_one?: boolean;
       /** Base ejection time: the duration of a failing instance's first ejection from load balancing. An instance's nth ejection lasts n times the base ejection time. Range: 1ms to 3600s. Default: `"30s"`. */
-      duration?: string;
+      duration?: string | Shorthand<Short, 0>;
       /** Number of consecutive failures after which an instance is ejected from load balancing. Range: 1 to 1000. Default: `5`. */
       failures?: number;
       /** Sends a single trial request to an instance when its ejection ends, and restores the instance only if that request succeeds. Default: `false`. */
       half_open?: boolean;
       /** Sweep interval: how often outlier detection checks for ejected instances that are due to return to load balancing. Each sweep that finds an instance healthy shortens that instance's next ejection by the base ejection time (`duration`). Without a sweep interval, an instance returns as soon as its ejection ends, and staying healthy does not shorten its later ejections. Range: 1ms to 3600s. */
-      interval?: string | null;
+      interval?: string | Shorthand<Short, 0> | null;
       /** Base ejection time: the duration of a failing instance's first ejection from load balancing. An instance's nth ejection lasts n times the base ejection time. Range: 1ms to 3600s. Default: `"30s"`. */
-      lasts?: string;
+      lasts?: string | Shorthand<Short, 0>;
       /** Maximum time for which outlier detection ejects an instance from load balancing. Range: 1ms to 86400s. Default: `"300s"`. */
-      longest?: string;
+      longest?: string | Shorthand<Short, 0>;
       /** Maximum percentage of the callee's instances that outlier detection may eject at the same time, rounded down to whole instances. Range: 0% to 100%. Default: `"10%"`. */
-      max?: string;
+      max?: string | Shorthand<Short, 0>;
       /** Maximum time for which outlier detection ejects an instance from load balancing. Range: 1ms to 86400s. Default: `"300s"`. */
-      max_duration?: string;
+      max_duration?: string | Shorthand<Short, 0>;
       /** Maximum percentage of the callee's instances that outlier detection may eject at the same time, rounded down to whole instances. Range: 0% to 100%. Default: `"10%"`. */
-      most?: string;
+      most?: string | Shorthand<Short, 0>;
       /** The failure types that count towards ejecting an instance from load balancing. Outlier detection treats any outcome that is not listed in `on` as a success. */
-      on?: ("error" | "rejected" | "refused" | "timeout" | "not leader" | "deposed" | "unavailable" | "breaker open" | "bulkhead full" | "no connection" | "conflict" | "too many requests" | "bad request" | "unauthorized" | "forbidden" | "not found" | "bad gateway" | "service unavailable" | "gateway timeout" | "not-leader" | "breaker-open" | "bulkhead-full" | "no-connection" | "too-many-requests" | "bad-request" | "not-found" | "bad-gateway" | "service-unavailable" | "gateway-timeout")[];
+      on?: (Spellings<Short, "error"> | Spellings<Short, "rejected"> | Spellings<Short, "refused"> | Spellings<Short, "timeout"> | Spellings<Short, "not leader"> | Spellings<Short, "deposed"> | Spellings<Short, "unavailable"> | Spellings<Short, "breaker open"> | Spellings<Short, "bulkhead full"> | Spellings<Short, "no connection"> | Spellings<Short, "conflict"> | Spellings<Short, "too many requests"> | Spellings<Short, "bad request"> | Spellings<Short, "unauthorized"> | Spellings<Short, "forbidden"> | Spellings<Short, "not found"> | Spellings<Short, "bad gateway"> | Spellings<Short, "service unavailable"> | Spellings<Short, "gateway timeout"> | Spellings<Short, "not-leader"> | Spellings<Short, "breaker-open"> | Spellings<Short, "bulkhead-full"> | Spellings<Short, "no-connection"> | Spellings<Short, "too-many-requests"> | Spellings<Short, "bad-request"> | Spellings<Short, "not-found"> | Spellings<Short, "bad-gateway"> | Spellings<Short, "service-unavailable"> | Spellings<Short, "gateway-timeout">)[];
       /** Panic threshold: if less than this percentage of the instances is healthy, the caller sends requests to ejected instances too. With a panic threshold of 0%, calls fail immediately once every instance is ejected. Without a panic threshold, outlier detection never ejects the last healthy instance. Range: 0% to 100%. */
-      panic?: string | null;
+      panic?: string | Shorthand<Short, 0> | null;
       /** Counts an error response towards ejection only if the retry policy allows a retry of that response, as in nginx. Timeouts and refused connections count even without a retry. Default: `false`. */
       retried_only?: boolean;
       /** Failure window: a success resets an instance's failure count only if this much time has passed since the instance's last failure. With a failure window of 0, every success resets the count, so only consecutive failures cause an ejection. Range: 0s to 3600s. Default: `"0s"`. */
-      window?: string;
+      window?: string | Shorthand<Short, 0>;
     } | null;
     /** Deadline propagation: requests carry the caller's remaining time, and the callee stops work when that time runs out. A deadline reaches services further downstream only if each call along the way sets `deadline_propagation`. Default: `false`. */
     propagate?: boolean;
@@ -877,37 +926,37 @@ export type Scenario = {
       /** Applies the rate limit to each user separately, like a limit per client address in nginx. In an open-loop workload without `users`, every request comes from a new user and is never limited. Default: `false`. */
       per_user?: boolean;
       /** Rate at which the token bucket refills, in requests per second. Range: 0.001/s to 1000000/s. Default: `"100/s"`. */
-      rate?: string;
+      rate?: string | Shorthand<Short, number>;
       /** Maximum time that a request waits for a token from the rate limiter. The rate limiter immediately rejects a request that would have to wait longer than `wait`. Range: 0s to 3600s. Default: `"0s"`. */
-      wait?: string;
+      wait?: string | Shorthand<Short, 0>;
     } | {
       /** Leaky bucket: releases requests at even intervals and queues requests that arrive early. */
       by: "leaky-bucket";
       /** Maximum number of requests that can wait in the leaky bucket. A full leaky bucket rejects new requests. Range: 0 to 1000000. Default: `100`. */
       queue?: number;
       /** Rate at which the leaky bucket releases requests, per second. Range: 0.001/s to 1000000/s. Default: `"100/s"`. */
-      rate?: string;
+      rate?: string | Shorthand<Short, number>;
     } | {
       /** Fixed window: admits a set number of requests in each time window, and resets the count when the next window begins. */
       by: "fixed-window";
       /** Maximum number of requests that the rate limiter admits per time window. Range: 1 to 10000000. Default: `100`. */
       limit?: number;
       /** Length of the rate limiter's time window. Range: 1ms to 86400s. Default: `"1s"`. */
-      window?: string;
+      window?: string | Shorthand<Short, 0>;
     } | {
       /** Sliding log: records the time of every request, and admits at most a set number in any time window. */
       by: "sliding-log";
       /** Maximum number of requests that the rate limiter admits per time window. Range: 1 to 10000000. Default: `100`. */
       limit?: number;
       /** Length of the rate limiter's time window. Range: 1ms to 86400s. Default: `"1s"`. */
-      window?: string;
+      window?: string | Shorthand<Short, 0>;
     } | {
       /** Sliding window counter: estimates the recent request count as the current window's count plus a weighted share of the previous window's count. */
       by: "sliding-window";
       /** Maximum number of requests that the rate limiter admits per time window. Range: 1 to 10000000. Default: `100`. */
       limit?: number;
       /** Length of the rate limiter's time window. Range: 1ms to 86400s. Default: `"1s"`. */
-      window?: string;
+      window?: string | Shorthand<Short, 0>;
     } | {
       /** Adaptive concurrency limit with additive increase and multiplicative decrease (AIMD). The AIMD limit rises by 1 after a fast response and falls by 10% after a slow or failed call. */
       by: "aimd";
@@ -918,7 +967,7 @@ export type Scenario = {
       /** Minimum concurrency limit. Range: 1 to 100000. Default: `1`. */
       min?: number;
       /** Latency threshold: the adaptive concurrency limiter treats a call that takes longer than this as a failure. Range: 10us to 3600s. Default: `"5s"`. */
-      slow?: string;
+      slow?: string | Shorthand<Short, 0>;
     } | {
       /** Gradient-based adaptive concurrency limit: the limit falls when recent latency rises above its long-term average. */
       by: "gradient";
@@ -929,36 +978,36 @@ export type Scenario = {
       /** Minimum concurrency limit. Range: 1 to 100000. Default: `1`. */
       min?: number;
       /** Latency threshold: the adaptive concurrency limiter treats a call that takes longer than this as a failure. Range: 10us to 3600s. Default: `"5s"`. */
-      slow?: string;
+      slow?: string | Shorthand<Short, 0>;
     } | {
       /** Client-side adaptive throttling: the more requests the callee rejects, the more requests the caller drops without sending them. */
       by: "throttle";
       /** The caller starts to drop requests locally when its total request count exceeds this multiplier times the number that the callee accepted. Range: 1 to 100. Default: `2.0`. */
       multiplier?: number;
       /** Time window over which adaptive throttling counts total and accepted requests. Range: 100ms to 3600s. Default: `"120s"`. */
-      window?: string;
+      window?: string | Shorthand<Short, 0>;
     } | null;
     /** Reconnection with backoff, as in gRPC: when the connection to an instance breaks, the caller skips that instance until the connection is restored. Off if omitted. */
     reconnect?: {
       /** Initial reconnection backoff: the delay after the first failed connection attempt. Range: 1ms to 3600s. Default: `"1s"`. */
-      base?: string;
+      base?: string | Shorthand<Short, 0>;
       /** Maximum delay between reconnection attempts, before jitter is added. Range: 1ms to 86400s. Default: `"120s"`. */
-      cap?: string;
+      cap?: string | Shorthand<Short, 0>;
       /** Backoff multiplier applied to the delay after each failed connection attempt. Range: 1 to 100. Default: `1.6`. */
       factor?: number;
       /** Alias of `base`. Default: `"1s"`. */
-      initial_backoff?: string;
+      initial_backoff?: string | Shorthand<Short, 0>;
       /** Jitter: the maximum percentage by which each reconnection delay, except the first, is randomly lengthened or shortened. Range: 0% to 100%. Default: `"20%"`. */
-      jitter?: string;
+      jitter?: string | Shorthand<Short, 0>;
       /** Maximum delay between reconnection attempts, before jitter is added. Range: 1ms to 86400s. Default: `"120s"`. */
-      max_backoff?: string;
+      max_backoff?: string | Shorthand<Short, 0>;
       /** Connect timeout: how long a connection attempt waits for a response. Range: 1ms to 3600s. Default: `"20s"`. */
-      timeout?: string;
+      timeout?: string | Shorthand<Short, 0>;
     } | null;
     /** Size of one request in bytes, which determines its transfer time on a link with limited bandwidth. Range: 0B to 1GB. It has no effect without a `bandwidth` in `network`. Default: `"1KB"`. */
-    request_size?: string;
+    request_size?: string | Shorthand<Short, 0>;
     /** Size of one response in bytes, which determines its transfer time on a link with limited bandwidth. Range: 0B to 1GB. It has no effect without a `bandwidth` in `network`. Default: `"1KB"`. */
-    response_size?: string;
+    response_size?: string | Shorthand<Short, 0>;
     /** The retry policy. */
     retry?: {
       /** Concurrency-based retry budget, as in Envoy: limits concurrent retries to a percentage of the calls in flight. Unlimited if omitted. It has no effect unless `attempts` is above 1. */
@@ -966,11 +1015,11 @@ export type Scenario = {
         /** Number of concurrent retries that are always allowed, even above the retry budget's percentage limit (`ratio`). Range: 0 to 100000. Default: `3`. */
         minimum?: number;
         /** Alias of `ratio`. Default: `"20%"`. */
-        percentage?: string;
+        percentage?: string | Shorthand<Short, 0>;
         /** Maximum number of concurrent retries, as a percentage of the calls in flight. Range: 0% to 100%. Default: `"20%"`. */
-        ratio?: string;
+        ratio?: string | Shorthand<Short, 0>;
         /** Maximum number of concurrent retries, as a percentage of the calls in flight. Range: 0% to 100%. Default: `"20%"`. */
-        share?: string;
+        share?: string | Shorthand<Short, 0>;
       } | null;
       /** Whether a retry on `refused` also covers the requests that a crashing instance had already received. HAProxy retries these only with `retry-on empty-response`. It has no effect unless `attempts` is above 1. Default: `true`. */
       after_reset?: boolean;
@@ -979,22 +1028,22 @@ export type Scenario = {
       /** Backoff strategy: how the delay between retries grows. It has no effect unless `attempts` is above 1. Default: `"none"`. */
       backoff?: "none" | "exponential";
       /** The failure types after which a retry waits for the backoff delay. Other failures are retried immediately. If omitted, the backoff applies to every retry. It has no effect unless `attempts` is above 1. It has no effect without `backoff: exponential`. */
-      backoff_on?: ("error" | "rejected" | "refused" | "timeout" | "not leader" | "deposed" | "unavailable" | "breaker open" | "bulkhead full" | "no connection" | "conflict" | "too many requests" | "bad request" | "unauthorized" | "forbidden" | "not found" | "bad gateway" | "service unavailable" | "gateway timeout" | "not-leader" | "breaker-open" | "bulkhead-full" | "no-connection" | "too-many-requests" | "bad-request" | "not-found" | "bad-gateway" | "service-unavailable" | "gateway-timeout")[] | null;
+      backoff_on?: (Spellings<Short, "error"> | Spellings<Short, "rejected"> | Spellings<Short, "refused"> | Spellings<Short, "timeout"> | Spellings<Short, "not leader"> | Spellings<Short, "deposed"> | Spellings<Short, "unavailable"> | Spellings<Short, "breaker open"> | Spellings<Short, "bulkhead full"> | Spellings<Short, "no connection"> | Spellings<Short, "conflict"> | Spellings<Short, "too many requests"> | Spellings<Short, "bad request"> | Spellings<Short, "unauthorized"> | Spellings<Short, "forbidden"> | Spellings<Short, "not found"> | Spellings<Short, "bad gateway"> | Spellings<Short, "service unavailable"> | Spellings<Short, "gateway timeout"> | Spellings<Short, "not-leader"> | Spellings<Short, "breaker-open"> | Spellings<Short, "bulkhead-full"> | Spellings<Short, "no-connection"> | Spellings<Short, "too-many-requests"> | Spellings<Short, "bad-request"> | Spellings<Short, "not-found"> | Spellings<Short, "bad-gateway"> | Spellings<Short, "service-unavailable"> | Spellings<Short, "gateway-timeout">)[] | null;
       /** Delay before the first retry. Range: 100us to 3600s. It has no effect unless `attempts` is above 1. It has no effect without `backoff: exponential`. Default: `"100ms"`. */
-      base?: string;
+      base?: string | Shorthand<Short, 0>;
       /** Alias of `base`. Default: `"100ms"`. */
-      base_delay?: string;
+      base_delay?: string | Shorthand<Short, 0>;
       /** Retry budget: limits retries to a percentage of recent calls. Unlimited if omitted. It has no effect unless `attempts` is above 1. */
       budget?: {
         /** Number of retries per second that the retry budget always allows, even when there are few calls. Range: 0 to 100000. Default: `10`. */
         minimum?: number;
         /** Retry budget: the maximum number of retries, as a percentage of recent calls. Range: 0% to 100%. Default: `"20%"`. */
-        ratio?: string;
+        ratio?: string | Shorthand<Short, 0>;
         /** Time window over which the retry budget counts calls and retries. Range: 10ms to 3600s. Default: `"10s"`. */
-        window?: string;
+        window?: string | Shorthand<Short, 0>;
       } | null;
       /** Maximum backoff delay between retries. Range: 100us to 3600s. It has no effect unless `attempts` is above 1. It has no effect without `backoff: exponential`. Default: `"10s"`. */
-      cap?: string;
+      cap?: string | Shorthand<Short, 0>;
       /** Exponential backoff multiplier: each retry delay is this many times the previous delay. Range: 1 to 100. It has no effect unless `attempts` is above 1. It has no effect without `backoff: exponential`. Default: `2.0`. */
       factor?: number;
       /** Which instance of the callee receives a retry. It has no effect unless `attempts` is above 1. Default: `"other"`. */
@@ -1002,19 +1051,19 @@ export type Scenario = {
       /** Retries only idempotent requests: reads, and writes to stores that use idempotency keys. With `idempotent_only`, a non-idempotent write is retried only if the failed attempt is known to have had no effect. It has no effect unless `attempts` is above 1. Default: `false`. */
       idempotent_only?: boolean;
       /** Alias of `base`. Default: `"100ms"`. */
-      initial_backoff?: string;
+      initial_backoff?: string | Shorthand<Short, 0>;
       /** Jitter: randomises delays so that callers that failed together do not retry together. It has no effect unless `attempts` is above 1. It has no effect without `backoff: exponential`. Default: `"none"`. */
       jitter?: "none" | "full" | "equal" | "decorrelated" | "additive";
       /** Alias of `attempts`. Default: `1`. */
       max_attempts?: number;
       /** Maximum backoff delay between retries. Range: 100us to 3600s. It has no effect unless `attempts` is above 1. It has no effect without `backoff: exponential`. Default: `"10s"`. */
-      max_backoff?: string;
+      max_backoff?: string | Shorthand<Short, 0>;
       /** Alias of `max_backoff`. Default: `"10s"`. */
-      max_delay?: string;
+      max_delay?: string | Shorthand<Short, 0>;
       /** Alias of `factor`. Default: `2.0`. */
       multiplier?: number;
       /** The failure types that trigger a retry. By default, the caller retries all transient failures. It has no effect unless `attempts` is above 1. */
-      on?: ("error" | "rejected" | "refused" | "timeout" | "not leader" | "deposed" | "unavailable" | "breaker open" | "bulkhead full" | "no connection" | "conflict" | "too many requests" | "bad request" | "unauthorized" | "forbidden" | "not found" | "bad gateway" | "service unavailable" | "gateway timeout" | "not-leader" | "breaker-open" | "bulkhead-full" | "no-connection" | "too-many-requests" | "bad-request" | "not-found" | "bad-gateway" | "service-unavailable" | "gateway-timeout")[];
+      on?: (Spellings<Short, "error"> | Spellings<Short, "rejected"> | Spellings<Short, "refused"> | Spellings<Short, "timeout"> | Spellings<Short, "not leader"> | Spellings<Short, "deposed"> | Spellings<Short, "unavailable"> | Spellings<Short, "breaker open"> | Spellings<Short, "bulkhead full"> | Spellings<Short, "no connection"> | Spellings<Short, "conflict"> | Spellings<Short, "too many requests"> | Spellings<Short, "bad request"> | Spellings<Short, "unauthorized"> | Spellings<Short, "forbidden"> | Spellings<Short, "not found"> | Spellings<Short, "bad gateway"> | Spellings<Short, "service unavailable"> | Spellings<Short, "gateway timeout"> | Spellings<Short, "not-leader"> | Spellings<Short, "breaker-open"> | Spellings<Short, "bulkhead-full"> | Spellings<Short, "no-connection"> | Spellings<Short, "too-many-requests"> | Spellings<Short, "bad-request"> | Spellings<Short, "not-found"> | Spellings<Short, "bad-gateway"> | Spellings<Short, "service-unavailable"> | Spellings<Short, "gateway-timeout">)[];
       /** Redispatch interval, as in HAProxy: only every nth retry follows `host`, and is sent without backoff. The other retries go to the instance that just failed, unless that instance is marked down. If omitted, every retry follows `host`. Range: 2 to 100. It has no effect unless `attempts` is above 1. */
       redispatch?: number | null;
       /** Honours the Retry-After header: before retrying, the caller waits at least the time that the rate limiter specified. It has no effect unless `attempts` is above 1. Default: `true`. */
@@ -1032,15 +1081,15 @@ export type Scenario = {
     /** Alias of `discovery`. */
     service_discovery?: {
       /** How often the caller fetches the callee's instances from the service registry. Range: 1ms to 86400s. Default: `"10s"`. */
-      refresh?: string;
+      refresh?: string | Shorthand<Short, 0>;
       /** The service registry in which the caller looks up the callee's instances. */
       registry: string;
     } | null;
     /** How long the caller waits for the response to one attempt. Without a timeout, the caller waits indefinitely. Range: 10us to 3600s. */
-    timeout?: string | null;
+    timeout?: string | Shorthand<Short, 0> | null;
     /** Relative weights of the callee's instances for `weighted` load balancing, listed in instance order. Each weight must be between 0.001 and 1,000. An instance without an entry in `weights` has weight 1. It has no effect without `balance: weighted`. */
     weights?: number[];
-  }>;
+  } | Shorthand<Short, null>>;
   /** Makes the scenario a challenge: a solution must meet every SLO on several seeds, and may change only the settings in `editable`. The budget is an SLO too, such as `cost <= $300`. */
   challenge?: {
     /** The settings that a solution may change. Every other setting that affects a run is locked. */
@@ -1070,11 +1119,11 @@ export type Scenario = {
     /** IDs of the metrics or pass/fail verdicts that must be better with the settings in `set` than with the baseline settings in `than`. Each comparison runs the changed design and the baseline with the same seed. An `improves` claim fails if a key metric, such as availability, goodput or p99 latency, gets clearly worse and is not listed as an accepted trade-off in `price`. */
     improves?: string[];
     /** Alias of `ratio`. Default: `"100%"`. */
-    percentage?: string;
+    percentage?: string | Shorthand<Short, 0>;
     /** Ids of the metrics that are allowed to get worse as the trade-off for the claimed improvement. */
     price?: string[];
     /** Minimum percentage of runs, each with a different random seed, in which the claim must be true. Range: 0% to 100%. Default: `"100%"`. */
-    ratio?: string;
+    ratio?: string | Shorthand<Short, 0>;
     /** The statement about the lab that this claim tests, as a plain-language sentence. */
     says?: string;
     /** Number of runs, each with a different random seed, over which the claim is tested. Range: 1 to 10000. Default: `100`. */
@@ -1082,7 +1131,7 @@ export type Scenario = {
     /** Settings to apply before the claim is tested, keyed by control name or parameter path. */
     set?: Record<string, unknown>;
     /** Minimum percentage of runs, each with a different random seed, in which the claim must be true. Range: 0% to 100%. Default: `"100%"`. */
-    share?: string;
+    share?: string | Shorthand<Short, 0>;
     /** The statement about the lab that this claim tests, as a plain-language sentence. */
     text?: string;
     /** The baseline settings against which an `improves` claim is compared. By default, the baseline is the unchanged scenario. */
@@ -1129,25 +1178,25 @@ export type Scenario = {
     when?: Record<string, unknown>;
   }[];
   /** Cool-down period: requests that start in this final part of the run are excluded from the metrics, because they may not finish in time. Range: 0s to 86400s. Default: `"1s"`. */
-  cool_down?: string;
+  cool_down?: string | Shorthand<Short, 0>;
   /** Alias of `cool_down`. Default: `"1s"`. */
-  cooldown?: string;
+  cooldown?: string | Shorthand<Short, 0>;
   /** Simulated duration of the run. Range: 1ms to 86400s. Default: `"30s"`. */
-  duration?: string;
+  duration?: string | Shorthand<Short, 0>;
   /** The category under which the lab gallery lists this scenario. Default: `"own"`. */
   family?: string;
   /** The faults to inject. */
   faults?: ({
     /** Simulated time at which the fault starts. Range: 0s to 86400s. */
-    at: string;
+    at: string | Shorthand<Short, 0>;
     /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
-    duration?: string | null;
+    duration?: string | Shorthand<Short, 0> | null;
     /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
     /** Crashes processes or whole hosts. A crashed process loses all state that it has not written to disk. */
     fault: "crash";
     /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
-    lasts?: string | null;
+    lasts?: string | Shorthand<Short, 0> | null;
     /** Name of the fault in parameter paths, such as `outage` in `faults.outage.duration`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.duration`. */
     name?: string | null;
     /** Whether only the process fails or its whole host fails. After a process crash, the host refuses connections, so callers fail fast. After a host failure, requests get no response, so callers wait until they time out. Default: `"process"`. */
@@ -1156,9 +1205,9 @@ export type Scenario = {
     target: string;
   } | {
     /** Simulated time at which the fault starts. Range: 0s to 86400s. */
-    at: string;
+    at: string | Shorthand<Short, 0>;
     /** Boot time: how long a restarted instance stays down. Range: 1us to 3600s. Default: `"2s"`. */
-    boot?: string;
+    boot?: string | Shorthand<Short, 0>;
     /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
     /** Restarts instances: each instance is unavailable until it has booted again. */
@@ -1169,15 +1218,15 @@ export type Scenario = {
     target: string;
   } | {
     /** Simulated time at which the fault starts. Range: 0s to 86400s. */
-    at: string;
+    at: string | Shorthand<Short, 0>;
     /** Boot time of a replacement instance. Range: 1us to 3600s. Default: `"2s"`. */
-    boot?: string;
+    boot?: string | Shorthand<Short, 0>;
     /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
     /** Alias of `errors`. Default: `"0%"`. */
-    error_rate?: string;
+    error_rate?: string | Shorthand<Short, 0>;
     /** Error rate of the newly deployed version: the percentage of its requests that fail. Range: 0% to 100%. Default: `"0%"`. */
-    errors?: string;
+    errors?: string | Shorthand<Short, 0>;
     /** Rolling update: replaces instances a few at a time, while a minimum number of instances keep serving requests. */
     fault: "rollout";
     /** Minimum number of instances that must keep serving during the rolling update. Range: 0 to 1000. Default: `1`. */
@@ -1192,7 +1241,7 @@ export type Scenario = {
     target: string;
   } | {
     /** Simulated time at which the fault starts. Range: 0s to 86400s. */
-    at: string;
+    at: string | Shorthand<Short, 0>;
     /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
     /** Removes all entries from a cache. */
@@ -1203,19 +1252,19 @@ export type Scenario = {
     target: string;
   } | {
     /** Simulated time at which the fault starts. Range: 0s to 86400s. */
-    at: string;
+    at: string | Shorthand<Short, 0>;
     /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. When this fault ends, every instance that it has taken down recovers. Range: 0s to 86400s. */
-    duration?: string | null;
+    duration?: string | Shorthand<Short, 0> | null;
     /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
     /** Random outages: each instance fails and recovers independently. */
     fault: "outages";
     /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. When this fault ends, every instance that it has taken down recovers. Range: 0s to 86400s. */
-    lasts?: string | null;
+    lasts?: string | Shorthand<Short, 0> | null;
     /** Mean time to failure (MTTF) of an instance, exponentially distributed. Range: 100us to 86400s. Default: `"99s"`. */
-    mttf?: string;
+    mttf?: string | Shorthand<Short, 0>;
     /** Mean time to repair (MTTR) of an instance, exponentially distributed. Range: 100us to 86400s. Default: `"1s"`. */
-    mttr?: string;
+    mttr?: string | Shorthand<Short, 0>;
     /** Name of the fault in parameter paths, such as `outage` in `faults.outage.duration`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.duration`. */
     name?: string | null;
     /** Whether only the process fails or its whole host fails. After a process crash, the host refuses connections, so callers fail fast. After a host failure, requests get no response, so callers wait until they time out. Default: `"process"`. */
@@ -1224,23 +1273,23 @@ export type Scenario = {
     target: string;
   } | {
     /** Simulated time at which the fault starts. Range: 0s to 86400s. */
-    at: string;
+    at: string | Shorthand<Short, 0>;
     /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. When the chaos test ends, every fault that it injected ends too. Range: 0s to 86400s. */
-    duration?: string | null;
+    duration?: string | Shorthand<Short, 0> | null;
     /** Mean duration of each random fault that chaos testing injects, exponentially distributed. Range: 1ms to 86400s. Default: `"1s"`. */
-    each?: string;
+    each?: string | Shorthand<Short, 0>;
     /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
     /** Mean time between the random faults that chaos testing injects into one instance, exponentially distributed. Range: 10ms to 86400s. Default: `"10s"`. */
-    every?: string;
+    every?: string | Shorthand<Short, 0>;
     /** Chaos testing: injects random faults, such as crashes, pauses and network partitions. */
     fault: "chaos";
     /** The fault types from which chaos testing picks at random. */
-    kinds?: ("crash" | "host" | "pause" | "slow" | "errors" | "latency" | "cut" | "network-partition" | "partition")[];
+    kinds?: ("crash" | "host" | "pause" | "slow" | "errors" | "latency" | Spellings<Short, "cut"> | Spellings<Short, "network-partition"> | Spellings<Short, "partition">)[];
     /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. When the chaos test ends, every fault that it injected ends too. Range: 0s to 86400s. */
-    lasts?: string | null;
+    lasts?: string | Shorthand<Short, 0> | null;
     /** Mean duration of each random fault that chaos testing injects, exponentially distributed. Range: 1ms to 86400s. Default: `"1s"`. */
-    mean_duration?: string;
+    mean_duration?: string | Shorthand<Short, 0>;
     /** Name of the fault in parameter paths, such as `outage` in `faults.outage.duration`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.duration`. */
     name?: string | null;
     /** Random seed from which chaos testing generates its faults. The chaos seed is independent of the run's seed, so runs with different seeds get the same faults. Range: 0 to 1000000. Default: `1`. */
@@ -1249,24 +1298,24 @@ export type Scenario = {
     targets: string[];
   } | {
     /** Simulated time at which the fault starts. Range: 0s to 86400s. */
-    at: string;
+    at: string | Shorthand<Short, 0>;
     /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
-    duration?: string | null;
+    duration?: string | Shorthand<Short, 0> | null;
     /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
     /** Pauses processes, as in a garbage collection (GC) pause. A paused process keeps its state and handles waiting requests when it resumes. */
     fault: "pause";
     /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
-    lasts?: string | null;
+    lasts?: string | Shorthand<Short, 0> | null;
     /** Name of the fault in parameter paths, such as `outage` in `faults.outage.duration`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.duration`. */
     name?: string | null;
     /** The instances to pause. */
     target: string;
   } | {
     /** Simulated time at which the fault starts. Range: 0s to 86400s. */
-    at: string;
+    at: string | Shorthand<Short, 0>;
     /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
-    duration?: string | null;
+    duration?: string | Shorthand<Short, 0> | null;
     /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
     /** Slowdown factor: how many times longer the instances take to process work that starts during the fault. Range: 0.01 to 10000. Default: `10.0`. */
@@ -1274,24 +1323,24 @@ export type Scenario = {
     /** Slows instances down by multiplying their processing time by a factor. */
     fault: "slow";
     /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
-    lasts?: string | null;
+    lasts?: string | Shorthand<Short, 0> | null;
     /** Name of the fault in parameter paths, such as `outage` in `faults.outage.duration`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.duration`. */
     name?: string | null;
     /** The instances to slow down. */
     target: string;
   } | {
     /** Simulated time at which the fault starts. Range: 0s to 86400s. */
-    at: string;
+    at: string | Shorthand<Short, 0>;
     /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
-    duration?: string | null;
+    duration?: string | Shorthand<Short, 0> | null;
     /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
     /** Network partition: blocks messages between two groups of nodes. */
-    fault: "cut";
+    fault: Spellings<Short, "cut">;
     /** The nodes, instances, zones or regions on one side of the network partition. The target `leader:db+1` selects two replicas of the node `db`: the current leader and the replica after it in replica order. */
     from: string[];
     /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
-    lasts?: string | null;
+    lasts?: string | Shorthand<Short, 0> | null;
     /** Name of the fault in parameter paths, such as `outage` in `faults.outage.duration`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.duration`. */
     name?: string | null;
     /** Makes the partition asymmetric: only messages sent from the `from` side to the `to` side are blocked. Default: `false`. */
@@ -1300,11 +1349,11 @@ export type Scenario = {
     to?: string[] | null;
   } | {
     /** One-way latency added to each message. Range: 0s to 3600s. Default: `"100ms"`. */
-    add?: string;
+    add?: string | Shorthand<Short, 0>;
     /** Simulated time at which the fault starts. Range: 0s to 86400s. */
-    at: string;
+    at: string | Shorthand<Short, 0>;
     /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
-    duration?: string | null;
+    duration?: string | Shorthand<Short, 0> | null;
     /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
     /** Adds network latency to links. */
@@ -1312,16 +1361,16 @@ export type Scenario = {
     /** The nodes, instances, zones or regions at one end of the links that get extra latency. By default, the latency is added to the links of all nodes. */
     from?: string[] | null;
     /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
-    lasts?: string | null;
+    lasts?: string | Shorthand<Short, 0> | null;
     /** Name of the fault in parameter paths, such as `outage` in `faults.outage.duration`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.duration`. */
     name?: string | null;
     /** The nodes, instances, zones or regions at the other end of the links that get extra latency. By default, the latency is added between the `from` nodes and all other nodes. */
     to?: string[] | null;
   } | {
     /** Simulated time at which the fault starts. Range: 0s to 86400s. */
-    at: string;
+    at: string | Shorthand<Short, 0>;
     /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
-    duration?: string | null;
+    duration?: string | Shorthand<Short, 0> | null;
     /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
     /** Increases the packet loss rate of network links. */
@@ -1329,68 +1378,68 @@ export type Scenario = {
     /** The nodes, instances, zones or regions at one end of the links that lose packets. By default, the packet loss affects the links of all nodes. */
     from?: string[] | null;
     /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
-    lasts?: string | null;
+    lasts?: string | Shorthand<Short, 0> | null;
     /** Name of the fault in parameter paths, such as `outage` in `faults.outage.duration`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.duration`. */
     name?: string | null;
     /** Applies the packet loss in one direction only: to messages sent from the `from` side to the `to` side. Default: `false`. */
     one_way?: boolean;
     /** Alias of `ratio`. Default: `"10%"`. */
-    percentage?: string;
+    percentage?: string | Shorthand<Short, 0>;
     /** Alias of `ratio`. Default: `"10%"`. */
-    rate?: string;
+    rate?: string | Shorthand<Short, 0>;
     /** Packet loss rate during the fault. A link whose packet loss rate is already higher than `ratio` keeps its higher rate. Range: 0% to 100%. Default: `"10%"`. */
-    ratio?: string;
+    ratio?: string | Shorthand<Short, 0>;
     /** Packet loss rate during the fault. A link whose packet loss rate is already higher than `ratio` keeps its higher rate. Range: 0% to 100%. Default: `"10%"`. */
-    share?: string;
+    share?: string | Shorthand<Short, 0>;
     /** The nodes, instances, zones or regions at the other end of the links that lose packets. By default, packets are lost between the `from` nodes and all other nodes. */
     to?: string[] | null;
   } | {
     /** Simulated time at which the fault starts. Range: 0s to 86400s. */
-    at: string;
+    at: string | Shorthand<Short, 0>;
     /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
-    duration?: string | null;
+    duration?: string | Shorthand<Short, 0> | null;
     /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
     /** Makes instances fail a percentage of requests with an error. */
     fault: "errors";
     /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
-    lasts?: string | null;
+    lasts?: string | Shorthand<Short, 0> | null;
     /** Name of the fault in parameter paths, such as `outage` in `faults.outage.duration`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.duration`. */
     name?: string | null;
     /** Alias of `ratio`. Default: `"10%"`. */
-    percentage?: string;
+    percentage?: string | Shorthand<Short, 0>;
     /** Alias of `ratio`. Default: `"10%"`. */
-    rate?: string;
+    rate?: string | Shorthand<Short, 0>;
     /** Error rate: the percentage of requests that fail. Range: 0% to 100%. Default: `"10%"`. */
-    ratio?: string;
+    ratio?: string | Shorthand<Short, 0>;
     /** Error rate: the percentage of requests that fail. Range: 0% to 100%. Default: `"10%"`. */
-    share?: string;
+    share?: string | Shorthand<Short, 0>;
     /** The instances that return errors. */
     target: string;
   } | {
     /** Simulated time at which the fault starts. Range: 0s to 86400s. It has no effect without an `offset` or a `rate`. */
-    at: string;
+    at: string | Shorthand<Short, 0>;
     /** If true, the skewed clock is behind the true time by `offset` instead of ahead of it. It has no effect without an `offset`. Default: `false`. */
     behind?: boolean;
     /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. It has no effect without an `offset` or a `rate`. */
-    duration?: string | null;
+    duration?: string | Shorthand<Short, 0> | null;
     /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
     /** Clock skew: shifts a host's clock or makes it run fast or slow. A clock that runs fast or slow also makes the host's timers fire early or late. */
     fault: "clock";
     /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. It has no effect without an `offset` or a `rate`. */
-    lasts?: string | null;
+    lasts?: string | Shorthand<Short, 0> | null;
     /** Name of the fault in parameter paths, such as `outage` in `faults.outage.duration`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.duration`. */
     name?: string | null;
     /** How far the skewed clock is from the true time. The skewed clock is ahead of the true time unless `behind` is true. Range: 0s to 86400s. Default: `"0s"`. */
-    offset?: string;
+    offset?: string | Shorthand<Short, 0>;
     /** Clock drift: the clock's speed as a multiple of the speed of an accurate clock. A clock with rate 1 is accurate, and a clock with rate 1.1 gains six minutes per hour. Range: 0.1 to 10. Default: `1.0`. */
     rate?: number;
     /** The instances whose clocks are skewed. */
     target: string;
   } | {
     /** Simulated time at which the fault starts. Range: 0s to 86400s. */
-    at: string;
+    at: string | Shorthand<Short, 0>;
     /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
     /** Changes a parameter during the run. */
@@ -1403,17 +1452,17 @@ export type Scenario = {
     value: unknown;
   } | {
     /** Simulated time at which the fault starts. Range: 0s to 86400s. */
-    at: string;
+    at: string | Shorthand<Short, 0>;
     /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
-    duration?: string | null;
+    duration?: string | Shorthand<Short, 0> | null;
     /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
     /** Network partition: blocks messages between two groups of nodes. */
-    fault: "network-partition";
+    fault: Spellings<Short, "network-partition">;
     /** The nodes, instances, zones or regions on one side of the network partition. The target `leader:db+1` selects two replicas of the node `db`: the current leader and the replica after it in replica order. */
     from: string[];
     /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
-    lasts?: string | null;
+    lasts?: string | Shorthand<Short, 0> | null;
     /** Name of the fault in parameter paths, such as `outage` in `faults.outage.duration`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.duration`. */
     name?: string | null;
     /** Makes the partition asymmetric: only messages sent from the `from` side to the `to` side are blocked. Default: `false`. */
@@ -1422,17 +1471,17 @@ export type Scenario = {
     to?: string[] | null;
   } | {
     /** Simulated time at which the fault starts. Range: 0s to 86400s. */
-    at: string;
+    at: string | Shorthand<Short, 0>;
     /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
-    duration?: string | null;
+    duration?: string | Shorthand<Short, 0> | null;
     /** Whether the fault is injected; set to false to disable the fault without deleting it. Default: `true`. */
     enabled?: boolean;
     /** Network partition: blocks messages between two groups of nodes. */
-    fault: "partition";
+    fault: Spellings<Short, "partition">;
     /** The nodes, instances, zones or regions on one side of the network partition. The target `leader:db+1` selects two replicas of the node `db`: the current leader and the replica after it in replica order. */
     from: string[];
     /** Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault. Range: 0s to 86400s. */
-    lasts?: string | null;
+    lasts?: string | Shorthand<Short, 0> | null;
     /** Name of the fault in parameter paths, such as `outage` in `faults.outage.duration`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.duration`. */
     name?: string | null;
     /** Makes the partition asymmetric: only messages sent from the `from` side to the `to` side are blocked. Default: `false`. */
@@ -1443,63 +1492,63 @@ export type Scenario = {
   /** Latency, packet loss, errors and load that apply to the whole system. */
   global?: {
     /** Alias of `errors`. Default: `"0%"`. */
-    error_rate?: string;
+    error_rate?: string | Shorthand<Short, 0>;
     /** Probability that a request fails with an error, at every service and store. Range: 0% to 100%. Default: `"0%"`. */
-    errors?: string;
+    errors?: string | Shorthand<Short, 0>;
     /** One-way latency added to every message on every link. Range: 0s to 60s. Default: `"0s"`. */
-    latency?: string;
+    latency?: string | Shorthand<Short, 0>;
     /** Load multiplier: scales the traffic of every client. The load multiplier applies to the request rate of an open-loop workload and to the number of users of a closed-loop workload. Range: 0.01 to 1000. Default: `1.0`. */
     load?: number;
     /** Packet loss rate on every network link. A stream (TCP-like) link retransmits a lost message after a delay. Range: 0% to 100%. Default: `"0%"`. */
-    loss?: string;
+    loss?: string | Shorthand<Short, 0>;
     /** Alias of `loss`. Default: `"0%"`. */
-    packet_loss?: string;
+    packet_loss?: string | Shorthand<Short, 0>;
   };
   /** The lab's id, if this scenario is a lab. */
   id?: string | null;
   /** Network latency, packet loss and bandwidth. */
   network?: {
     /** Bandwidth of each link in one direction, in bytes per second. Unlimited if omitted. Range: 1B to 1000GB. */
-    bandwidth?: string | null;
+    bandwidth?: string | Shorthand<Short, 0> | null;
     /** Percentage of messages on datagram (UDP-like) links that are delivered twice. Range: 0% to 100%. Default: `"0%"`. */
-    duplicate?: string;
+    duplicate?: string | Shorthand<Short, 0>;
     /** One-way latency between any two regions that have no entry in `regions`. Default: `"40ms"`. */
-    inter_region?: string;
+    inter_region?: string | Shorthand<Short, 0>;
     /** Alias of `zones`. Default: `"1ms"`. */
-    inter_zone?: string;
+    inter_zone?: string | Shorthand<Short, 0>;
     /** One-way latency between hosts in the same zone. Default: `"500us"`. */
-    latency?: string;
+    latency?: string | Shorthand<Short, 0>;
     /** Network settings for the link between two specific nodes, keyed by `caller->callee`. A link's settings apply to messages in both directions. */
     links?: Record<string, {
       /** Bandwidth of this link in each direction, in bytes per second. Defaults to `network.bandwidth`. Range: 1B to 1000GB. */
-      bandwidth?: string | null;
+      bandwidth?: string | Shorthand<Short, 0> | null;
       /** Extra one-way delay on this link for specific message types. Message types are named as in the event log, such as `write` or `vote`. Use a per-message-type delay to model the processing or disk time that the sender needs before it sends the message. */
-      kinds?: Record<string, string>;
+      kinds?: Record<string, string | Shorthand<Short, 0>>;
       /** One-way latency of this link. By default, a link's latency depends on the zones of its two nodes, as set in `network`. */
-      latency?: string | null;
+      latency?: string | Shorthand<Short, 0> | null;
       /** Packet loss rate of this link. Defaults to `network.loss`. Range: 0% to 100%. */
-      loss?: string | null;
+      loss?: string | Shorthand<Short, 0> | null;
       /** Alias of `loss`. */
-      packet_loss?: string | null;
+      packet_loss?: string | Shorthand<Short, 0> | null;
       /** Whether messages use a stream (like TCP) or datagrams (like UDP). Default: `"stream"`. */
       transport?: "stream" | "datagram";
     }>;
     /** Packet loss rate. A stream (TCP-like) link retransmits a lost message. On a datagram (UDP-like) link, a lost message never arrives. Range: 0% to 100%. Default: `"0%"`. */
-    loss?: string;
+    loss?: string | Shorthand<Short, 0>;
     /** Alias of `loss`. Default: `"0%"`. */
-    packet_loss?: string;
+    packet_loss?: string | Shorthand<Short, 0>;
     /** One-way latency between specific pairs of regions, keyed by a region pair such as `eu~us`. */
-    regions?: Record<string, string>;
+    regions?: Record<string, string | Shorthand<Short, 0>>;
     /** Percentage of messages on datagram (UDP-like) links that are delayed so that they arrive out of order. Range: 0% to 100%. Default: `"0%"`. */
-    reorder?: string;
+    reorder?: string | Shorthand<Short, 0>;
     /** Extra delay added to each datagram that the network delivers out of order. Range: 0s to 3600s. It has no effect without `reorder`. Default: `"10ms"`. */
-    reorder_by?: string;
+    reorder_by?: string | Shorthand<Short, 0>;
     /** Initial retransmission timeout of a stream (TCP-like) link. The retransmission timeout doubles each time the same message is lost. Range: 1ms to 60s. Default: `"200ms"`. */
-    retransmit?: string;
+    retransmit?: string | Shorthand<Short, 0>;
     /** One-way latency between any two regions that have no entry in `regions`. Default: `"40ms"`. */
-    wide?: string;
+    wide?: string | Shorthand<Short, 0>;
     /** One-way latency between zones in the same region. Default: `"1ms"`. */
-    zones?: string;
+    zones?: string | Shorthand<Short, 0>;
   };
   /** The nodes of the system, such as clients, services and stores, keyed by name. */
   nodes: Record<string, {
@@ -1515,9 +1564,9 @@ export type Scenario = {
       y: number;
     } | null;
     /** The client's availability zone, written `region/zone`. Default: `"home/a"`. */
-    zone?: string;
+    zone?: string | Shorthand<Short, string[]>;
     /** A list of one availability zone, in place of `zone`. */
-    zones?: string[];
+    zones?: string[] | Shorthand<Short, string>;
   } | {
     /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. It has no effect unless a call to this node has a connection pool (`connections`). */
     connections?: {
@@ -1528,12 +1577,12 @@ export type Scenario = {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
-      work?: string;
+      work?: string | Shorthand<Short, 0>;
     } | null;
     /** Alias of `replicas`. Default: `1`. */
     instances?: number;
     /** A load balancer that forwards each request to one instance of its backend. */
-    kind: "balancer";
+    kind: Spellings<Short, "balancer">;
     /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
     /** Position of the node in the architecture diagram. By default, nodes are laid out automatically. */
@@ -1544,20 +1593,20 @@ export type Scenario = {
       y: number;
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$20"`. */
-    price?: string;
+    price?: string | Shorthand<Short, 0>;
     /** Number of load balancer replicas. Range: 1 to 200. Default: `1`. */
     replicas?: number;
     /** Weighted traffic splitting: the backend pools and their relative weights, such as `{"blue": 90, "green": 10}`. Each request goes to a randomly chosen backend pool, with a probability proportional to the pool's weight. If `to` is omitted, the load balancer forwards every request to the single backend listed in `calls`. */
     to?: Record<string, number>;
     /** A single availability zone, in place of `zones`. */
-    zone?: string;
+    zone?: string | Shorthand<Short, string[]>;
     /** The availability zones in which the instances run, each written `region/zone`. Instances are assigned to the zones round-robin. */
-    zones?: string[];
+    zones?: string[] | Shorthand<Short, string>;
   } | {
     /** Authentication: the service verifies each request's credentials and rejects forged requests with HTTP 401. Without authentication, the service trusts every caller. */
     authenticate?: {
       /** Time that the service takes to verify the credentials of one request. Verifying credentials occupies a thread, even for a forged request. Default: `"1ms"`. */
-      work?: string;
+      work?: string | Shorthand<Short, 0>;
     } | null;
     /** Horizontal autoscaling by CPU or thread utilisation, like the Kubernetes Horizontal Pod Autoscaler (HPA). Off if omitted. */
     autoscale?: {
@@ -1566,32 +1615,32 @@ export type Scenario = {
         /** The autoscaler's rules for scaling down. By default, the autoscaler may remove any number of replicas after a stabilisation window of 5 minutes. */
         down?: {
           /** Maximum percentage of the current replicas that the autoscaler may add or remove per `period`. Range: 1% to 10000%. */
-          percent?: string | null;
+          percent?: string | Shorthand<Short, 0> | null;
           /** The time period to which the autoscaler's `pods` and `percent` limits apply. Range: 100ms to 1800s. It has no effect without `pods` or `percent`. Default: `"15s"`. */
-          period?: string;
+          period?: string | Shorthand<Short, 0>;
           /** Maximum number of replicas that the autoscaler may add or remove per `period`. Range: 1 to 1000. */
           pods?: number | null;
           /** Which scaling limit applies when both `pods` and `percent` are set (`selectPolicy` in Kubernetes). Default: `"max"`. */
           select?: "max" | "min" | "disabled";
           /** How far utilisation may deviate from the target, as a percentage of the target, before the autoscaler scales up (in `behavior.up`) or down (in `behavior.down`). Defaults to `autoscale.tolerance`. Range: 0% to 100%. */
-          tolerance?: string | null;
+          tolerance?: string | Shorthand<Short, 0> | null;
           /** Stabilisation window: how long the autoscaler must keep recommending a scale-up or scale-down before it applies the change. To prevent flapping, a scale-up uses the lowest replica count recommended during the stabilisation window, and a scale-down uses the highest. The stabilisation window defaults to 0 s for scaling up and 300 s for scaling down. Range: 0s to 3600s. */
-          window?: string | null;
+          window?: string | Shorthand<Short, 0> | null;
         };
         /** The autoscaler's rules for scaling up. By default, the autoscaler may add 4 replicas or double the replica count every 15 s, whichever adds more. */
         up?: {
           /** Maximum percentage of the current replicas that the autoscaler may add or remove per `period`. Range: 1% to 10000%. */
-          percent?: string | null;
+          percent?: string | Shorthand<Short, 0> | null;
           /** The time period to which the autoscaler's `pods` and `percent` limits apply. Range: 100ms to 1800s. Default: `"15s"`. */
-          period?: string;
+          period?: string | Shorthand<Short, 0>;
           /** Maximum number of replicas that the autoscaler may add or remove per `period`. Range: 1 to 1000. */
           pods?: number | null;
           /** Which scaling limit applies when both `pods` and `percent` are set (`selectPolicy` in Kubernetes). Default: `"max"`. */
           select?: "max" | "min" | "disabled";
           /** How far utilisation may deviate from the target, as a percentage of the target, before the autoscaler scales up (in `behavior.up`) or down (in `behavior.down`). Defaults to `autoscale.tolerance`. Range: 0% to 100%. */
-          tolerance?: string | null;
+          tolerance?: string | Shorthand<Short, 0> | null;
           /** Stabilisation window: how long the autoscaler must keep recommending a scale-up or scale-down before it applies the change. To prevent flapping, a scale-up uses the lowest replica count recommended during the stabilisation window, and a scale-down uses the highest. The stabilisation window defaults to 0 s for scaling up and 300 s for scaling down. Range: 0s to 3600s. */
-          window?: string | null;
+          window?: string | Shorthand<Short, 0> | null;
         };
       } | null;
       /** Target consumer lag per replica, in events (`lagThreshold` in KEDA). If `lag` is set, the autoscaler scales on the service's total consumer lag instead of its utilisation. Range: 1 to 1000000000. */
@@ -1605,11 +1654,11 @@ export type Scenario = {
       /** Alias of `min`. Default: `1`. */
       min_replicas?: number;
       /** Interval between the autoscaler's scaling decisions. Each scaling decision uses the mean utilisation since the previous decision. Range: 100ms to 3600s. Default: `"15s"`. */
-      period?: string;
+      period?: string | Shorthand<Short, 0>;
       /** The autoscaler's target utilisation, measured as CPU usage relative to `cpu.request`. For a service without `cpu` settings, utilisation is the percentage of busy threads. Range: 1% to 10000%. It has no effect beside `lag`, which replaces it. Default: `"80%"`. */
-      target?: string;
+      target?: string | Shorthand<Short, 0>;
       /** Tolerance: the autoscaler scales only if utilisation deviates from the target by more than this percentage of the target. Range: 0% to 100%. Default: `"10%"`. */
-      tolerance?: string;
+      tolerance?: string | Shorthand<Short, 0>;
     } | null;
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. A request keeps its thread while it waits for a downstream call to return. Range: 1 to 100000. Default: `16`. */
     concurrency?: number;
@@ -1624,7 +1673,7 @@ export type Scenario = {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
-      work?: string;
+      work?: string | Shorthand<Short, 0>;
     } | null;
     /** Contention: a replica's processing time per request grows with the number of concurrent requests. Off if omitted. */
     contention?: {
@@ -1640,16 +1689,16 @@ export type Scenario = {
       /** CPU limit per replica, in cores (CFS quota). A replica that uses up its CPU quota (`limit` times `period`) is throttled until the next period begins. Unlimited if omitted. Range: 0.001 to 1024. */
       limit?: number | null;
       /** CFS period: the interval at which the Linux scheduler refills a replica's CPU quota. Range: 1ms to 1s. It has no effect without `limit`. Default: `"100ms"`. */
-      period?: string;
+      period?: string | Shorthand<Short, 0>;
       /** Kubernetes CPU request per replica, in cores (0.2 equals 200m). The autoscaler measures CPU utilisation as a percentage of the CPU request. The CPU request does not affect how fast a replica runs. The CPU request defaults to the CPU limit, or to the number of cores if there is no limit. Range: 0.001 to 1024. */
       request?: number | null;
     } | null;
     /** Endpoint propagation delay: how long callers keep sending requests to a replica after it starts to terminate or stops being ready. A rollout drops requests unless the preStop delay (`shutdown.delay`) is longer. Range: 0s to 3600s. Default: `"500ms"`. */
-    endpoint_delay?: string;
+    endpoint_delay?: string | Shorthand<Short, 0>;
     /** The service's request handlers, each a named list of steps. A request runs the first handler that exists, in this order: the handler for its request type, the handler for its operation (`read` or `write`), the handler `any`. An event runs the handler named after its topic; if no such handler exists, the event runs the handler for write requests. A call that sets `endpoint` runs the handler with that name. */
     handlers?: Record<string, ({
       /** Processing time, as a constant or a distribution. It occupies a thread. */
-      work: string;
+      work: string | Shorthand<Short, 0>;
     } | {
       /** Calls this node and waits for the response. The handler fails if the call fails. */
       call: string;
@@ -1667,33 +1716,33 @@ export type Scenario = {
       compare_and_set: string;
     } | {
       /** Fails the request at random: a map from HTTP status to probability. */
-      fail: Record<string, string>;
+      fail: Record<string, string | Shorthand<Short, 0>>;
     } | {
       /** A delay that holds the thread and uses no CPU, as a constant or a distribution. */
-      wait: string;
+      wait: string | Shorthand<Short, 0>;
     } | {
       /** Runs one of several lists of steps, chosen at random by weight. */
       branch: {
         /** The steps to run if the handler takes this branch. */
-        do: Step[];
+        do: StepFields<Short>[];
         /** Relative weight of this branch; the probability of taking the branch is its weight divided by the sum of all branch weights. Range: 0 to 1000000000000. Default: `1.0`. */
         weight?: number;
       }[];
     } | {
       /** Poison requests: this percentage of client requests crashes the replica. */
-      poison: string;
+      poison: string | Shorthand<Short, 0>;
     } | {
       /** Whether a response from the `else` steps counts as degraded (a fallback), which excludes it from goodput. Set `degraded` to false if the `else` steps return a complete response, for example by failing over to another region. Default: `true`. */
       degraded?: boolean;
       /** The fallback steps that run if a step in `try` fails. If `else` is empty, the handler ignores the failure and continues. */
-      else?: Step[];
+      else?: StepFields<Short>[];
       /** The steps to attempt first; if one of them fails, the `else` steps run. */
-      try: Step[];
+      try: StepFields<Short>[];
     } | {
       /** The cache in which this step looks up the request's key (cache-aside). */
       cached: string;
       /** The steps that access the underlying data, which run on a cache miss and on every write. After a cache miss, the value that the `load` steps return is stored in the cache. */
-      load: Step[];
+      load: StepFields<Short>[];
       /** How a read proceeds if its cache lookup fails. If storing or invalidating a cache entry fails, the handler always ignores the error. Default: `"load"`. */
       on_error?: "load" | "fail";
       /** How a write updates or invalidates the cached value. Default: `"invalidate"`. */
@@ -1706,10 +1755,10 @@ export type Scenario = {
       /** Number of fan-out calls that must respond before the handler continues. If `need` is omitted or exceeds `calls`, the handler waits for all responses. A request that continues without all fan-out responses counts as a fallback (degraded response). Range: 0 to 1000. */
       need?: number | null;
       /** How long a fan-out waits for all responses; after this time, the handler continues once it has `need` responses. By default, a fan-out ends as soon as the required number of responses (`need`) has arrived. Range: 10us to 3600s. */
-      within?: string | null;
+      within?: string | Shorthand<Short, 0> | null;
     } | {
       /** The steps to run while the lock is held. The handler releases the lock at the end of this critical section, even if a step fails. If the handler crashes or exceeds its deadline, the lock stays held until its lease expires. */
-      do: Step[];
+      do: StepFields<Short>[];
       /** The lock service from which this step acquires the lock for the request's key. */
       locked: string;
     } | {
@@ -1735,25 +1784,25 @@ export type Scenario = {
       /** Maximum number of loop iterations that run concurrently. Range: 1 to 10000. Default: `1`. */
       concurrency?: number;
       /** The steps to run in each iteration of the loop. */
-      do: Step[];
+      do: StepFields<Short>[];
       /** Number of times that the handler runs the steps in `do`. Range: 0 to 10000. */
       repeat: number;
     } | {
       /** Lists of steps that the handler runs concurrently, waiting for all of them to finish. */
-      parallel: Step[][];
+      parallel: StepFields<Short>[][];
     } | {
       /** Lists of steps that the handler starts in the background, without waiting for their results. */
-      async: Step[][];
+      async: StepFields<Short>[][];
     } | {
       /** Correlation between this step's duration and the durations of other steps in the same client request (Gaussian copula). All handler steps that set `correlation` tend to be slow for the same requests, even in different services. At a correlation of 100%, all correlated steps of a request take their durations from the same latency percentile. Range: 0% to 100%. */
-      correlation: string;
+      correlation: string | Shorthand<Short, 0>;
       /** Processing time of this handler step. */
-      work: string;
+      work: string | Shorthand<Short, 0>;
     } | {
       /** Correlation between this step's duration and the durations of other steps in the same client request (Gaussian copula). All handler steps that set `correlation` tend to be slow for the same requests, even in different services. At a correlation of 100%, all correlated steps of a request take their durations from the same latency percentile. Range: 0% to 100%. */
-      correlation: string;
+      correlation: string | Shorthand<Short, 0>;
       /** Time for which this step holds the thread without using the CPU. */
-      wait: string;
+      wait: string | Shorthand<Short, 0>;
     })[]>;
     /** Alias of `replicas`. Default: `1`. */
     instances?: number;
@@ -1766,17 +1815,17 @@ export type Scenario = {
       /** Whether the probe opens a TCP connection or sends an HTTP request. Default: `"http"`. */
       check?: "tcp" | "http";
       /** Initial delay: the time from the start of a replica to its first probe. Replicas that are already running when the run begins skip the initial delay. Range: 0s to 3600s. Default: `"0s"`. */
-      delay?: string;
+      delay?: string | Shorthand<Short, 0>;
       /** The handler that an HTTP probe runs, for example a deep check that calls a dependency. If `endpoint` is omitted, an HTTP probe still waits for a free thread on the replica, but runs no handler. */
       endpoint?: string | null;
       /** Failure threshold: the number of consecutive failed probes after which the replica is marked not ready (readiness) or is restarted (liveness). Range: 1 to 10000. Default: `3`. */
       failures?: number;
       /** Interval between probes. Range: 1ms to 3600s. Default: `"10s"`. */
-      period?: string;
+      period?: string | Shorthand<Short, 0>;
       /** Success threshold: the number of consecutive passed probes after which the replica is ready. The success threshold of a liveness probe must be 1. Range: 1 to 10000. Default: `1`. */
       successes?: number;
       /** Timeout of one probe, including the time that the probe waits for a free thread. Range: 100us to 3600s. Default: `"1s"`. */
-      timeout?: string;
+      timeout?: string | Shorthand<Short, 0>;
     } | null;
     /** Out-of-memory (OOM) kill: a replica crashes and restarts when its number of running and queued requests exceeds a limit. Off if omitted. */
     out_of_memory?: {
@@ -1791,7 +1840,7 @@ export type Scenario = {
       y: number;
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$50"`. */
-    price?: string;
+    price?: string | Shorthand<Short, 0>;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
     /** Alias of `queue`. */
@@ -1801,36 +1850,36 @@ export type Scenario = {
       /** Load shedding with controlled delay (`CoDel`): the node rejects requests while their queueing delay stays above a target. Off if omitted. */
       codel?: {
         /** How long the queueing delay may stay above `target` before `CoDel` starts to reject requests. Range: 100us to 600s. Default: `"100ms"`. */
-        interval?: string;
+        interval?: string | Shorthand<Short, 0>;
         /** The queueing delay above which `CoDel` starts to shed load, if the delay persists for `interval`. Range: 10us to 60s. Default: `"5ms"`. */
-        target?: string;
+        target?: string | Shorthand<Short, 0>;
       } | null;
       /** The order in which waiting requests get a thread. Default: `"fifo"`. */
-      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares" | "weighted-fair-queueing";
+      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | Spellings<Short, "shares"> | Spellings<Short, "weighted-fair-queueing">;
     };
     /** Readiness probe: callers send no requests to a replica that is not ready. Off if omitted. */
     readiness?: {
       /** Whether the probe opens a TCP connection or sends an HTTP request. Default: `"http"`. */
       check?: "tcp" | "http";
       /** Initial delay: the time from the start of a replica to its first probe. Replicas that are already running when the run begins skip the initial delay. Range: 0s to 3600s. Default: `"0s"`. */
-      delay?: string;
+      delay?: string | Shorthand<Short, 0>;
       /** The handler that an HTTP probe runs, for example a deep check that calls a dependency. If `endpoint` is omitted, an HTTP probe still waits for a free thread on the replica, but runs no handler. */
       endpoint?: string | null;
       /** Failure threshold: the number of consecutive failed probes after which the replica is marked not ready (readiness) or is restarted (liveness). Range: 1 to 10000. Default: `3`. */
       failures?: number;
       /** Interval between probes. Range: 1ms to 3600s. Default: `"10s"`. */
-      period?: string;
+      period?: string | Shorthand<Short, 0>;
       /** Success threshold: the number of consecutive passed probes after which the replica is ready. The success threshold of a liveness probe must be 1. Range: 1 to 10000. Default: `1`. */
       successes?: number;
       /** Timeout of one probe, including the time that the probe waits for a free thread. Range: 100us to 3600s. Default: `"1s"`. */
-      timeout?: string;
+      timeout?: string | Shorthand<Short, 0>;
     } | null;
     /** Service registration: each replica sends periodic heartbeats to stay in a service registry or in a broker's consumer group. Off if omitted. */
     registers?: {
       /** The service registry or broker to which each replica sends heartbeats. */
       at: string;
       /** Interval between the heartbeats that each replica sends. Range: 1ms to 3600s. Default: `"3s"`. */
-      every?: string;
+      every?: string | Shorthand<Short, 0>;
     } | null;
     /** Whether a replica whose process has exited is removed from load balancing even without a readiness probe, as a pod is removed from its Kubernetes Service. Default: `false`. */
     remove_exited?: boolean;
@@ -1843,9 +1892,9 @@ export type Scenario = {
         /** Number of error rate checks that the new version must pass during a rollout. Range: 1 to 1000. Default: `1`. */
         checks?: number;
         /** Interval between checks of the new version's error rate. Range: 100ms to 3600s. Default: `"10s"`. */
-        interval?: string;
+        interval?: string | Shorthand<Short, 0>;
         /** Rollback threshold: the rollout is rolled back if the new version's error rate exceeds this percentage. The new version's error rate includes timeouts and rejected requests. Range: 0% to 100%. Default: `"5%"`. */
-        max_error_rate?: string;
+        max_error_rate?: string | Shorthand<Short, 0>;
         /** Minimum number of requests, including retries, that the new version must receive before its error rate is checked. If the new version has received too few requests, the check is postponed by one interval. Range: 1 to 1000000. Default: `1`. */
         min_requests?: number;
       } | null;
@@ -1863,32 +1912,32 @@ export type Scenario = {
     /** Graceful shutdown: a replica finishes its in-flight requests before a scale-down or a rollout removes it. Without graceful shutdown, a removed replica is killed immediately. */
     shutdown?: {
       /** How long a terminating replica keeps accepting requests (the Kubernetes preStop delay). Requests fail unless this delay is longer than the service's `endpoint_delay`. Range: 0s to 3600s. Default: `"0s"`. */
-      delay?: string;
+      delay?: string | Shorthand<Short, 0>;
       /** Termination grace period: the total time that a replica has to shut down, including the preStop `delay`. A replica that still has requests in flight at the end of the grace period is killed. A longer preStop delay is cut short, and the replica then has 2 s to finish its requests. Range: 0s to 3600s. Default: `"30s"`. */
-      grace?: string;
+      grace?: string | Shorthand<Short, 0>;
     } | null;
     /** The boot time and startup probe of replicas that start during the run. Without `startup` settings, a new replica is ready to serve requests immediately. */
     startup?: {
       /** Initial restart backoff (`CrashLoopBackOff` in Kubernetes): the delay before a failing replica's second restart; the first restart is immediate. The restart delay doubles with each further restart. Range: 0s to 3600s. Default: `"10s"`. */
-      back_off?: string;
+      back_off?: string | Shorthand<Short, 0>;
       /** Initial restart backoff (`CrashLoopBackOff` in Kubernetes): the delay before a failing replica's second restart; the first restart is immediate. The restart delay doubles with each further restart. Range: 0s to 3600s. Default: `"10s"`. */
-      backoff?: string;
+      backoff?: string | Shorthand<Short, 0>;
       /** Boot time of a replica. A replica opens its pooled connections only after it has booted. A boot that takes longer than `delay` + `period` × `failures` ends in a crash loop. Default: `"2s"`. */
-      boot_time?: string;
+      boot_time?: string | Shorthand<Short, 0>;
       /** Initial delay: the time from the start of a replica to its first startup probe. Range: 0s to 3600s. It has no effect without the startup `probe`. Default: `"0s"`. */
-      delay?: string;
+      delay?: string | Shorthand<Short, 0>;
       /** Failure threshold: the number of failed startup probes after which a replica is restarted. Range: 1 to 10000. It has no effect without the startup `probe`. Default: `3`. */
       failures?: number;
       /** Maximum restart backoff: the longest delay before a failing replica is restarted. Range: 0s to 86400s. Default: `"300s"`. */
-      longest?: string;
+      longest?: string | Shorthand<Short, 0>;
       /** Maximum restart backoff: the longest delay before a failing replica is restarted. Range: 0s to 86400s. Default: `"300s"`. */
-      max_backoff?: string;
+      max_backoff?: string | Shorthand<Short, 0>;
       /** Interval between startup probes. Range: 1ms to 3600s. It has no effect without the startup `probe`. Default: `"10s"`. */
-      period?: string;
+      period?: string | Shorthand<Short, 0>;
       /** Whether the replica has a startup probe. Without a startup probe, the liveness and readiness probes run during the boot and fail, and a replica without a readiness probe receives requests while it boots. Default: `true`. */
       probe?: boolean;
       /** Boot time of a replica. A replica opens its pooled connections only after it has booted. A boot that takes longer than `delay` + `period` × `failures` ends in a crash loop. Default: `"2s"`. */
-      takes?: string;
+      takes?: string | Shorthand<Short, 0>;
     } | null;
     /** Contention: a replica's processing time per request grows with the number of concurrent requests. Off if omitted. */
     strain?: {
@@ -1902,30 +1951,30 @@ export type Scenario = {
     /** Warm-up: a newly started replica processes requests more slowly at first, for example because its caches are cold. Off if omitted. */
     warm_up?: {
       /** Duration of the warm-up, during which a newly started replica is slower than normal. Range: 1ms to 3600s. Default: `"10s"`. */
-      duration?: string;
+      duration?: string | Shorthand<Short, 0>;
       /** Slowdown factor: how many times longer a replica takes to process a request at the start of its warm-up. Range: 1 to 1000. Default: `3.0`. */
       factor?: number;
       /** Duration of the warm-up, during which a newly started replica is slower than normal. Range: 1ms to 3600s. Default: `"10s"`. */
-      lasts?: string;
+      lasts?: string | Shorthand<Short, 0>;
     } | null;
     /** Alias of `warm_up`. */
     warmup?: {
       /** Duration of the warm-up, during which a newly started replica is slower than normal. Range: 1ms to 3600s. Default: `"10s"`. */
-      duration?: string;
+      duration?: string | Shorthand<Short, 0>;
       /** Slowdown factor: how many times longer a replica takes to process a request at the start of its warm-up. Range: 1 to 1000. Default: `3.0`. */
       factor?: number;
       /** Duration of the warm-up, during which a newly started replica is slower than normal. Range: 1ms to 3600s. Default: `"10s"`. */
-      lasts?: string;
+      lasts?: string | Shorthand<Short, 0>;
     } | null;
     /** Alias of `concurrency`. Default: `16`. */
     workers?: number;
     /** A single availability zone, in place of `zones`. */
-    zone?: string;
+    zone?: string | Shorthand<Short, string[]>;
     /** The availability zones in which the instances run, each written `region/zone`. Instances are assigned to the zones round-robin. */
-    zones?: string[];
+    zones?: string[] | Shorthand<Short, string>;
   } | {
     /** Time that a replica takes to apply a write that it receives from a leader. Defaults to `write`. */
-    apply?: string | null;
+    apply?: string | Shorthand<Short, 0> | null;
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. Range: 1 to 100000. Default: `32`. */
     concurrency?: number;
     /** Alias of `concurrency`. Default: `32`. */
@@ -1939,10 +1988,10 @@ export type Scenario = {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
-      work?: string;
+      work?: string | Shorthand<Short, 0>;
     } | null;
     /** Duration of an fsync: the time that the disk takes to make writes durable. Default: `"1ms"`. */
-    fsync?: string;
+    fsync?: string | Shorthand<Short, 0>;
     /** A key-value store, optionally replicated. */
     kind: "store";
     /** The node's label in the architecture diagram. The label defaults to the node's name. */
@@ -1955,7 +2004,7 @@ export type Scenario = {
       y: number;
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$200"`. */
-    price?: string;
+    price?: string | Shorthand<Short, 0>;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
     /** Alias of `queue`. */
@@ -1965,15 +2014,15 @@ export type Scenario = {
       /** Load shedding with controlled delay (`CoDel`): the node rejects requests while their queueing delay stays above a target. Off if omitted. */
       codel?: {
         /** How long the queueing delay may stay above `target` before `CoDel` starts to reject requests. Range: 100us to 600s. Default: `"100ms"`. */
-        interval?: string;
+        interval?: string | Shorthand<Short, 0>;
         /** The queueing delay above which `CoDel` starts to shed load, if the delay persists for `interval`. Range: 10us to 60s. Default: `"5ms"`. */
-        target?: string;
+        target?: string | Shorthand<Short, 0>;
       } | null;
       /** The order in which waiting requests get a thread. Default: `"fifo"`. */
-      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares" | "weighted-fair-queueing";
+      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | Spellings<Short, "shares"> | Spellings<Short, "weighted-fair-queueing">;
     };
     /** Time that the store takes to process one read. Default: `"1ms"`. */
-    read?: string;
+    read?: string | Shorthand<Short, 0>;
     /** How the store is replicated, such as leader-follower, quorum or Raft replication. */
     replication?: {
       /** When a write is acknowledged: after it reaches the disk, or as soon as it is in memory. Default: `"fsync"`. */
@@ -1985,15 +2034,15 @@ export type Scenario = {
         /** Stores each idempotency key on disk, atomically with its write. If `durable` is false, idempotency keys are held only in memory and are lost in a crash. Default: `true`. */
         durable?: boolean;
         /** Retention: how long the store keeps an idempotency key after responding to the write. Range: 1ms to 31536000s. Default: `"86400s"`. */
-        duration?: string;
+        duration?: string | Shorthand<Short, 0>;
         /** Retention: how long the store keeps an idempotency key after responding to the write. Range: 1ms to 31536000s. Default: `"86400s"`. */
-        lasts?: string;
+        lasts?: string | Shorthand<Short, 0>;
         /** How the store handles a retry that arrives while an earlier attempt with the same idempotency key is still committing. Default: `"wait"`. */
         overlap?: "wait" | "refuse" | "ignore";
         /** Stores the first response with the idempotency key and returns that response to retries. If responses are not stored (`store_responses` is false), retrying a write that has already completed returns a conflict error. Default: `true`. */
         store_responses?: boolean;
         /** Alias of `duration`. Default: `"86400s"`. */
-        ttl?: string;
+        ttl?: string | Shorthand<Short, 0>;
       } | null;
       /** A single instance without replication. */
       mode: "single";
@@ -2005,11 +2054,11 @@ export type Scenario = {
       /** The clock drift that leader leases tolerate, as the ratio of the fastest clock's speed to the slowest clock's speed. With `lease` reads, a leader's lease lasts `election_timeout` divided by `drift_bound`. Range: 1 to 100. It has no effect without lease reads. Default: `1.1`. */
       drift_bound?: number;
       /** Election timeout jitter: the maximum random delay added to each election timeout to make split votes rare. Range: 0s to 60s. Default: `"150ms"`. */
-      election_spread?: string;
+      election_spread?: string | Shorthand<Short, 0>;
       /** Minimum time without a message from the leader before a follower starts an election. Range: 1ms to 60s. Default: `"150ms"`. */
-      election_timeout?: string;
+      election_timeout?: string | Shorthand<Short, 0>;
       /** Interval between the leader's heartbeats. Range: 100us to 60s. Default: `"50ms"`. */
-      heartbeat?: string;
+      heartbeat?: string | Shorthand<Short, 0>;
       /** Pipelining limit: the maximum number of unacknowledged log entries per follower. When a follower reaches the pipelining limit, the leader holds back further log entries and later sends them as one batch. Range: 1 to 10000. Default: `256`. */
       in_flight?: number;
       /** New members join as non-voting learners until they have almost caught up with the leader's log. It has no effect unless a `set` fault changes `members`. Default: `true`. */
@@ -2025,26 +2074,26 @@ export type Scenario = {
       /** Number of replicas. Range: 1 to 9. Default: `3`. */
       replicas?: number;
       /** Log compaction: the number of log entries between snapshots. If the store has more keys than `snapshot_after`, the number of keys is used as the snapshot interval, because larger snapshots cost more. If `snapshot_after` is omitted, Raft takes no snapshots. Range: 10 to 1000000. */
-      snapshot_after?: number | null;
+      snapshot_after?: number | Shorthand<Short, "0" | "0s" | "0ms" | "0B"> | null;
       /** How Raft changes its membership: by joint consensus, by single-server changes, or by an unsafe direct switch to the new members. It has no effect unless a `set` fault changes `members`. Default: `"joint"`. */
-      transition?: "joint" | "one-by-one" | "direct" | "joint-consensus" | "single-server-changes";
+      transition?: Spellings<Short, "joint"> | Spellings<Short, "one-by-one"> | "direct" | Spellings<Short, "joint-consensus"> | Spellings<Short, "single-server-changes">;
     } | {
       /** Anti-entropy: the interval at which a replica compares its data with another replica and fetches missing writes. Off if omitted. Range: 1ms to 3600s. */
-      anti_entropy?: string | null;
+      anti_entropy?: string | Shorthand<Short, 0> | null;
       /** Number of dedicated coordinator nodes, which forward requests to the replicas but store no data. With 0 dedicated coordinators, the replicas coordinate requests themselves. Availability zones (`zones`) are assigned in list order, first to the replicas and then to the coordinators. Range: 0 to 9. Default: `0`. */
       coordinators?: number;
       /** Causal dependency tracking: each write records the earlier writes that the writing user had seen, including their transitive dependencies. Once a user has seen a write, that user's later reads wait until the write's causal dependencies are visible. Dependency tracking guarantees read-your-writes, monotonic reads, monotonic writes and writes-follow-reads. Default: `false`. */
       dependencies?: boolean;
       /** Hinted handoff interval: how often a spare node tries to forward hinted writes to the replica that was unreachable when they were made. If `hinted_handoff` is `null`, spare nodes never deliver their hinted writes to the intended replica. Range: 1ms to 3600s. It has no effect without `spares`. Default: `"1s"`. */
-      handoff?: string | null;
+      handoff?: string | Shorthand<Short, 0> | null;
       /** Hinted handoff interval: how often a spare node tries to forward hinted writes to the replica that was unreachable when they were made. If `hinted_handoff` is `null`, spare nodes never deliver their hinted writes to the intended replica. Range: 1ms to 3600s. It has no effect without `spares`. Default: `"1s"`. */
-      hinted_handoff?: string | null;
+      hinted_handoff?: string | Shorthand<Short, 0> | null;
       /** Local quorums (`LOCAL_QUORUM`): only replicas in the coordinator's region count towards the write and read quorums. With local quorums, requests never wait for another region, but reads can miss recent writes from other regions. Default: `false`. */
       local?: boolean;
       /** Leaderless replication: a write must be acknowledged by W replicas, and a read needs responses from R replicas. */
       mode: "quorum";
       /** Replica timeout: how long the coordinator of a sloppy quorum waits for a replica before it uses a spare node instead. Range: 10us to 60s. It has no effect without `spares`. Default: `"100ms"`. */
-      patience?: string;
+      patience?: string | Shorthand<Short, 0>;
       /** Read quorum (R): the number of replicas that must respond to a read. The read quorum must not exceed the replication factor N. If the write quorum plus the read quorum exceeds the replication factor (W + R > N), every read sees all earlier acknowledged writes. Range: 1 to 9. Default: `2`. */
       read?: number;
       /** Before each write, reads the current version from a read quorum and gives the write a higher version, so that clock skew cannot reorder writes. Reading before writing adds a round trip to each write. Default: `false`. */
@@ -2054,7 +2103,7 @@ export type Scenario = {
       /** Read repair: after a read, the coordinator sends the newest version to the replicas that returned an older version. Default: `true`. */
       read_repair?: boolean;
       /** Replica timeout: how long the coordinator of a sloppy quorum waits for a replica before it uses a spare node instead. Range: 10us to 60s. It has no effect without `spares`. Default: `"100ms"`. */
-      replica_timeout?: string;
+      replica_timeout?: string | Shorthand<Short, 0>;
       /** Replication factor (N): the number of replicas that store each key. Range: 1 to 9. Default: `3`. */
       replicas?: number;
       /** Alias of `replicas`. Default: `3`. */
@@ -2064,7 +2113,7 @@ export type Scenario = {
       /** Sloppy quorums: the number of spare nodes that serve reads and writes in place of unreachable replicas. With 0 spare nodes, the store uses strict quorums. Availability zones (`zones`) are assigned in list order, first to the replicas and then to the spare nodes. Range: 0 to 9. Default: `0`. */
       spares?: number;
       /** How long a coordinator waits for a quorum before it fails the request. Range: 100us to 60s. Default: `"1s"`. */
-      timeout?: string;
+      timeout?: string | Shorthand<Short, 0>;
       /** Write quorum (W): the number of replicas that must store a write on disk before it is acknowledged. The write quorum must not exceed the replication factor N. Range: 1 to 9. Default: `2`. */
       write?: number;
       /** Blocking read repair (write-back): a read returns a value only after a write quorum of replicas has stored that value. Blocking read repair can add a round trip to a read. Default: `false`. */
@@ -2075,13 +2124,13 @@ export type Scenario = {
       /** Replication mode: which replicas must store a write on disk before it is acknowledged. The replication mode determines which writes a failover can lose. Default: `"async"`. */
       acknowledge?: "async" | "semi-sync" | "sync";
       /** Staleness bound: the maximum replication lag at which a follower may still serve `bounded` reads. Followers measure their replication lag only at each heartbeat, so with a bound below the heartbeat interval they cannot confirm that they are fresh enough and redirect most reads to the leader. Range: 1ms to 3600s. It has no effect without `reads: bounded`. Default: `"500ms"`. */
-      bound?: string;
+      bound?: string | Shorthand<Short, 0>;
       /** Leader lease: the leader steps down if it has not heard from the failover monitor within the failover `timeout`. Without a lease, a leader that is cut off by a network partition keeps accepting writes alongside the new leader (split brain). Default: `false`. */
       fencing?: boolean;
       /** The interval at which the failover monitor probes the replicas. Range: 1ms to 60s. Default: `"200ms"`. */
-      heartbeat?: string;
+      heartbeat?: string | Shorthand<Short, 0>;
       /** Replication lag: how long the leader holds a log entry before sending it to the followers. If the leader fails, any log entries that it has not yet sent to a follower are lost in the failover. Range: 0s to 3600s. Default: `"0s"`. */
-      lag?: string;
+      lag?: string | Shorthand<Short, 0>;
       /** Whether callers also send reads to the leader when followers may serve them. Turn it off to read from replicas only, as through a reader endpoint. It has no effect with `reads: leader`. Default: `true`. */
       leader_reads?: boolean;
       /** The minimum number of replicas, including the leader, that store a write before `sync` or `semi-sync` replication acknowledges it. With 2, commits block while no standby is reachable, as with PostgreSQL's `synchronous_standby_names`. Range: 1 to 9. Default: `1`. */
@@ -2089,18 +2138,18 @@ export type Scenario = {
       /** Leader-follower replication: one leader accepts all writes and replicates its log to the followers. */
       mode: "leader-follower";
       /** Which replicas may serve reads. If the read mode does not allow a follower to serve a read, the follower redirects the read to the leader. Default: `"leader"`. */
-      reads?: "leader" | "any" | "own-writes" | "causal" | "bounded" | "read-your-writes" | "bounded-staleness";
+      reads?: "leader" | "any" | Spellings<Short, "own-writes"> | "causal" | Spellings<Short, "bounded"> | Spellings<Short, "read-your-writes"> | Spellings<Short, "bounded-staleness">;
       /** The number of replicas, including the leader. Range: 1 to 9. Default: `3`. */
       replicas?: number;
       /** Failover timeout: how long the leader may be unresponsive before the failover monitor replaces it. A failover promotes the reachable follower with the longest log. Range: 2ms to 3600s. Default: `"2s"`. */
-      timeout?: string;
+      timeout?: string | Shorthand<Short, 0>;
       /** Maximum number of acknowledged writes that a follower may be missing and still serve `bounded` reads. Unlimited if omitted. When a follower is `versions` writes behind, the leader blocks new writes until that follower catches up or stays unresponsive for the duration set in `bound`. Range: 0 to 1000000. It has no effect without `reads: bounded`. */
       versions?: number | null;
       /** How long a lagging follower waits to catch up before it redirects an `own-writes` or `causal` read to the leader. Range: 0s to 60s. It has no effect unless `reads` is read-your-writes or causal. Default: `"0s"`. */
-      wait?: string;
+      wait?: string | Shorthand<Short, 0>;
     } | {
       /** Anti-entropy interval: how often replicas compare which writes they have and fetch the writes that they are missing. Range: 1ms to 3600s. Default: `"1s"`. */
-      anti_entropy?: string;
+      anti_entropy?: string | Shorthand<Short, 0>;
       /** Causal delivery: a replica makes a write visible only after all writes that causally precede it are visible. A write's dependencies are all the writes that were visible at the accepting replica when the write arrived. Default: `false`. */
       causal?: boolean;
       /** The conflict resolution strategy for concurrent writes to the same key. Two writes are concurrent if each was accepted by a replica that had not yet seen the other write. Default: `"last-write-wins"`. */
@@ -2110,11 +2159,11 @@ export type Scenario = {
       /** Causal dependency tracking: each write records the earlier writes that the writing user had seen, including their transitive dependencies. Once a user has seen a write, that user's later reads wait until the write's causal dependencies are visible. Dependency tracking guarantees read-your-writes, monotonic reads, monotonic writes and writes-follow-reads. Default: `false`. */
       dependencies?: boolean;
       /** Anti-entropy interval: how often replicas compare which writes they have and fetch the writes that they are missing. Range: 1ms to 3600s. Default: `"1s"`. */
-      exchange?: string;
+      exchange?: string | Shorthand<Short, 0>;
       /** Hybrid logical clocks: a replica gives each new write a later timestamp than every write that it has seen. Without hybrid logical clocks, clock skew can make a newer write lose to an older write. Default: `false`. */
       hybrid_clock?: boolean;
       /** Replication lag: how long a replica holds a write before sending it to the other replicas. Range: 0s to 3600s. Default: `"0s"`. */
-      lag?: string;
+      lag?: string | Shorthand<Short, 0>;
       /** Multi-leader replication: every replica accepts writes and replicates them asynchronously. */
       mode: "multi-leader";
       /** Number of replicas, each of which is a leader that accepts writes. Range: 1 to 9. Default: `3`. */
@@ -2122,10 +2171,10 @@ export type Scenario = {
       /** Enables the read-your-writes and monotonic reads session guarantees: a read waits until its replica has the latest version that the user has written or read. Enabling session guarantees also enables hybrid logical clocks. Default: `false`. */
       sessions?: boolean;
       /** With session guarantees enabled, how long a read waits for a lagging replica to catch up before the read fails. Range: 0s to 60s. It has no effect without `sessions` or `dependencies`. Default: `"1s"`. */
-      wait?: string;
+      wait?: string | Shorthand<Short, 0>;
     } | {
       /** Maximum random delay before a Paxos proposer retries after a higher ballot has preempted it. Without backoff, competing proposers can keep preempting each other (livelock). Range: 0s to 60s. Default: `"100ms"`. */
-      backoff?: string;
+      backoff?: string | Shorthand<Short, 0>;
       /** Maximum number of client requests that a proposer batches into one log entry. Range: 1 to 10000. Default: `64`. */
       batch?: number;
       /** Leaderless Paxos: the replicas run a separate round of Paxos consensus for each log entry. */
@@ -2135,7 +2184,7 @@ export type Scenario = {
       /** Number of Paxos acceptors, which vote on proposed values and store the data. Range: 1 to 9. Default: `3`. */
       replicas?: number;
       /** How long a Paxos proposer waits for a majority of acceptors to respond before it starts a new ballot. Range: 1ms to 60s. Default: `"500ms"`. */
-      timeout?: string;
+      timeout?: string | Shorthand<Short, 0>;
     } | {
       /** Maximum number of log entries per message. Range: 1 to 10000. Default: `64`. */
       batch?: number;
@@ -2144,11 +2193,11 @@ export type Scenario = {
       /** Election quorum (Paxos phase 1): the number of replicas that must send a promise before a candidate becomes leader. The election quorum plus the write quorum must exceed the number of replicas. By default, the election quorum is the smallest one that overlaps every write quorum. Range: 1 to 9. */
       election_quorum?: number | null;
       /** Election timeout jitter: the maximum random delay added to each election timeout to make split votes rare. Range: 0s to 60s. Default: `"150ms"`. */
-      election_spread?: string;
+      election_spread?: string | Shorthand<Short, 0>;
       /** Minimum time without a message from the leader before a follower starts an election. Range: 1ms to 60s. Default: `"150ms"`. */
-      election_timeout?: string;
+      election_timeout?: string | Shorthand<Short, 0>;
       /** Interval between the leader's heartbeats. Range: 100us to 60s. Default: `"50ms"`. */
-      heartbeat?: string;
+      heartbeat?: string | Shorthand<Short, 0>;
       /** Multi-Paxos consensus: a stable leader replicates a log, with configurable quorum sizes (Flexible Paxos). */
       mode: "multi-paxos";
       /** Read mode: which replicas serve reads. Default: `"leader"`. */
@@ -2161,22 +2210,22 @@ export type Scenario = {
     /** Alias of `concurrency`. Default: `32`. */
     workers?: number;
     /** Time that the store takes to process one write, excluding the disk flush (fsync). Default: `"1ms"`. */
-    write?: string;
+    write?: string | Shorthand<Short, 0>;
     /** A single availability zone, in place of `zones`. */
-    zone?: string;
+    zone?: string | Shorthand<Short, string[]>;
     /** The availability zones in which the instances run, each written `region/zone`. Instances are assigned to the zones round-robin. The failover monitor promotes a follower when the leader fails; by default, the monitor itself fails only if a majority of the replicas' zones fail. To run the failover monitor in its own zone, list one zone per replica and then one extra zone. */
-    zones?: string[];
+    zones?: string[] | Shorthand<Short, string>;
   } | {
     /** Number of shards in use: the router assigns keys only to the first `active` entries of `shards`. By default, the router uses all shards. With range partitioning and explicit split points, the number of active shards defaults to the number of key ranges. Range: 1 to 50. */
     active?: number | null;
     /** Bandwidth for moving keys between shards, in bytes per second. The router migrates one key at a time. Unlimited if omitted. Range: 1KB to 1000GB. It has no effect unless a `set` fault makes keys move. */
-    bandwidth?: string | null;
+    bandwidth?: string | Shorthand<Short, 0> | null;
     /** Split points for range partitioning: the keys at which one shard's range ends and the next shard's range begins. Without split points, the router divides the keys into ranges of equal size. It has no effect without range partitioning. */
     borders?: number[];
     /** Consistent hashing with bounded loads: the maximum number of keys on one shard, as a multiple of the mean per shard. Unbounded if omitted. Range: 1 to 100. It has no effect without consistent hashing. */
     bound?: number | null;
     /** Partitioning strategy: how keys are assigned to shards. Default: `"ring"`. */
-    by?: "modulo" | "ring" | "range" | "region" | "modulo-hashing" | "consistent-hashing" | "range-partitioning" | "geo-partitioning";
+    by?: Spellings<Short, "modulo"> | Spellings<Short, "ring"> | Spellings<Short, "range"> | Spellings<Short, "region"> | Spellings<Short, "modulo-hashing"> | Spellings<Short, "consistent-hashing"> | Spellings<Short, "range-partitioning"> | Spellings<Short, "geo-partitioning">;
     /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. It has no effect unless a call to this node has a connection pool (`connections`). */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
@@ -2186,7 +2235,7 @@ export type Scenario = {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
-      work?: string;
+      work?: string | Shorthand<Short, 0>;
     } | null;
     /** Alias of `cross_shard_transactions`. */
     cross_shard_transaction?: string[];
@@ -2197,11 +2246,11 @@ export type Scenario = {
     /** Scatter-gather: the request types, such as searches, that the router sends to every shard that holds keys. */
     everywhere?: string[];
     /** Time that the router takes to flush a key migration record or a commit record to its on-disk log (fsync). Default: `"1ms"`. */
-    fsync?: string;
+    fsync?: string | Shorthand<Short, 0>;
     /** Alias of `replicas`. Default: `1`. */
     instances?: number;
     /** Size of the data stored under one key. Migrating a key takes `key_size` divided by `bandwidth`, and requests for that key wait meanwhile. Range: 1B to 10GB. It has no effect without `bandwidth`. Default: `"1MB"`. */
-    key_size?: string;
+    key_size?: string | Shorthand<Short, 0>;
     /** Number of keys that the router distributes over its shards. Keys are numbered from 0, and a request for a key outside the router's key range fails as not found. Range: 1 to 100000. Default: `1000`. */
     keys?: number;
     /** A shard router that partitions keys across stores and forwards each request to the right shard. */
@@ -2209,11 +2258,11 @@ export type Scenario = {
     /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
     /** Migration rate: the number of key migrations that the router starts per second during resharding. A `bandwidth` limit can keep resharding below the configured migration rate. Range: 0.1/s to 100000/s. It has no effect unless a `set` fault makes keys move. Default: `"100/s"`. */
-    migration_rate?: string;
+    migration_rate?: string | Shorthand<Short, number>;
     /** Range scans: request types that read adjacent keys. A range scan queries one shard under range partitioning, and every shard under any other partitioning strategy. */
     neighbours?: string[];
     /** Migration rate: the number of key migrations that the router starts per second during resharding. A `bandwidth` limit can keep resharding below the configured migration rate. Range: 0.1/s to 100000/s. It has no effect unless a `set` fault makes keys move. Default: `"100/s"`. */
-    pace?: string;
+    pace?: string | Shorthand<Short, number>;
     /** Cross-shard transactions: request types that read or write two keys atomically. Set a timeout on the router's calls, because a cross-shard transaction keeps both keys locked until the shards respond. For cross-shard transactions, every shard must support compare-and-set and must have no caller other than this router. */
     pairs?: string[];
     /** Position of the node in the architecture diagram. By default, nodes are laid out automatically. */
@@ -2226,7 +2275,7 @@ export type Scenario = {
     /** Virtual nodes per shard on the hash ring. More virtual nodes spread the keys more evenly over the shards. Range: 1 to 1000. It has no effect without consistent hashing. Default: `100`. */
     points?: number;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$50"`. */
-    price?: string;
+    price?: string | Shorthand<Short, 0>;
     /** Alias of `range_scans`. */
     range_scan?: string[];
     /** Range scans: request types that read adjacent keys. A range scan queries one shard under range partitioning, and every shard under any other partitioning strategy. */
@@ -2246,7 +2295,7 @@ export type Scenario = {
     /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
     /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
-    zones?: string[];
+    zones?: string[] | Shorthand<Short, string>;
   } | {
     /** Maximum number of entries per cache instance. A full cache evicts its least recently used (LRU) entry. Range: 1 to 1000000. It has no effect beside `hit_ratio`, which decides every lookup. Default: `10000`. */
     capacity?: number;
@@ -2265,30 +2314,30 @@ export type Scenario = {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
-      work?: string;
+      work?: string | Shorthand<Short, 0>;
     } | null;
     /** Flush delay: how long a write-behind cache buffers a write before sending the write to the backing store. Range: 100us to 3600s. It has no effect without a backing `store`. It has no effect without `write: behind`. Default: `"1s"`. */
-    delay?: string;
+    delay?: string | Shorthand<Short, 0>;
     /** Early refresh: how early a popular value is reloaded before it expires (beta in the XFetch algorithm). A higher `early_refresh` refreshes cache entries earlier. An `early_refresh` of 0 disables early refresh; a typical value is 1. Range: 0 to 100. It has no effect beside `hit_ratio`, which decides every lookup. It has no effect without a `ttl`. Default: `0.0`. */
     eagerness?: number;
     /** Early refresh: how early a popular value is reloaded before it expires (beta in the XFetch algorithm). A higher `early_refresh` refreshes cache entries earlier. An `early_refresh` of 0 disables early refresh; a typical value is 1. Range: 0 to 100. It has no effect beside `hit_ratio`, which decides every lookup. It has no effect without a `ttl`. Default: `0.0`. */
     early_refresh?: number;
     /** Alias of `hit_ratio`. */
-    hit_rate?: string | null;
+    hit_rate?: string | Shorthand<Short, 0> | null;
     /** The probability that a lookup hits, in place of simulating capacity, expiry and invalidation. The cache starts warm. After a crash or a flush, a key can hit only once it has been loaded again. If omitted, the hit ratio follows from the keys, `capacity` and `ttl`. Range: 0% to 100%. */
-    hit_ratio?: string | null;
+    hit_ratio?: string | Shorthand<Short, 0> | null;
     /** In-process cache: each replica of the calling service keeps its own cache in local memory. Lookups in an in-process cache do not use the network. A replica loses its in-process cache when it restarts. An in-process cache cannot have a backing `store`. Default: `false`. */
     in_process?: boolean;
     /** Alias of `replicas`. Default: `1`. */
     instances?: number;
     /** TTL jitter: shortens each TTL by a random amount up to this percentage, so that entries expire at different times. Range: 0% to 100%. It has no effect beside `hit_ratio`, which decides every lookup. It has no effect without a `ttl`. Default: `"0%"`. */
-    jitter?: string;
+    jitter?: string | Shorthand<Short, 0>;
     /** A cache that holds recently used values for a limited time. */
     kind: "cache";
     /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
     /** Cache lease: how long coalesced requests wait for one request to load a missing value before another request takes over the load. Range: 100us to 3600s. It has no effect beside `hit_ratio`, which decides every lookup. It has no effect without `coalesce`. Default: `"1s"`. */
-    lease?: string;
+    lease?: string | Shorthand<Short, 0>;
     /** Alias of `capacity`. Default: `10000`. */
     max_entries?: number;
     /** Position of the node in the architecture diagram. By default, nodes are laid out automatically. */
@@ -2299,7 +2348,7 @@ export type Scenario = {
       y: number;
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$100"`. */
-    price?: string;
+    price?: string | Shorthand<Short, 0>;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
     /** Alias of `queue`. */
@@ -2309,12 +2358,12 @@ export type Scenario = {
       /** Load shedding with controlled delay (`CoDel`): the node rejects requests while their queueing delay stays above a target. Off if omitted. */
       codel?: {
         /** How long the queueing delay may stay above `target` before `CoDel` starts to reject requests. Range: 100us to 600s. Default: `"100ms"`. */
-        interval?: string;
+        interval?: string | Shorthand<Short, 0>;
         /** The queueing delay above which `CoDel` starts to shed load, if the delay persists for `interval`. Range: 10us to 60s. Default: `"5ms"`. */
-        target?: string;
+        target?: string | Shorthand<Short, 0>;
       } | null;
       /** The order in which waiting requests get a thread. Default: `"fifo"`. */
-      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares" | "weighted-fair-queueing";
+      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | Spellings<Short, "shares"> | Spellings<Short, "weighted-fair-queueing">;
     };
     /** Number of cache instances. Range: 1 to 200. Default: `1`. */
     replicas?: number;
@@ -2329,21 +2378,21 @@ export type Scenario = {
     /** Alias of `concurrency`. Default: `64`. */
     threads?: number;
     /** Time to live (TTL) of a cache entry. If the TTL is `null`, cache entries never expire. Range: 100us to 86400s. It has no effect beside `hit_ratio`, which decides every lookup. Default: `"60s"`. */
-    ttl?: string | null;
+    ttl?: string | Shorthand<Short, 0> | null;
     /** Cache warming: the run starts with the most popular keys cached, each with a random remaining TTL. The cache is not warmed again after a restart or a flush. It has no effect beside `hit_ratio`, which decides every lookup. Default: `false`. */
     warm?: boolean;
     /** Service time of a cache lookup or write. Default: `"200us"`. */
-    work?: string;
+    work?: string | Shorthand<Short, 0>;
     /** Alias of `concurrency`. Default: `64`. */
     workers?: number;
     /** How the cache passes writes to its backing store: write-through, write-behind or write-around. It has no effect without a backing `store`. Default: `"through"`. */
-    write?: "through" | "behind" | "around" | "write-through" | "write-behind" | "write-around";
+    write?: Spellings<Short, "through"> | Spellings<Short, "behind"> | Spellings<Short, "around"> | Spellings<Short, "write-through"> | Spellings<Short, "write-behind"> | Spellings<Short, "write-around">;
     /** Alias of `write`. Default: `"through"`. */
-    write_policy?: "through" | "behind" | "around" | "write-through" | "write-behind" | "write-around";
+    write_policy?: Spellings<Short, "through"> | Spellings<Short, "behind"> | Spellings<Short, "around"> | Spellings<Short, "write-through"> | Spellings<Short, "write-behind"> | Spellings<Short, "write-around">;
     /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
     /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
-    zones?: string[];
+    zones?: string[] | Shorthand<Short, string>;
   } | {
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. Only publish requests occupy a broker thread; deliveries to subscribers do not. Range: 1 to 100000. Default: `64`. */
     concurrency?: number;
@@ -2358,10 +2407,10 @@ export type Scenario = {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
-      work?: string;
+      work?: string | Shorthand<Short, 0>;
     } | null;
     /** Time to flush writes to disk (fsync). Writes that arrive during one fsync are flushed together by the next fsync (group commit). It has no effect with `storage: memory`. Default: `"1ms"`. */
-    fsync?: string;
+    fsync?: string | Shorthand<Short, 0>;
     /** Idempotent producer: the broker detects a retried publish request and stores the event once. Enabling the idempotent producer also makes the broker keep consumed events in its log. Default: `false`. */
     idempotent?: boolean;
     /** Where the broker stores unconsumed events. Default: `"disk"`. */
@@ -2378,7 +2427,7 @@ export type Scenario = {
       y: number;
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$200"`. */
-    price?: string;
+    price?: string | Shorthand<Short, 0>;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
     /** Alias of `queue`. */
@@ -2388,12 +2437,12 @@ export type Scenario = {
       /** Load shedding with controlled delay (`CoDel`): the node rejects requests while their queueing delay stays above a target. Off if omitted. */
       codel?: {
         /** How long the queueing delay may stay above `target` before `CoDel` starts to reject requests. Range: 100us to 600s. Default: `"100ms"`. */
-        interval?: string;
+        interval?: string | Shorthand<Short, 0>;
         /** The queueing delay above which `CoDel` starts to shed load, if the delay persists for `interval`. Range: 10us to 60s. Default: `"5ms"`. */
-        target?: string;
+        target?: string | Shorthand<Short, 0>;
       } | null;
       /** The order in which waiting requests get a thread. Default: `"fifo"`. */
-      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares" | "weighted-fair-queueing";
+      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | Spellings<Short, "shares"> | Spellings<Short, "weighted-fair-queueing">;
     };
     /** Replicates the broker's log from a leader to followers. Without replication, the broker is a single instance. */
     replicated?: {
@@ -2402,9 +2451,9 @@ export type Scenario = {
       /** Alias of `acknowledge`. Default: `"all"`. */
       acks?: "none" | "leader" | "all";
       /** Heartbeat interval: how often the controller probes the replicas, and how often an idle leader contacts its followers. Range: 1ms to 60s. Default: `"500ms"`. */
-      heartbeat?: string;
+      heartbeat?: string | Shorthand<Short, 0>;
       /** Maximum replication lag: a follower that stays behind for longer than this is removed from the in-sync replicas (ISR). The leader checks for lagging followers twice per `lag` period. Range: 10ms to 3600s. Default: `"30s"`. */
-      lag?: string;
+      lag?: string | Shorthand<Short, 0>;
       /** Min in-sync replicas: with `acknowledge: all`, the broker rejects events while the number of in-sync replicas is below this value. Range: 1 to 7. It has no effect without `acknowledge: all`. Default: `2`. */
       min_in_sync_replicas?: number;
       /** Alias of `min_in_sync_replicas`. Default: `2`. */
@@ -2418,13 +2467,13 @@ export type Scenario = {
       /** Alias of `replicas`. Default: `3`. */
       replication_factor?: number;
       /** Failover timeout (`broker.session.timeout.ms`): the controller replaces a leader that has not responded for this long, and removes such a follower from the in-sync replicas (ISR). Range: 2ms to 3600s. Default: `"6s"`. */
-      timeout?: string;
+      timeout?: string | Shorthand<Short, 0>;
       /** Unclean leader election: an out-of-sync replica may become leader if no in-sync replica is available. An unclean election loses the events that the new leader had not yet received. Default: `false`. */
       unclean?: boolean;
       /** A single availability zone, in place of `zones`. */
-      zone?: string;
+      zone?: string | Shorthand<Short, string[]>;
       /** Availability zones of the broker's replicas, each written `region/zone` and assigned round-robin. By default, all replicas run in the broker's `zone`. To run the broker's controller in its own zone, list one zone per replica and then one extra zone. By default, the broker's controller fails only if a majority of the replicas' zones fail. */
-      zones?: string[];
+      zones?: string[] | Shorthand<Short, string>;
     } | null;
     /** Where the broker stores unconsumed events. Default: `"disk"`. */
     storage?: "disk" | "memory";
@@ -2433,17 +2482,17 @@ export type Scenario = {
     /** The broker's topics, keyed by name. Two brokers cannot use the same topic name. */
     topics: Record<string, {
       /** Delivery guarantee: whether an event is acknowledged before or after it is processed. Default: `"after"`. */
-      acknowledge?: "before" | "after" | "at-most-once" | "at-least-once";
+      acknowledge?: Spellings<Short, "before"> | Spellings<Short, "after"> | Spellings<Short, "at-most-once"> | Spellings<Short, "at-least-once">;
       /** Consumer group: each partition is assigned to one instance of the subscriber. To join the consumer group, the subscribing service must name this broker in its `registers` setting. Without a consumer group, the broker may deliver any event to any instance of the subscriber. */
       consumer_group?: {
         /** Maximum poll interval (`max.poll.interval.ms`): the longest time that a consumer may spend on one event before it is removed from its consumer group. When a consumer is removed from its group, the broker redelivers that consumer's unacknowledged events. A consumer that exceeded the maximum poll interval rejoins its group when it finishes processing. Unlimited if omitted. Range: 1ms to 86400s. */
-        max_poll_interval?: string | null;
+        max_poll_interval?: string | Shorthand<Short, 0> | null;
         /** Rebalance protocol: which partitions pause during a rebalance. Default: `"all"`. */
-        rebalance?: "all" | "moved" | "eager" | "cooperative";
+        rebalance?: Spellings<Short, "all"> | Spellings<Short, "moved"> | Spellings<Short, "eager"> | Spellings<Short, "cooperative">;
         /** Whether consumers fetch events by long polling or short polling. Default: `"at once"`. */
-        sends?: "at once" | "when asked" | "push" | "at-once" | "pull" | "when-asked";
+        sends?: Spellings<Short, "at once"> | Spellings<Short, "when asked"> | Spellings<Short, "push"> | Spellings<Short, "at-once"> | Spellings<Short, "pull"> | Spellings<Short, "when-asked">;
         /** Session timeout: how long the broker waits for a consumer's heartbeat before it reassigns that consumer's partitions. Range: 1ms to 86400s. Default: `"10s"`. */
-        session?: string;
+        session?: string | Shorthand<Short, 0>;
         /** Static membership (`group.instance.id`): a consumer that restarts within the session timeout keeps its partitions. Without static membership, a consumer restart causes a rebalance that waits for the consumer's old session to expire. Default: `false`. */
         static_membership?: boolean;
       } | null;
@@ -2454,13 +2503,13 @@ export type Scenario = {
       /** Consumer group: each partition is assigned to one instance of the subscriber. To join the consumer group, the subscribing service must name this broker in its `registers` setting. Without a consumer group, the broker may deliver any event to any instance of the subscriber. */
       group?: {
         /** Maximum poll interval (`max.poll.interval.ms`): the longest time that a consumer may spend on one event before it is removed from its consumer group. When a consumer is removed from its group, the broker redelivers that consumer's unacknowledged events. A consumer that exceeded the maximum poll interval rejoins its group when it finishes processing. Unlimited if omitted. Range: 1ms to 86400s. */
-        max_poll_interval?: string | null;
+        max_poll_interval?: string | Shorthand<Short, 0> | null;
         /** Rebalance protocol: which partitions pause during a rebalance. Default: `"all"`. */
-        rebalance?: "all" | "moved" | "eager" | "cooperative";
+        rebalance?: Spellings<Short, "all"> | Spellings<Short, "moved"> | Spellings<Short, "eager"> | Spellings<Short, "cooperative">;
         /** Whether consumers fetch events by long polling or short polling. Default: `"at once"`. */
-        sends?: "at once" | "when asked" | "push" | "at-once" | "pull" | "when-asked";
+        sends?: Spellings<Short, "at once"> | Spellings<Short, "when asked"> | Spellings<Short, "push"> | Spellings<Short, "at-once"> | Spellings<Short, "pull"> | Spellings<Short, "when-asked">;
         /** Session timeout: how long the broker waits for a consumer's heartbeat before it reassigns that consumer's partitions. Range: 1ms to 86400s. Default: `"10s"`. */
-        session?: string;
+        session?: string | Shorthand<Short, 0>;
         /** Static membership (`group.instance.id`): a consumer that restarts within the session timeout keeps its partitions. Without static membership, a consumer restart causes a rebalance that waits for the consumer's old session to expire. Default: `false`. */
         static_membership?: boolean;
       } | null;
@@ -2471,29 +2520,29 @@ export type Scenario = {
       /** Number of partitions, if the topic is a partitioned log. For a queue topic, `partitions` is the maximum number of unacknowledged messages per subscriber. Range: 1 to 10000. Default: `8`. */
       partitions?: number;
       /** Time that the broker waits before it redelivers an unacknowledged event. Range: 100us to 3600s. Default: `"1s"`. */
-      pause?: string;
+      pause?: string | Shorthand<Short, 0>;
       /** Time that the broker waits before it redelivers an unacknowledged event. Range: 100us to 3600s. Default: `"1s"`. */
-      redelivery_delay?: string;
+      redelivery_delay?: string | Shorthand<Short, 0>;
       /** Retention period: the age at which the broker deletes an event, even if it was never consumed. Unlimited if omitted. Range: 1ms to 31536000s. */
-      retention?: string | null;
+      retention?: string | Shorthand<Short, 0> | null;
       /** The services that subscribe to the topic. Each subscriber receives every event, independently of the other subscribers. */
       to: string[];
     }>;
     /** Time that the broker takes to process one published event. Default: `"100us"`. */
-    work?: string;
+    work?: string | Shorthand<Short, 0>;
     /** Alias of `concurrency`. Default: `64`. */
     workers?: number;
     /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
     /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
-    zones?: string[];
+    zones?: string[] | Shorthand<Short, string>;
   } | {
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. Range: 1 to 100000. Default: `32`. */
     concurrency?: number;
     /** Alias of `concurrency`. Default: `32`. */
     concurrency_limit?: number;
     /** Time to flush writes to disk (fsync). Writes that arrive during one fsync are flushed together by the next fsync (group commit). Default: `"1ms"`. */
-    fsync?: string;
+    fsync?: string | Shorthand<Short, 0>;
     /** A database table with an optional transactional outbox. */
     kind: "table";
     /** The node's label in the architecture diagram. The label defaults to the node's name. */
@@ -2516,7 +2565,7 @@ export type Scenario = {
         checkpoint?: number;
       } | null;
       /** How often the outbox relay polls for unpublished events. The outbox relay retries a failed publish at its next poll. Range: 100us to 3600s. Default: `"100ms"`. */
-      poll?: string;
+      poll?: string | Shorthand<Short, 0>;
       /** The topic to which the relay publishes the outbox's events. */
       publish: string;
       /** The broker that hosts the outbox's topic. */
@@ -2530,7 +2579,7 @@ export type Scenario = {
       y: number;
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$200"`. */
-    price?: string;
+    price?: string | Shorthand<Short, 0>;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
     /** Alias of `queue`. */
@@ -2540,25 +2589,25 @@ export type Scenario = {
       /** Load shedding with controlled delay (`CoDel`): the node rejects requests while their queueing delay stays above a target. Off if omitted. */
       codel?: {
         /** How long the queueing delay may stay above `target` before `CoDel` starts to reject requests. Range: 100us to 600s. Default: `"100ms"`. */
-        interval?: string;
+        interval?: string | Shorthand<Short, 0>;
         /** The queueing delay above which `CoDel` starts to shed load, if the delay persists for `interval`. Range: 10us to 60s. Default: `"5ms"`. */
-        target?: string;
+        target?: string | Shorthand<Short, 0>;
       } | null;
       /** The order in which waiting requests get a thread. Default: `"fifo"`. */
-      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares" | "weighted-fair-queueing";
+      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | Spellings<Short, "shares"> | Spellings<Short, "weighted-fair-queueing">;
     };
     /** Time that the table takes to process one read. Default: `"1ms"`. */
-    read?: string;
+    read?: string | Shorthand<Short, 0>;
     /** Alias of `concurrency`. Default: `32`. */
     threads?: number;
     /** Alias of `concurrency`. Default: `32`. */
     workers?: number;
     /** Time that the table takes to process one write, excluding the disk flush (fsync). Default: `"1ms"`. */
-    write?: string;
+    write?: string | Shorthand<Short, 0>;
     /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
     /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
-    zones?: string[];
+    zones?: string[] | Shorthand<Short, string>;
   } | {
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. Range: 1 to 100000. Default: `32`. */
     concurrency?: number;
@@ -2577,10 +2626,10 @@ export type Scenario = {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
-      work?: string;
+      work?: string | Shorthand<Short, 0>;
     } | null;
     /** Time to flush the ledger's changes to disk (fsync). Changes that arrive during one fsync are flushed together by the next fsync (group commit). Default: `"1ms"`. */
-    fsync?: string;
+    fsync?: string | Shorthand<Short, 0>;
     /** An event consumer that reserves stock or funds for each order, and releases them if the order fails. */
     kind: "ledger";
     /** The node's label in the architecture diagram. The label defaults to the node's name. */
@@ -2593,11 +2642,11 @@ export type Scenario = {
       y: number;
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$100"`. */
-    price?: string;
+    price?: string | Shorthand<Short, 0>;
     /** The events that the ledger publishes when it makes a reservation, releases one or rejects an order. By default, the ledger publishes no events. */
     publishes?: {
       /** How often the ledger's outbox relay polls for unpublished events and retries failed publishes. Range: 100us to 3600s. Default: `"10ms"`. */
-      poll?: string;
+      poll?: string | Shorthand<Short, 0>;
       /** Topic to which the ledger publishes an event for each rejected order. By default, the ledger does not publish rejections. */
       refused?: string | null;
       /** Topic to which the ledger publishes an event for each released reservation. By default, the ledger does not publish releases. */
@@ -2616,15 +2665,15 @@ export type Scenario = {
       /** Load shedding with controlled delay (`CoDel`): the node rejects requests while their queueing delay stays above a target. Off if omitted. */
       codel?: {
         /** How long the queueing delay may stay above `target` before `CoDel` starts to reject requests. Range: 100us to 600s. Default: `"100ms"`. */
-        interval?: string;
+        interval?: string | Shorthand<Short, 0>;
         /** The queueing delay above which `CoDel` starts to shed load, if the delay persists for `interval`. Range: 10us to 60s. Default: `"5ms"`. */
-        target?: string;
+        target?: string | Shorthand<Short, 0>;
       } | null;
       /** The order in which waiting requests get a thread. Default: `"fifo"`. */
-      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares" | "weighted-fair-queueing";
+      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | Spellings<Short, "shares"> | Spellings<Short, "weighted-fair-queueing">;
     };
     /** Percentage of orders that the ledger rejects, for example because an item is out of stock. Range: 0% to 100%. Default: `"0%"`. */
-    refuse?: string;
+    refuse?: string | Shorthand<Short, 0>;
     /** The topics whose events make the ledger release an order's reserved stock or funds. */
     release_on?: string[];
     /** The topic whose events make the ledger reserve stock or funds. Setting `reserve_on` defines a simple state machine for orders, so `states` and `transitions` are not needed. */
@@ -2640,7 +2689,7 @@ export type Scenario = {
     /** The events that the ledger publishes when it makes a reservation, releases one or rejects an order. By default, the ledger publishes no events. */
     tells?: {
       /** How often the ledger's outbox relay polls for unpublished events and retries failed publishes. Range: 100us to 3600s. Default: `"10ms"`. */
-      poll?: string;
+      poll?: string | Shorthand<Short, 0>;
       /** Topic to which the ledger publishes an event for each rejected order. By default, the ledger does not publish rejections. */
       refused?: string | null;
       /** Topic to which the ledger publishes an event for each released reservation. By default, the ledger does not publish releases. */
@@ -2666,13 +2715,13 @@ export type Scenario = {
       on: string;
     }[];
     /** Time that the ledger takes to process one event. Default: `"5ms"`. */
-    work?: string;
+    work?: string | Shorthand<Short, 0>;
     /** Alias of `concurrency`. Default: `32`. */
     workers?: number;
     /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
     /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
-    zones?: string[];
+    zones?: string[] | Shorthand<Short, string>;
   } | {
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. Range: 1 to 100000. Default: `64`. */
     concurrency?: number;
@@ -2687,7 +2736,7 @@ export type Scenario = {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
-      work?: string;
+      work?: string | Shorthand<Short, 0>;
     } | null;
     /** A rate limiter that other nodes share and call to decide whether to admit a request. */
     kind: "limiter";
@@ -2700,37 +2749,37 @@ export type Scenario = {
       /** Token bucket: admits requests at a steady rate and allows a burst after an idle period. */
       by: "token-bucket";
       /** Rate at which the token bucket refills, in requests per second. Range: 0.001/s to 1000000/s. Default: `"100/s"`. */
-      rate?: string;
+      rate?: string | Shorthand<Short, number>;
       /** Maximum time that a request waits for a token from the rate limiter. The rate limiter immediately rejects a request that would have to wait longer than `wait`. Range: 0s to 3600s. Default: `"0s"`. */
-      wait?: string;
+      wait?: string | Shorthand<Short, 0>;
     } | {
       /** Leaky bucket: releases requests at even intervals and queues requests that arrive early. */
       by: "leaky-bucket";
       /** Maximum number of requests that can wait in the leaky bucket. A full leaky bucket rejects new requests. Range: 0 to 1000000. Default: `100`. */
       queue?: number;
       /** Rate at which the leaky bucket releases requests, per second. Range: 0.001/s to 1000000/s. Default: `"100/s"`. */
-      rate?: string;
+      rate?: string | Shorthand<Short, number>;
     } | {
       /** Fixed window: admits a set number of requests in each time window, and resets the count when the next window begins. */
       by: "fixed-window";
       /** Maximum number of requests that the rate limiter admits per time window. Range: 1 to 10000000. Default: `100`. */
       limit?: number;
       /** Length of the rate limiter's time window. Range: 1ms to 86400s. Default: `"1s"`. */
-      window?: string;
+      window?: string | Shorthand<Short, 0>;
     } | {
       /** Sliding log: records the time of every request, and admits at most a set number in any time window. */
       by: "sliding-log";
       /** Maximum number of requests that the rate limiter admits per time window. Range: 1 to 10000000. Default: `100`. */
       limit?: number;
       /** Length of the rate limiter's time window. Range: 1ms to 86400s. Default: `"1s"`. */
-      window?: string;
+      window?: string | Shorthand<Short, 0>;
     } | {
       /** Sliding window counter: estimates the recent request count as the current window's count plus a weighted share of the previous window's count. */
       by: "sliding-window";
       /** Maximum number of requests that the rate limiter admits per time window. Range: 1 to 10000000. Default: `100`. */
       limit?: number;
       /** Length of the rate limiter's time window. Range: 1ms to 86400s. Default: `"1s"`. */
-      window?: string;
+      window?: string | Shorthand<Short, 0>;
     } | {
       /** Adaptive concurrency limit with additive increase and multiplicative decrease (AIMD). The AIMD limit rises by 1 after a fast response and falls by 10% after a slow or failed call. */
       by: "aimd";
@@ -2741,7 +2790,7 @@ export type Scenario = {
       /** Minimum concurrency limit. Range: 1 to 100000. Default: `1`. */
       min?: number;
       /** Latency threshold: the adaptive concurrency limiter treats a call that takes longer than this as a failure. Range: 10us to 3600s. Default: `"5s"`. */
-      slow?: string;
+      slow?: string | Shorthand<Short, 0>;
     } | {
       /** Gradient-based adaptive concurrency limit: the limit falls when recent latency rises above its long-term average. */
       by: "gradient";
@@ -2752,14 +2801,14 @@ export type Scenario = {
       /** Minimum concurrency limit. Range: 1 to 100000. Default: `1`. */
       min?: number;
       /** Latency threshold: the adaptive concurrency limiter treats a call that takes longer than this as a failure. Range: 10us to 3600s. Default: `"5s"`. */
-      slow?: string;
+      slow?: string | Shorthand<Short, 0>;
     } | {
       /** Client-side adaptive throttling: the more requests the callee rejects, the more requests the caller drops without sending them. */
       by: "throttle";
       /** The caller starts to drop requests locally when its total request count exceeds this multiplier times the number that the callee accepted. Range: 1 to 100. Default: `2.0`. */
       multiplier?: number;
       /** Time window over which adaptive throttling counts total and accepted requests. Range: 100ms to 3600s. Default: `"120s"`. */
-      window?: string;
+      window?: string | Shorthand<Short, 0>;
     };
     /** Applies the rate limit to each request key separately, for example per customer. Default: `false`. */
     per_key?: boolean;
@@ -2771,7 +2820,7 @@ export type Scenario = {
       y: number;
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$50"`. */
-    price?: string;
+    price?: string | Shorthand<Short, 0>;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
     /** Alias of `queue`. */
@@ -2781,23 +2830,23 @@ export type Scenario = {
       /** Load shedding with controlled delay (`CoDel`): the node rejects requests while their queueing delay stays above a target. Off if omitted. */
       codel?: {
         /** How long the queueing delay may stay above `target` before `CoDel` starts to reject requests. Range: 100us to 600s. Default: `"100ms"`. */
-        interval?: string;
+        interval?: string | Shorthand<Short, 0>;
         /** The queueing delay above which `CoDel` starts to shed load, if the delay persists for `interval`. Range: 10us to 60s. Default: `"5ms"`. */
-        target?: string;
+        target?: string | Shorthand<Short, 0>;
       } | null;
       /** The order in which waiting requests get a thread. Default: `"fifo"`. */
-      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares" | "weighted-fair-queueing";
+      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | Spellings<Short, "shares"> | Spellings<Short, "weighted-fair-queueing">;
     };
     /** Alias of `concurrency`. Default: `64`. */
     threads?: number;
     /** Time that the rate limiter takes to process one request. Default: `"200us"`. */
-    work?: string;
+    work?: string | Shorthand<Short, 0>;
     /** Alias of `concurrency`. Default: `64`. */
     workers?: number;
     /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
     /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
-    zones?: string[];
+    zones?: string[] | Shorthand<Short, string>;
   } | {
     /** Amount of each debit or credit, in dollars. Range: 1 to 1000000. Default: `100`. */
     amount?: number;
@@ -2820,12 +2869,12 @@ export type Scenario = {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
-      work?: string;
+      work?: string | Shorthand<Short, 0>;
     } | null;
     /** Number of orchestrator or coordinator replicas; an alias of `replicas`. Range: 1 to 7. Default: `1`. */
     copies?: number;
     /** Time to flush the transaction log to disk. Default: `"1ms"`. */
-    fsync?: string;
+    fsync?: string | Shorthand<Short, 0>;
     /** Alias of `replicas`. */
     instances?: number | null;
     /** A saga orchestrator or two-phase commit (2PC) coordinator. */
@@ -2833,15 +2882,15 @@ export type Scenario = {
     /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
     /** Saga deadline: the time after which the orchestrator rolls back an unfinished saga by compensation. By default, a saga has no deadline. Range: 1ms to 86400s. */
-    limit?: string | null;
+    limit?: string | Shorthand<Short, 0> | null;
     /** Upper limit on the timeout for one attempt at a transaction step. The step timeout doubles with each retry (exponential backoff) until it reaches `max_timeout`. Range: 1ms to 3600s. Default: `"30s"`. */
-    longest?: string;
+    longest?: string | Shorthand<Short, 0>;
     /** Alias of `attempts`. Default: `5`. */
     max_attempts?: number;
     /** Maximum number of attempts at one compensating action before the orchestrator abandons the saga. Unlimited if omitted. Range: 1 to 1000. */
     max_compensation_attempts?: number | null;
     /** Upper limit on the timeout for one attempt at a transaction step. The step timeout doubles with each retry (exponential backoff) until it reaches `max_timeout`. Range: 1ms to 3600s. Default: `"30s"`. */
-    max_timeout?: string;
+    max_timeout?: string | Shorthand<Short, 0>;
     /** Runs all steps of a saga, and their compensations, in parallel instead of in sequence. Default: `false`. */
     parallel_steps?: boolean;
     /** Position of the node in the architecture diagram. By default, nodes are laid out automatically. */
@@ -2852,9 +2901,9 @@ export type Scenario = {
       y: number;
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$50"`. */
-    price?: string;
+    price?: string | Shorthand<Short, 0>;
     /** The distributed transaction protocol: a saga, or a variant of two-phase commit (2PC). Default: `"saga"`. */
-    protocol?: "saga" | "two-phase" | "three-phase" | "cooperative" | "2pc" | "3pc" | "cooperative-2pc";
+    protocol?: "saga" | Spellings<Short, "two-phase"> | Spellings<Short, "three-phase"> | Spellings<Short, "cooperative"> | Spellings<Short, "2pc"> | Spellings<Short, "3pc"> | Spellings<Short, "cooperative-2pc">;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
     /** Alias of `queue`. */
@@ -2864,12 +2913,12 @@ export type Scenario = {
       /** Load shedding with controlled delay (`CoDel`): the node rejects requests while their queueing delay stays above a target. Off if omitted. */
       codel?: {
         /** How long the queueing delay may stay above `target` before `CoDel` starts to reject requests. Range: 100us to 600s. Default: `"100ms"`. */
-        interval?: string;
+        interval?: string | Shorthand<Short, 0>;
         /** The queueing delay above which `CoDel` starts to shed load, if the delay persists for `interval`. Range: 10us to 60s. Default: `"5ms"`. */
-        target?: string;
+        target?: string | Shorthand<Short, 0>;
       } | null;
       /** The order in which waiting requests get a thread. Default: `"fifo"`. */
-      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares" | "weighted-fair-queueing";
+      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | Spellings<Short, "shares"> | Spellings<Short, "weighted-fair-queueing">;
     };
     /** Number of replicas of a saga orchestrator or 2PC coordinator. The replicas share a Raft log, so a new leader resumes all open transactions after a failover. Defaults to `copies`. Range: 1 to 7. */
     replicas?: number | null;
@@ -2909,15 +2958,15 @@ export type Scenario = {
     /** Alias of `concurrency`. Default: `256`. */
     threads?: number;
     /** How long the orchestrator waits for the response to its first attempt at a transaction step. The step timeout doubles with each retry, and jitter lengthens each timeout by up to 50 %. A `timeout` or `deadline` on the orchestrator's call overrides the step timeout. Range: 1ms to 3600s. Default: `"1s"`. */
-    timeout?: string;
+    timeout?: string | Shorthand<Short, 0>;
     /** The orchestrator's processing time before each transaction starts. Default: `"1ms"`. */
-    work?: string;
+    work?: string | Shorthand<Short, 0>;
     /** Alias of `concurrency`. Default: `256`. */
     workers?: number;
     /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
     /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
-    zones?: string[];
+    zones?: string[] | Shorthand<Short, string>;
   } | {
     /** Number of accounts that the participant holds. A request with key k operates on account k modulo `accounts`. Range: 1 to 100000. Default: `100`. */
     accounts?: number;
@@ -2926,7 +2975,7 @@ export type Scenario = {
     /** A service to which the participant sends a write request before voting in two-phase commit (2PC). The participant votes to abort if its request to the `call` service fails. Aborting the transaction does not undo the participant's call to the service. A participant's `call` setting is not supported in sagas. */
     call?: string | null;
     /** Time that a transaction participant takes to flush its log to its local disk (fsync). A participant that keeps its log in a remote `store` ignores `fsync`. It has no effect beside a remote `store`. Default: `"1ms"`. */
-    fsync?: string;
+    fsync?: string | Shorthand<Short, 0>;
     /** A service that holds account balances and takes part in sagas or two-phase commit (2PC). */
     kind: "participant";
     /** The node's label in the architecture diagram. The label defaults to the node's name. */
@@ -2939,22 +2988,22 @@ export type Scenario = {
       y: number;
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$100"`. */
-    price?: string;
+    price?: string | Shorthand<Short, 0>;
     /** Percentage of transaction steps that the participant rejects even if the account has enough money. Range: 0% to 100%. Default: `"0%"`. */
-    refuse?: string;
+    refuse?: string | Shorthand<Short, 0>;
     /** A remote store in which a saga or 2PC participant keeps its log, instead of on its local disk. The participant writes each step, vote and commit to the remote store, and reads them back after a crash. The participant retries a failed call to the remote store after a delay equal to the coordinator's `timeout`. Without a timeout, a call to a remote store whose host has failed waits forever. */
     store?: string | null;
     /** The participant's processing time per command, before the disk write. Default: `"1ms"`. */
-    work?: string;
+    work?: string | Shorthand<Short, 0>;
     /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
     /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
-    zones?: string[];
+    zones?: string[] | Shorthand<Short, string>;
   } | {
     /** Time that a follower takes to apply a replicated write or commit. Defaults to `write`. */
-    apply?: string | null;
+    apply?: string | Shorthand<Short, 0> | null;
     /** Invariants that every row must satisfy at the end of the run. Use end-of-run invariants for operations that span several transactions, such as sagas, whose intermediate states may violate an invariant. A row's end-of-run invariants are not checked if a request for it is still in flight when the run ends. It has no effect without `transactions`. */
-    at_rest?: string[];
+    at_rest?: (string | Shorthand<Short, 0>)[];
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. A transaction occupies its database thread even while it waits for a lock. Range: 1 to 100000. Default: `100`. */
     concurrency?: number;
     /** Alias of `concurrency`. Default: `100`. */
@@ -2968,16 +3017,16 @@ export type Scenario = {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
-      work?: string;
+      work?: string | Shorthand<Short, 0>;
     } | null;
     /** How long a transaction waits for a lock before it checks for a deadlock. With a timeout of 0, deadlocks are detected immediately. In PostgreSQL, `deadlock_timeout` defaults to 1 s. Range: 0s to 3600s. It has no effect without `transactions`. Default: `"0s"`. */
-    deadlock_timeout?: string;
+    deadlock_timeout?: string | Shorthand<Short, 0>;
     /** Fencing tokens: the database aborts a transaction whose caller has lost its distributed lock to another caller. It has no effect without `transactions`. Default: `false`. */
     fencing?: boolean;
     /** Invariants that every row must satisfy at the end of the run. Use end-of-run invariants for operations that span several transactions, such as sagas, whose intermediate states may violate an invariant. A row's end-of-run invariants are not checked if a request for it is still in flight when the run ends. It has no effect without `transactions`. */
-    final_invariants?: string[];
+    final_invariants?: (string | Shorthand<Short, 0>)[];
     /** Time to flush writes to disk (fsync). Writes that arrive during one fsync are flushed together by the next fsync (group commit). Default: `"1ms"`. */
-    fsync?: string;
+    fsync?: string | Shorthand<Short, 0>;
     /** Idempotency keys, which deduplicate retried writes and transactions. Without idempotency keys, the database executes every retry again. */
     idempotency?: {
       /** Stores the first response with the idempotency key and returns that response to retries. If responses are not stored (`store_responses` is false), retrying a write that has already completed returns a conflict error. Default: `true`. */
@@ -2985,18 +3034,18 @@ export type Scenario = {
       /** Stores each idempotency key on disk, atomically with its write. If `durable` is false, idempotency keys are held only in memory and are lost in a crash. Default: `true`. */
       durable?: boolean;
       /** Retention: how long the store keeps an idempotency key after responding to the write. Range: 1ms to 31536000s. Default: `"86400s"`. */
-      duration?: string;
+      duration?: string | Shorthand<Short, 0>;
       /** Retention: how long the store keeps an idempotency key after responding to the write. Range: 1ms to 31536000s. Default: `"86400s"`. */
-      lasts?: string;
+      lasts?: string | Shorthand<Short, 0>;
       /** How the store handles a retry that arrives while an earlier attempt with the same idempotency key is still committing. Default: `"wait"`. */
       overlap?: "wait" | "refuse" | "ignore";
       /** Stores the first response with the idempotency key and returns that response to retries. If responses are not stored (`store_responses` is false), retrying a write that has already completed returns a conflict error. Default: `true`. */
       store_responses?: boolean;
       /** Alias of `duration`. Default: `"86400s"`. */
-      ttl?: string;
+      ttl?: string | Shorthand<Short, 0>;
     } | null;
     /** Invariants that every row must satisfy after each commit, such as `a + b >= 0`. The simulator reports invariant violations, but the database does not prevent them. It has no effect without `transactions`. */
-    invariants?: string[];
+    invariants?: (string | Shorthand<Short, 0>)[];
     /** Transaction isolation level. It has no effect without `transactions`. Default: `"serializable"`. */
     isolation?: "read-committed" | "snapshot" | "serializable" | "serializable-snapshot";
     /** A transactional database with integer columns and a configurable isolation level. */
@@ -3021,7 +3070,7 @@ export type Scenario = {
         checkpoint?: number;
       } | null;
       /** How often the outbox relay polls for unpublished events. The outbox relay retries a failed publish at its next poll. Range: 100us to 3600s. Default: `"100ms"`. */
-      poll?: string;
+      poll?: string | Shorthand<Short, 0>;
       /** The topic to which the relay publishes the outbox's events. */
       publish: string;
       /** The broker that hosts the outbox's topic. */
@@ -3035,7 +3084,7 @@ export type Scenario = {
       y: number;
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$200"`. */
-    price?: string;
+    price?: string | Shorthand<Short, 0>;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
     /** Alias of `queue`. */
@@ -3045,15 +3094,15 @@ export type Scenario = {
       /** Load shedding with controlled delay (`CoDel`): the node rejects requests while their queueing delay stays above a target. Off if omitted. */
       codel?: {
         /** How long the queueing delay may stay above `target` before `CoDel` starts to reject requests. Range: 100us to 600s. Default: `"100ms"`. */
-        interval?: string;
+        interval?: string | Shorthand<Short, 0>;
         /** The queueing delay above which `CoDel` starts to shed load, if the delay persists for `interval`. Range: 10us to 60s. Default: `"5ms"`. */
-        target?: string;
+        target?: string | Shorthand<Short, 0>;
       } | null;
       /** The order in which waiting requests get a thread. Default: `"fifo"`. */
-      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares" | "weighted-fair-queueing";
+      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | Spellings<Short, "shares"> | Spellings<Short, "weighted-fair-queueing">;
     };
     /** Service time of a key-value read outside a transaction. Default: `"1ms"`. */
-    read?: string;
+    read?: string | Shorthand<Short, 0>;
     /** How the database is replicated, with the same modes and settings as a key-value store. Transactions, idempotency keys and an outbox need the replication mode `single`, `leader-follower`, `raft` or `multi-paxos`. */
     replication?: {
       /** When a write is acknowledged: after it reaches the disk, or as soon as it is in memory. Default: `"fsync"`. */
@@ -3065,15 +3114,15 @@ export type Scenario = {
         /** Stores each idempotency key on disk, atomically with its write. If `durable` is false, idempotency keys are held only in memory and are lost in a crash. Default: `true`. */
         durable?: boolean;
         /** Retention: how long the store keeps an idempotency key after responding to the write. Range: 1ms to 31536000s. Default: `"86400s"`. */
-        duration?: string;
+        duration?: string | Shorthand<Short, 0>;
         /** Retention: how long the store keeps an idempotency key after responding to the write. Range: 1ms to 31536000s. Default: `"86400s"`. */
-        lasts?: string;
+        lasts?: string | Shorthand<Short, 0>;
         /** How the store handles a retry that arrives while an earlier attempt with the same idempotency key is still committing. Default: `"wait"`. */
         overlap?: "wait" | "refuse" | "ignore";
         /** Stores the first response with the idempotency key and returns that response to retries. If responses are not stored (`store_responses` is false), retrying a write that has already completed returns a conflict error. Default: `true`. */
         store_responses?: boolean;
         /** Alias of `duration`. Default: `"86400s"`. */
-        ttl?: string;
+        ttl?: string | Shorthand<Short, 0>;
       } | null;
       /** A single instance without replication. */
       mode: "single";
@@ -3085,11 +3134,11 @@ export type Scenario = {
       /** The clock drift that leader leases tolerate, as the ratio of the fastest clock's speed to the slowest clock's speed. With `lease` reads, a leader's lease lasts `election_timeout` divided by `drift_bound`. Range: 1 to 100. It has no effect without lease reads. Default: `1.1`. */
       drift_bound?: number;
       /** Election timeout jitter: the maximum random delay added to each election timeout to make split votes rare. Range: 0s to 60s. Default: `"150ms"`. */
-      election_spread?: string;
+      election_spread?: string | Shorthand<Short, 0>;
       /** Minimum time without a message from the leader before a follower starts an election. Range: 1ms to 60s. Default: `"150ms"`. */
-      election_timeout?: string;
+      election_timeout?: string | Shorthand<Short, 0>;
       /** Interval between the leader's heartbeats. Range: 100us to 60s. Default: `"50ms"`. */
-      heartbeat?: string;
+      heartbeat?: string | Shorthand<Short, 0>;
       /** Pipelining limit: the maximum number of unacknowledged log entries per follower. When a follower reaches the pipelining limit, the leader holds back further log entries and later sends them as one batch. Range: 1 to 10000. Default: `256`. */
       in_flight?: number;
       /** New members join as non-voting learners until they have almost caught up with the leader's log. It has no effect unless a `set` fault changes `members`. Default: `true`. */
@@ -3105,26 +3154,26 @@ export type Scenario = {
       /** Number of replicas. Range: 1 to 9. Default: `3`. */
       replicas?: number;
       /** Log compaction: the number of log entries between snapshots. If the store has more keys than `snapshot_after`, the number of keys is used as the snapshot interval, because larger snapshots cost more. If `snapshot_after` is omitted, Raft takes no snapshots. Range: 10 to 1000000. */
-      snapshot_after?: number | null;
+      snapshot_after?: number | Shorthand<Short, "0" | "0s" | "0ms" | "0B"> | null;
       /** How Raft changes its membership: by joint consensus, by single-server changes, or by an unsafe direct switch to the new members. It has no effect unless a `set` fault changes `members`. Default: `"joint"`. */
-      transition?: "joint" | "one-by-one" | "direct" | "joint-consensus" | "single-server-changes";
+      transition?: Spellings<Short, "joint"> | Spellings<Short, "one-by-one"> | "direct" | Spellings<Short, "joint-consensus"> | Spellings<Short, "single-server-changes">;
     } | {
       /** Anti-entropy: the interval at which a replica compares its data with another replica and fetches missing writes. Off if omitted. Range: 1ms to 3600s. */
-      anti_entropy?: string | null;
+      anti_entropy?: string | Shorthand<Short, 0> | null;
       /** Number of dedicated coordinator nodes, which forward requests to the replicas but store no data. With 0 dedicated coordinators, the replicas coordinate requests themselves. Availability zones (`zones`) are assigned in list order, first to the replicas and then to the coordinators. Range: 0 to 9. Default: `0`. */
       coordinators?: number;
       /** Causal dependency tracking: each write records the earlier writes that the writing user had seen, including their transitive dependencies. Once a user has seen a write, that user's later reads wait until the write's causal dependencies are visible. Dependency tracking guarantees read-your-writes, monotonic reads, monotonic writes and writes-follow-reads. Default: `false`. */
       dependencies?: boolean;
       /** Hinted handoff interval: how often a spare node tries to forward hinted writes to the replica that was unreachable when they were made. If `hinted_handoff` is `null`, spare nodes never deliver their hinted writes to the intended replica. Range: 1ms to 3600s. It has no effect without `spares`. Default: `"1s"`. */
-      handoff?: string | null;
+      handoff?: string | Shorthand<Short, 0> | null;
       /** Hinted handoff interval: how often a spare node tries to forward hinted writes to the replica that was unreachable when they were made. If `hinted_handoff` is `null`, spare nodes never deliver their hinted writes to the intended replica. Range: 1ms to 3600s. It has no effect without `spares`. Default: `"1s"`. */
-      hinted_handoff?: string | null;
+      hinted_handoff?: string | Shorthand<Short, 0> | null;
       /** Local quorums (`LOCAL_QUORUM`): only replicas in the coordinator's region count towards the write and read quorums. With local quorums, requests never wait for another region, but reads can miss recent writes from other regions. Default: `false`. */
       local?: boolean;
       /** Leaderless replication: a write must be acknowledged by W replicas, and a read needs responses from R replicas. */
       mode: "quorum";
       /** Replica timeout: how long the coordinator of a sloppy quorum waits for a replica before it uses a spare node instead. Range: 10us to 60s. It has no effect without `spares`. Default: `"100ms"`. */
-      patience?: string;
+      patience?: string | Shorthand<Short, 0>;
       /** Read quorum (R): the number of replicas that must respond to a read. The read quorum must not exceed the replication factor N. If the write quorum plus the read quorum exceeds the replication factor (W + R > N), every read sees all earlier acknowledged writes. Range: 1 to 9. Default: `2`. */
       read?: number;
       /** Before each write, reads the current version from a read quorum and gives the write a higher version, so that clock skew cannot reorder writes. Reading before writing adds a round trip to each write. Default: `false`. */
@@ -3134,7 +3183,7 @@ export type Scenario = {
       /** Read repair: after a read, the coordinator sends the newest version to the replicas that returned an older version. Default: `true`. */
       read_repair?: boolean;
       /** Replica timeout: how long the coordinator of a sloppy quorum waits for a replica before it uses a spare node instead. Range: 10us to 60s. It has no effect without `spares`. Default: `"100ms"`. */
-      replica_timeout?: string;
+      replica_timeout?: string | Shorthand<Short, 0>;
       /** Replication factor (N): the number of replicas that store each key. Range: 1 to 9. Default: `3`. */
       replicas?: number;
       /** Alias of `replicas`. Default: `3`. */
@@ -3144,7 +3193,7 @@ export type Scenario = {
       /** Sloppy quorums: the number of spare nodes that serve reads and writes in place of unreachable replicas. With 0 spare nodes, the store uses strict quorums. Availability zones (`zones`) are assigned in list order, first to the replicas and then to the spare nodes. Range: 0 to 9. Default: `0`. */
       spares?: number;
       /** How long a coordinator waits for a quorum before it fails the request. Range: 100us to 60s. Default: `"1s"`. */
-      timeout?: string;
+      timeout?: string | Shorthand<Short, 0>;
       /** Write quorum (W): the number of replicas that must store a write on disk before it is acknowledged. The write quorum must not exceed the replication factor N. Range: 1 to 9. Default: `2`. */
       write?: number;
       /** Blocking read repair (write-back): a read returns a value only after a write quorum of replicas has stored that value. Blocking read repair can add a round trip to a read. Default: `false`. */
@@ -3155,13 +3204,13 @@ export type Scenario = {
       /** Replication mode: which replicas must store a write on disk before it is acknowledged. The replication mode determines which writes a failover can lose. Default: `"async"`. */
       acknowledge?: "async" | "semi-sync" | "sync";
       /** Staleness bound: the maximum replication lag at which a follower may still serve `bounded` reads. Followers measure their replication lag only at each heartbeat, so with a bound below the heartbeat interval they cannot confirm that they are fresh enough and redirect most reads to the leader. Range: 1ms to 3600s. It has no effect without `reads: bounded`. Default: `"500ms"`. */
-      bound?: string;
+      bound?: string | Shorthand<Short, 0>;
       /** Leader lease: the leader steps down if it has not heard from the failover monitor within the failover `timeout`. Without a lease, a leader that is cut off by a network partition keeps accepting writes alongside the new leader (split brain). Default: `false`. */
       fencing?: boolean;
       /** The interval at which the failover monitor probes the replicas. Range: 1ms to 60s. Default: `"200ms"`. */
-      heartbeat?: string;
+      heartbeat?: string | Shorthand<Short, 0>;
       /** Replication lag: how long the leader holds a log entry before sending it to the followers. If the leader fails, any log entries that it has not yet sent to a follower are lost in the failover. Range: 0s to 3600s. Default: `"0s"`. */
-      lag?: string;
+      lag?: string | Shorthand<Short, 0>;
       /** Whether callers also send reads to the leader when followers may serve them. Turn it off to read from replicas only, as through a reader endpoint. It has no effect with `reads: leader`. Default: `true`. */
       leader_reads?: boolean;
       /** The minimum number of replicas, including the leader, that store a write before `sync` or `semi-sync` replication acknowledges it. With 2, commits block while no standby is reachable, as with PostgreSQL's `synchronous_standby_names`. Range: 1 to 9. Default: `1`. */
@@ -3169,18 +3218,18 @@ export type Scenario = {
       /** Leader-follower replication: one leader accepts all writes and replicates its log to the followers. */
       mode: "leader-follower";
       /** Which replicas may serve reads. If the read mode does not allow a follower to serve a read, the follower redirects the read to the leader. Default: `"leader"`. */
-      reads?: "leader" | "any" | "own-writes" | "causal" | "bounded" | "read-your-writes" | "bounded-staleness";
+      reads?: "leader" | "any" | Spellings<Short, "own-writes"> | "causal" | Spellings<Short, "bounded"> | Spellings<Short, "read-your-writes"> | Spellings<Short, "bounded-staleness">;
       /** The number of replicas, including the leader. Range: 1 to 9. Default: `3`. */
       replicas?: number;
       /** Failover timeout: how long the leader may be unresponsive before the failover monitor replaces it. A failover promotes the reachable follower with the longest log. Range: 2ms to 3600s. Default: `"2s"`. */
-      timeout?: string;
+      timeout?: string | Shorthand<Short, 0>;
       /** Maximum number of acknowledged writes that a follower may be missing and still serve `bounded` reads. Unlimited if omitted. When a follower is `versions` writes behind, the leader blocks new writes until that follower catches up or stays unresponsive for the duration set in `bound`. Range: 0 to 1000000. It has no effect without `reads: bounded`. */
       versions?: number | null;
       /** How long a lagging follower waits to catch up before it redirects an `own-writes` or `causal` read to the leader. Range: 0s to 60s. It has no effect unless `reads` is read-your-writes or causal. Default: `"0s"`. */
-      wait?: string;
+      wait?: string | Shorthand<Short, 0>;
     } | {
       /** Anti-entropy interval: how often replicas compare which writes they have and fetch the writes that they are missing. Range: 1ms to 3600s. Default: `"1s"`. */
-      anti_entropy?: string;
+      anti_entropy?: string | Shorthand<Short, 0>;
       /** Causal delivery: a replica makes a write visible only after all writes that causally precede it are visible. A write's dependencies are all the writes that were visible at the accepting replica when the write arrived. Default: `false`. */
       causal?: boolean;
       /** The conflict resolution strategy for concurrent writes to the same key. Two writes are concurrent if each was accepted by a replica that had not yet seen the other write. Default: `"last-write-wins"`. */
@@ -3190,11 +3239,11 @@ export type Scenario = {
       /** Causal dependency tracking: each write records the earlier writes that the writing user had seen, including their transitive dependencies. Once a user has seen a write, that user's later reads wait until the write's causal dependencies are visible. Dependency tracking guarantees read-your-writes, monotonic reads, monotonic writes and writes-follow-reads. Default: `false`. */
       dependencies?: boolean;
       /** Anti-entropy interval: how often replicas compare which writes they have and fetch the writes that they are missing. Range: 1ms to 3600s. Default: `"1s"`. */
-      exchange?: string;
+      exchange?: string | Shorthand<Short, 0>;
       /** Hybrid logical clocks: a replica gives each new write a later timestamp than every write that it has seen. Without hybrid logical clocks, clock skew can make a newer write lose to an older write. Default: `false`. */
       hybrid_clock?: boolean;
       /** Replication lag: how long a replica holds a write before sending it to the other replicas. Range: 0s to 3600s. Default: `"0s"`. */
-      lag?: string;
+      lag?: string | Shorthand<Short, 0>;
       /** Multi-leader replication: every replica accepts writes and replicates them asynchronously. */
       mode: "multi-leader";
       /** Number of replicas, each of which is a leader that accepts writes. Range: 1 to 9. Default: `3`. */
@@ -3202,10 +3251,10 @@ export type Scenario = {
       /** Enables the read-your-writes and monotonic reads session guarantees: a read waits until its replica has the latest version that the user has written or read. Enabling session guarantees also enables hybrid logical clocks. Default: `false`. */
       sessions?: boolean;
       /** With session guarantees enabled, how long a read waits for a lagging replica to catch up before the read fails. Range: 0s to 60s. It has no effect without `sessions` or `dependencies`. Default: `"1s"`. */
-      wait?: string;
+      wait?: string | Shorthand<Short, 0>;
     } | {
       /** Maximum random delay before a Paxos proposer retries after a higher ballot has preempted it. Without backoff, competing proposers can keep preempting each other (livelock). Range: 0s to 60s. Default: `"100ms"`. */
-      backoff?: string;
+      backoff?: string | Shorthand<Short, 0>;
       /** Maximum number of client requests that a proposer batches into one log entry. Range: 1 to 10000. Default: `64`. */
       batch?: number;
       /** Leaderless Paxos: the replicas run a separate round of Paxos consensus for each log entry. */
@@ -3215,7 +3264,7 @@ export type Scenario = {
       /** Number of Paxos acceptors, which vote on proposed values and store the data. Range: 1 to 9. Default: `3`. */
       replicas?: number;
       /** How long a Paxos proposer waits for a majority of acceptors to respond before it starts a new ballot. Range: 1ms to 60s. Default: `"500ms"`. */
-      timeout?: string;
+      timeout?: string | Shorthand<Short, 0>;
     } | {
       /** Maximum number of log entries per message. Range: 1 to 10000. Default: `64`. */
       batch?: number;
@@ -3224,11 +3273,11 @@ export type Scenario = {
       /** Election quorum (Paxos phase 1): the number of replicas that must send a promise before a candidate becomes leader. The election quorum plus the write quorum must exceed the number of replicas. By default, the election quorum is the smallest one that overlaps every write quorum. Range: 1 to 9. */
       election_quorum?: number | null;
       /** Election timeout jitter: the maximum random delay added to each election timeout to make split votes rare. Range: 0s to 60s. Default: `"150ms"`. */
-      election_spread?: string;
+      election_spread?: string | Shorthand<Short, 0>;
       /** Minimum time without a message from the leader before a follower starts an election. Range: 1ms to 60s. Default: `"150ms"`. */
-      election_timeout?: string;
+      election_timeout?: string | Shorthand<Short, 0>;
       /** Interval between the leader's heartbeats. Range: 100us to 60s. Default: `"50ms"`. */
-      heartbeat?: string;
+      heartbeat?: string | Shorthand<Short, 0>;
       /** Multi-Paxos consensus: a stable leader replicates a log, with configurable quorum sizes (Flexible Paxos). */
       mode: "multi-paxos";
       /** Read mode: which replicas serve reads. Default: `"leader"`. */
@@ -3239,9 +3288,9 @@ export type Scenario = {
     /** Number of rows in the database. A request with key k operates on row k modulo `rows`. Range: 1 to 100000. It has no effect without `transactions`. Default: `1`. */
     rows?: number;
     /** Invariants that every row must satisfy after each commit, such as `a + b >= 0`. The simulator reports invariant violations, but the database does not prevent them. It has no effect without `transactions`. */
-    rules?: string[];
+    rules?: (string | Shorthand<Short, 0>)[];
     /** Service time of one statement in a transaction. It has no effect without `transactions`. Default: `"200us"`. */
-    statement?: string;
+    statement?: string | Shorthand<Short, 0>;
     /** Alias of `concurrency`. Default: `100`. */
     threads?: number;
     /** The transactions that the database can run, each defined by a name and a list of statements. */
@@ -3250,24 +3299,24 @@ export type Scenario = {
       read: string[];
     } | {
       /** Rolls back the transaction unless this condition is true. */
-      require: string;
+      require: string | Shorthand<Short, 0>;
     } | {
       /** Sets each column to the value of its expression. */
-      write: Record<string, string>;
+      write: Record<string, string | Shorthand<Short, 0>>;
     } | {
       /** Time that the application spends between statements while the transaction stays open. */
-      work: string;
+      work: string | Shorthand<Short, 0>;
     })[]>;
     /** The columns of each database row, with their initial integer values. It has no effect without `transactions`. */
     values?: Record<string, number>;
     /** Alias of `concurrency`. Default: `100`. */
     workers?: number;
     /** Service time of a key-value write outside a transaction, excluding the fsync. Default: `"1ms"`. */
-    write?: string;
+    write?: string | Shorthand<Short, 0>;
     /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
     /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. The failover monitor promotes a follower when the leader fails; by default, the monitor itself fails only if a majority of the replicas' zones fail. */
-    zones?: string[];
+    zones?: string[] | Shorthand<Short, string>;
   } | {
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. A request does not occupy a thread while it waits for a lock. Range: 1 to 100000. Default: `64`. */
     concurrency?: number;
@@ -3282,10 +3331,10 @@ export type Scenario = {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
-      work?: string;
+      work?: string | Shorthand<Short, 0>;
     } | null;
     /** Time that a lock service replica takes to write a granted lock to disk (fsync). A lock service with one replica keeps its locks in memory and never writes to disk. It has no effect with one replica, which keeps its locks in memory. Default: `"1ms"`. */
-    fsync?: string;
+    fsync?: string | Shorthand<Short, 0>;
     /** Alias of `replicas`. Default: `1`. */
     instances?: number;
     /** A distributed lock service. */
@@ -3293,7 +3342,7 @@ export type Scenario = {
     /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
     /** Lease duration, measured by the lock service's clock. A lock expires when its lease ends, even if its holder is still running. Range: 1ms to 3600s. Default: `"5s"`. */
-    lease?: string;
+    lease?: string | Shorthand<Short, 0>;
     /** Position of the node in the architecture diagram. By default, nodes are laid out automatically. */
     place?: {
       /** The node's column in the architecture diagram, counted from the left. Range: 0 to 100. */
@@ -3302,7 +3351,7 @@ export type Scenario = {
       y: number;
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$100"`. */
-    price?: string;
+    price?: string | Shorthand<Short, 0>;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
     /** Alias of `queue`. */
@@ -3312,28 +3361,28 @@ export type Scenario = {
       /** Load shedding with controlled delay (`CoDel`): the node rejects requests while their queueing delay stays above a target. Off if omitted. */
       codel?: {
         /** How long the queueing delay may stay above `target` before `CoDel` starts to reject requests. Range: 100us to 600s. Default: `"100ms"`. */
-        interval?: string;
+        interval?: string | Shorthand<Short, 0>;
         /** The queueing delay above which `CoDel` starts to shed load, if the delay persists for `interval`. Range: 10us to 60s. Default: `"5ms"`. */
-        target?: string;
+        target?: string | Shorthand<Short, 0>;
       } | null;
       /** The order in which waiting requests get a thread. Default: `"fifo"`. */
-      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares" | "weighted-fair-queueing";
+      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | Spellings<Short, "shares"> | Spellings<Short, "weighted-fair-queueing">;
     };
     /** Number of replicas of the lock service. A replicated lock service uses Raft, and grants a lock only after a majority of its replicas have logged the grant. After a failover, every lock stays with its holder, and its lease is renewed for the full lease duration. Range: 1 to 9. Default: `1`. */
     replicas?: number;
     /** Alias of `concurrency`. Default: `64`. */
     threads?: number;
     /** Time that the lock service takes to process one request. Default: `"200us"`. */
-    work?: string;
+    work?: string | Shorthand<Short, 0>;
     /** Alias of `concurrency`. Default: `64`. */
     workers?: number;
     /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
     /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
-    zones?: string[];
+    zones?: string[] | Shorthand<Short, string>;
   } | {
     /** Injected bug: the percentage of events that the event store wrongly applies twice to an entity's balance. The injected bug corrupts only the balances, not the stored events. Range: 0% to 100%. Default: `"0%"`. */
-    bug?: string;
+    bug?: string | Shorthand<Short, 0>;
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. Range: 1 to 100000. Default: `32`. */
     concurrency?: number;
     /** Alias of `concurrency`. Default: `32`. */
@@ -3347,10 +3396,10 @@ export type Scenario = {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
-      work?: string;
+      work?: string | Shorthand<Short, 0>;
     } | null;
     /** Time to flush writes to disk (fsync). Writes that arrive during one fsync are flushed together by the next fsync (group commit). Default: `"1ms"`. */
-    fsync?: string;
+    fsync?: string | Shorthand<Short, 0>;
     /** An event store that records every change to its entities as an event (event sourcing). */
     kind: "event-store";
     /** The node's label in the architecture diagram. The label defaults to the node's name. */
@@ -3363,7 +3412,7 @@ export type Scenario = {
       y: number;
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$200"`. */
-    price?: string;
+    price?: string | Shorthand<Short, 0>;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
     /** Alias of `queue`. */
@@ -3373,25 +3422,25 @@ export type Scenario = {
       /** Load shedding with controlled delay (`CoDel`): the node rejects requests while their queueing delay stays above a target. Off if omitted. */
       codel?: {
         /** How long the queueing delay may stay above `target` before `CoDel` starts to reject requests. Range: 100us to 600s. Default: `"100ms"`. */
-        interval?: string;
+        interval?: string | Shorthand<Short, 0>;
         /** The queueing delay above which `CoDel` starts to shed load, if the delay persists for `interval`. Range: 10us to 60s. Default: `"5ms"`. */
-        target?: string;
+        target?: string | Shorthand<Short, 0>;
       } | null;
       /** The order in which waiting requests get a thread. Default: `"fifo"`. */
-      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares" | "weighted-fair-queueing";
+      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | Spellings<Short, "shares"> | Spellings<Short, "weighted-fair-queueing">;
     };
     /** Time that the event store takes to process one read. Default: `"1ms"`. */
-    read?: string;
+    read?: string | Shorthand<Short, 0>;
     /** Time to replay one event after a restart. A restarted event store serves no requests until it has replayed its log. Range: 0s to 1s. Default: `"100us"`. */
-    replay?: string;
+    replay?: string | Shorthand<Short, 0>;
     /** Time that the event store takes to write or load one entity's state in a snapshot. The event store appends no events while it writes a snapshot. Range: 0s to 1s. It has no effect without `snapshot_interval`. Default: `"20us"`. */
-    save?: string;
+    save?: string | Shorthand<Short, 0>;
     /** Number of events between snapshots of the event store. A snapshot holds the current state of every entity in the event store. If `snapshot_interval` is omitted, the event store writes no snapshots. Range: 1 to 1000000. */
-    snapshot_interval?: number | null;
+    snapshot_interval?: number | Shorthand<Short, "0" | "0s" | "0ms" | "0B"> | null;
     /** Which snapshots the event store may load after a restart. It has no effect without `snapshot_interval`. Default: `"same-code"`. */
     snapshot_policy?: "same-code" | "any";
     /** Number of events between snapshots of the event store. A snapshot holds the current state of every entity in the event store. If `snapshot_interval` is omitted, the event store writes no snapshots. Range: 1 to 1000000. */
-    snapshots?: number | null;
+    snapshots?: number | Shorthand<Short, "0" | "0s" | "0ms" | "0B"> | null;
     /** Alias of `concurrency`. Default: `32`. */
     threads?: number;
     /** Which snapshots the event store may load after a restart. It has no effect without `snapshot_interval`. Default: `"same-code"`. */
@@ -3399,18 +3448,18 @@ export type Scenario = {
     /** Alias of `concurrency`. Default: `32`. */
     workers?: number;
     /** Time that the event store takes to process one write, excluding the disk flush (fsync). Default: `"1ms"`. */
-    write?: string;
+    write?: string | Shorthand<Short, 0>;
     /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
     /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
-    zones?: string[];
+    zones?: string[] | Shorthand<Short, string>;
   } | {
     /** Time that the projection takes to apply one event. Each projection instance applies events one at a time, without occupying a request thread. Default: `"100us"`. */
-    apply?: string;
+    apply?: string | Shorthand<Short, 0>;
     /** Maximum number of events that the projection fetches in one poll. Range: 1 to 100000. Default: `100`. */
     batch?: number;
     /** The time, measured from the start of the run, at which the projection saves a checkpoint of its state and log offset. The projection saves the checkpoint at its first poll of the event store after the `checkpoint` time. A projection that loses its state in a crash or a `flush` fault replays only the events after its checkpoint. Without a checkpoint, rebuilding the projection replays the whole event log. Range: 0s to 86400s. */
-    checkpoint?: string | null;
+    checkpoint?: string | Shorthand<Short, 0> | null;
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. Range: 1 to 100000. Default: `32`. */
     concurrency?: number;
     /** Alias of `concurrency`. Default: `32`. */
@@ -3424,7 +3473,7 @@ export type Scenario = {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
-      work?: string;
+      work?: string | Shorthand<Short, 0>;
     } | null;
     /** The event store whose events the projection applies. */
     follows: string;
@@ -3444,9 +3493,9 @@ export type Scenario = {
       y: number;
     } | null;
     /** How often a projection that has caught up polls the event store for new events. Range: 100us to 3600s. Default: `"100ms"`. */
-    poll?: string;
+    poll?: string | Shorthand<Short, 0>;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$200"`. */
-    price?: string;
+    price?: string | Shorthand<Short, 0>;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
     /** Alias of `queue`. */
@@ -3456,15 +3505,15 @@ export type Scenario = {
       /** Load shedding with controlled delay (`CoDel`): the node rejects requests while their queueing delay stays above a target. Off if omitted. */
       codel?: {
         /** How long the queueing delay may stay above `target` before `CoDel` starts to reject requests. Range: 100us to 600s. Default: `"100ms"`. */
-        interval?: string;
+        interval?: string | Shorthand<Short, 0>;
         /** The queueing delay above which `CoDel` starts to shed load, if the delay persists for `interval`. Range: 10us to 60s. Default: `"5ms"`. */
-        target?: string;
+        target?: string | Shorthand<Short, 0>;
       } | null;
       /** The order in which waiting requests get a thread. Default: `"fifo"`. */
-      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares" | "weighted-fair-queueing";
+      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | Spellings<Short, "shares"> | Spellings<Short, "weighted-fair-queueing">;
     };
     /** Time that the projection takes to process one read. Default: `"1ms"`. */
-    read?: string;
+    read?: string | Shorthand<Short, 0>;
     /** Number of projection instances. Each projection instance reads the event log independently. Range: 1 to 1000. Default: `1`. */
     replicas?: number;
     /** Where the projection stores its state. Default: `"disk"`. */
@@ -3472,13 +3521,13 @@ export type Scenario = {
     /** Alias of `concurrency`. Default: `32`. */
     threads?: number;
     /** How long the projection waits for the event store to respond before it polls again. Range: 100us to 3600s. Default: `"1s"`. */
-    timeout?: string;
+    timeout?: string | Shorthand<Short, 0>;
     /** Alias of `concurrency`. Default: `32`. */
     workers?: number;
     /** A single availability zone, in place of `zones`. */
-    zone?: string;
+    zone?: string | Shorthand<Short, string[]>;
     /** The availability zones in which the instances run, each written `region/zone`. Instances are assigned to the zones round-robin. */
-    zones?: string[];
+    zones?: string[] | Shorthand<Short, string>;
   } | {
     /** Aligns the timers of cluster members that start together, so that they send heartbeats and probes at the same time. Without synchronization, each member's heartbeat timer starts at a random offset. Default: `false`. */
     aligned_timers?: boolean;
@@ -3495,21 +3544,21 @@ export type Scenario = {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
-      work?: string;
+      work?: string | Shorthand<Short, 0>;
     } | null;
     /** The failure detector with which the members monitor each other. */
     detector?: {
       /** Fixed timeout: a cluster member is suspected of failure when its heartbeats stop for longer than `timeout`. */
       by: "timeout";
       /** Heartbeat timeout: the time without a heartbeat after which a member is suspected. Range: 1ms to 3600s. Default: `"3s"`. */
-      timeout?: string;
+      timeout?: string | Shorthand<Short, 0>;
     } | {
       /** Phi accrual failure detector: adapts the heartbeat timeout to the observed intervals between a cluster member's heartbeats. */
       by: "phi";
       /** Lower bound on the failure detector's estimate of the standard deviation of heartbeat intervals. Range: 0s to 3600s. Default: `"100ms"`. */
-      least_deviation?: string;
+      least_deviation?: string | Shorthand<Short, 0>;
       /** Lower bound on the failure detector's estimate of the standard deviation of heartbeat intervals. Range: 0s to 3600s. Default: `"100ms"`. */
-      min_deviation?: string;
+      min_deviation?: string | Shorthand<Short, 0>;
       /** Suspicion threshold of the phi accrual failure detector: a higher threshold causes fewer false positives but detects failures later. A cluster member is suspected when the probability that its heartbeat is merely late falls to 10^-phi. Range: 0.1 to 100. Default: `8.0`. */
       phi?: number;
       /** Sliding window size: the number of recent heartbeat intervals from which the detector estimates the interval distribution. Range: 2 to 10000. Default: `100`. */
@@ -3522,7 +3571,7 @@ export type Scenario = {
       /** Success threshold: the number of consecutive successful probes after which a suspected member counts as healthy again. Range: 1 to 1000. Default: `1`. */
       successes?: number;
       /** How long a cluster member waits for the response to a probe. The probe timeout must not exceed the probe interval. Range: 1ms to 3600s. Default: `"500ms"`. */
-      timeout?: string;
+      timeout?: string | Shorthand<Short, 0>;
     } | {
       /** SWIM gossip protocol: in each interval, a cluster member pings one peer; if the peer does not respond, the member asks other members to ping that peer. */
       by: "swim";
@@ -3533,14 +3582,14 @@ export type Scenario = {
       /** Makes each cluster member ping its peers round-robin, in a new random order each round. Without round-robin probing, each SWIM ping goes to a random peer. Default: `true`. */
       round_robin?: boolean;
       /** How long a cluster member waits for the response to a direct ping before it asks other members to ping the same peer. The ping timeout must be shorter than the probe interval. Range: 1ms to 3600s. Default: `"300ms"`. */
-      timeout?: string;
+      timeout?: string | Shorthand<Short, 0>;
     };
     /** Suspicion timeout: how long a cluster member stays suspected before it is declared failed. A suspected member counts as healthy again as soon as a message from it arrives. Range: 0s to 3600s. Default: `"0s"`. */
-    grace?: string;
+    grace?: string | Shorthand<Short, 0>;
     /** Alias of `replicas`. Default: `5`. */
     instances?: number;
     /** Interval between the heartbeats or probes that each cluster member sends. Range: 1ms to 3600s. Default: `"1s"`. */
-    interval?: string;
+    interval?: string | Shorthand<Short, 0>;
     /** A group of instances with failure detection and leader election. */
     kind: "cluster";
     /** The node's label in the architecture diagram. The label defaults to the node's name. */
@@ -3553,7 +3602,7 @@ export type Scenario = {
       y: number;
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$50"`. */
-    price?: string;
+    price?: string | Shorthand<Short, 0>;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
     /** Alias of `queue`. */
@@ -3563,12 +3612,12 @@ export type Scenario = {
       /** Load shedding with controlled delay (`CoDel`): the node rejects requests while their queueing delay stays above a target. Off if omitted. */
       codel?: {
         /** How long the queueing delay may stay above `target` before `CoDel` starts to reject requests. Range: 100us to 600s. Default: `"100ms"`. */
-        interval?: string;
+        interval?: string | Shorthand<Short, 0>;
         /** The queueing delay above which `CoDel` starts to shed load, if the delay persists for `interval`. Range: 10us to 60s. Default: `"5ms"`. */
-        target?: string;
+        target?: string | Shorthand<Short, 0>;
       } | null;
       /** The order in which waiting requests get a thread. Default: `"fifo"`. */
-      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares" | "weighted-fair-queueing";
+      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | Spellings<Short, "shares"> | Spellings<Short, "weighted-fair-queueing">;
     };
     /** Number of cluster members. Range: 2 to 100. Default: `5`. */
     replicas?: number;
@@ -3577,13 +3626,13 @@ export type Scenario = {
     /** Aligns the timers of cluster members that start together, so that they send heartbeats and probes at the same time. Without synchronization, each member's heartbeat timer starts at a random offset. Default: `false`. */
     together?: boolean;
     /** Service time of a request at the cluster's leader. Default: `"1ms"`. */
-    work?: string;
+    work?: string | Shorthand<Short, 0>;
     /** Alias of `concurrency`. Default: `64`. */
     workers?: number;
     /** A single availability zone, in place of `zones`. */
-    zone?: string;
+    zone?: string | Shorthand<Short, string[]>;
     /** The availability zones in which the instances run, each written `region/zone`. Instances are assigned to the zones round-robin. */
-    zones?: string[];
+    zones?: string[] | Shorthand<Short, string>;
   } | {
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. Range: 1 to 100000. Default: `64`. */
     concurrency?: number;
@@ -3598,7 +3647,7 @@ export type Scenario = {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
-      work?: string;
+      work?: string | Shorthand<Short, 0>;
     } | null;
     /** A service registry that lists instances for service discovery. */
     kind: "registry";
@@ -3612,7 +3661,7 @@ export type Scenario = {
       y: number;
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$100"`. */
-    price?: string;
+    price?: string | Shorthand<Short, 0>;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
     /** Alias of `queue`. */
@@ -3622,25 +3671,25 @@ export type Scenario = {
       /** Load shedding with controlled delay (`CoDel`): the node rejects requests while their queueing delay stays above a target. Off if omitted. */
       codel?: {
         /** How long the queueing delay may stay above `target` before `CoDel` starts to reject requests. Range: 100us to 600s. Default: `"100ms"`. */
-        interval?: string;
+        interval?: string | Shorthand<Short, 0>;
         /** The queueing delay above which `CoDel` starts to shed load, if the delay persists for `interval`. Range: 10us to 60s. Default: `"5ms"`. */
-        target?: string;
+        target?: string | Shorthand<Short, 0>;
       } | null;
       /** The order in which waiting requests get a thread. Default: `"fifo"`. */
-      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | "shares" | "weighted-fair-queueing";
+      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | Spellings<Short, "shares"> | Spellings<Short, "weighted-fair-queueing">;
     };
     /** Alias of `concurrency`. Default: `64`. */
     threads?: number;
     /** Time to live (TTL): how long a service instance stays in the registry after its last heartbeat. Range: 1ms to 86400s. Default: `"10s"`. */
-    ttl?: string;
+    ttl?: string | Shorthand<Short, 0>;
     /** Time that the service registry takes to process one request. Default: `"200us"`. */
-    work?: string;
+    work?: string | Shorthand<Short, 0>;
     /** Alias of `concurrency`. Default: `64`. */
     workers?: number;
     /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
     zone?: string;
     /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
-    zones?: string[];
+    zones?: string[] | Shorthand<Short, string>;
   } | {
     /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. It has no effect unless a call to this node has a connection pool (`connections`). */
     connections?: {
@@ -3651,12 +3700,12 @@ export type Scenario = {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
       most?: number;
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
-      work?: string;
+      work?: string | Shorthand<Short, 0>;
     } | null;
     /** Alias of `replicas`. Default: `1`. */
     instances?: number;
     /** A load balancer that forwards each request to one instance of its backend. */
-    kind: "load-balancer";
+    kind: Spellings<Short, "load-balancer">;
     /** The node's label in the architecture diagram. The label defaults to the node's name. */
     label?: string | null;
     /** Position of the node in the architecture diagram. By default, nodes are laid out automatically. */
@@ -3667,21 +3716,21 @@ export type Scenario = {
       y: number;
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$20"`. */
-    price?: string;
+    price?: string | Shorthand<Short, 0>;
     /** Number of load balancer replicas. Range: 1 to 200. Default: `1`. */
     replicas?: number;
     /** Weighted traffic splitting: the backend pools and their relative weights, such as `{"blue": 90, "green": 10}`. Each request goes to a randomly chosen backend pool, with a probability proportional to the pool's weight. If `to` is omitted, the load balancer forwards every request to the single backend listed in `calls`. */
     to?: Record<string, number>;
     /** A single availability zone, in place of `zones`. */
-    zone?: string;
+    zone?: string | Shorthand<Short, string[]>;
     /** The availability zones in which the instances run, each written `region/zone`. Instances are assigned to the zones round-robin. */
-    zones?: string[];
+    zones?: string[] | Shorthand<Short, string>;
   }>;
   /** SLOs (service level objectives) that the run must meet. */
-  objectives?: {
+  objectives?: ({
     /** The SLO to check, such as `availability >= 99.9%`, `p99 <= 250ms` or the id of a correctness check (verdict). */
     want: string;
-  }[];
+  } | Shorthand<Short, string>)[];
   /** The centre of each node in the diagram as `[x, y]` in whole pixels, keyed by node name; y grows downwards. A node without a position is drawn near its neighbours. Positions take precedence over `place` and never change a result. */
   positions?: Record<string, number[]>;
   /** A map from parameter path to the origin of each imported value: `measured`, `declared` or `assumed`. An entry for a path, such as `nodes.app`, also covers every value that the scenario sets under that path. A parameter that keeps its default value is always marked `assumed`. */
@@ -3697,7 +3746,7 @@ export type Scenario = {
     /** Whether the model reproduced the latency of its traces when it was imported. */
     fit?: "passed" | "failed" | null;
     /** The highest recorded request rate of all clients together. Defaults to the sum of the workloads' rates. Range: 0.001/s to 1000000000/s. */
-    rate?: string | null;
+    rate?: string | Shorthand<Short, number> | null;
     /** The number of replicas that served the recorded load, keyed by node name, where it is known. */
     replicas?: Record<string, number>;
   } | null;
@@ -3718,15 +3767,15 @@ export type Scenario = {
     /** Skew of key popularity, as a Zipf exponent: 0 gives a uniform distribution, and an exponent of 1 is typical of web traffic. If it keeps its default, the client's `mix.skew` applies. Range: 0 to 5. Default: `0.0`. */
     skew?: number;
     /** Cost in dollars of one stale read, such as a refund to a customer who was charged an outdated price. Range: $0 to $1000000. Default: `"$0"`. */
-    stale_cost?: string;
+    stale_cost?: string | Shorthand<Short, 0>;
     /** Relative weight of this request type in a client's traffic. Range: 0 to 1000000. Default: `1.0`. */
     weight?: number;
   }>;
   /** SLOs (service level objectives) that the run must meet. */
-  slos?: {
+  slos?: ({
     /** The SLO to check, such as `availability >= 99.9%`, `p99 <= 250ms` or the id of a correctness check (verdict). */
     want: string;
-  }[];
+  } | Shorthand<Short, string>)[];
   /** The explanation that the page shows with the lab. */
   story?: {
     /** The lab's introduction, which explains the pattern, the failure that the lab demonstrates and where to look. Default: `""`. */
@@ -3734,11 +3783,11 @@ export type Scenario = {
     /** Notable events that the lab marks on its timeline. */
     cues?: {
       /** Simulated time at which this event is marked on the timeline. Range: 0s to 86400s. */
-      at: string;
+      at: string | Shorthand<Short, 0>;
       /** Duration of the event that is marked on the timeline. Playback slows down during a short timeline event, so that the event stays on screen for a few seconds. Range: 0s to 86400s. */
-      duration?: string | null;
+      duration?: string | Shorthand<Short, 0> | null;
       /** Duration of the event that is marked on the timeline. Playback slows down during a short timeline event, so that the event stays on screen for a few seconds. Range: 0s to 86400s. */
-      lasts?: string | null;
+      lasts?: string | Shorthand<Short, 0> | null;
       /** The caption that the timeline shows for this event. */
       says?: string;
       /** The caption that the timeline shows for this event. */
@@ -3753,7 +3802,7 @@ export type Scenario = {
     /** Aspects of real systems that the lab does not model. */
     not_modelled?: string[];
     /** The simulated time that the timeline shows when the lab opens. By default, a lab opens with its timeline positioned half a second after the first marked event. Range: 0s to 86400s. */
-    opens_at?: string | null;
+    opens_at?: string | Shorthand<Short, 0> | null;
     /** The source material that the lab is based on. Default: `""`. */
     source?: string;
     /** A table that compares designs, showing statements from the lab's source material beside the simulator's measurements. */
@@ -3786,7 +3835,7 @@ export type Scenario = {
       /** The answer to the experiment's question, revealed after the user runs the experiment. Default: `""`. */
       answer?: string;
       /** The simulated time to which the timeline jumps when the user runs this experiment. If the experiment shows the evidence for a failed check, the timeline jumps to the time of that evidence instead of to `at`. Range: 0s to 86400s. */
-      at?: string | null;
+      at?: string | Shorthand<Short, 0> | null;
       /** The visualisation that the page opens when the user runs this experiment. By default, running an experiment keeps the current visualisation open. */
       figure?: string | null;
       /** The text of a suggested experiment, which tells the user what to change and what to observe. */
@@ -3818,9 +3867,9 @@ export type Scenario = {
   /** Version of the scenario format. Range: 1 to 1. */
   v: number;
   /** Warm-up period: requests made during this initial part of the run are excluded from the metrics. Range: 0s to 86400s. Default: `"0s"`. */
-  warm_up?: string;
+  warm_up?: string | Shorthand<Short, 0>;
   /** Alias of `warm_up`. Default: `"0s"`. */
-  warmup?: string;
+  warmup?: string | Shorthand<Short, 0>;
   /** The traffic that each client sends, keyed by client name. */
   workload: Record<string, {
     /** The arrival process: whether requests arrive at even intervals or at random (Poisson). Default: `"poisson"`. */
@@ -3834,9 +3883,9 @@ export type Scenario = {
       /** Number of distinct keys that this client's requests access. Range: 1 to 1000000. Default: `1000`. */
       keys?: number;
       /** Alias of `reads`. Default: `"80%"`. */
-      read_ratio?: string;
+      read_ratio?: string | Shorthand<Short, 0>;
       /** Percentage of requests that are reads rather than writes. Range: 0% to 100%. It has no effect beside `requests`, whose `weight` and `operation` decide the read ratio. It has no effect beside a `journey`. Default: `"80%"`. */
-      reads?: string;
+      reads?: string | Shorthand<Short, 0>;
       /** The request types that the client sends, each in proportion to its `weight`. If no request types are listed, the client sends generic reads and writes. */
       requests?: string[];
       /** Skew of key popularity, as a Zipf exponent: 0 gives a uniform distribution, and an exponent of 1 is typical of web traffic. Range: 0 to 5. Default: `0.0`. */
@@ -3845,26 +3894,26 @@ export type Scenario = {
     /** A load ramp: the request rate changes linearly to a new value over a period of time. */
     ramp?: {
       /** Time at which the request rate starts to ramp. Range: 0s to 86400s. Default: `"0s"`. */
-      at?: string;
+      at?: string | Shorthand<Short, 0>;
       /** Time that the ramp takes to reach its final request rate. Range: 1ms to 86400s. Default: `"10s"`. */
-      duration?: string;
+      duration?: string | Shorthand<Short, 0>;
       /** Time that the ramp takes to reach its final request rate. Range: 1ms to 86400s. Default: `"10s"`. */
-      over?: string;
+      over?: string | Shorthand<Short, 0>;
       /** Request rate at the end of the ramp and afterwards. Range: 0.001/s to 1000000/s. Default: `"300/s"`. */
-      to?: string;
+      to?: string | Shorthand<Short, number>;
     } | null;
     /** Request rate. Range: 0.001/s to 1000000/s. Default: `"100/s"`. */
-    rate?: string;
+    rate?: string | Shorthand<Short, number>;
     /** A traffic spike: a temporary change in the request rate. */
     spike?: {
       /** Time at which the traffic spike starts. Range: 0s to 86400s. Default: `"10s"`. */
-      at?: string;
+      at?: string | Shorthand<Short, 0>;
       /** Duration of the traffic spike. Range: 1ms to 86400s. Default: `"5s"`. */
-      duration?: string;
+      duration?: string | Shorthand<Short, 0>;
       /** Duration of the traffic spike. Range: 1ms to 86400s. Default: `"5s"`. */
-      lasts?: string;
+      lasts?: string | Shorthand<Short, 0>;
       /** Request rate during the traffic spike. Range: 0.001/s to 1000000/s. Default: `"500/s"`. */
-      rate?: string;
+      rate?: string | Shorthand<Short, number>;
     } | null;
     /** The node to which this client sends its requests. */
     to: string;
@@ -3882,9 +3931,9 @@ export type Scenario = {
       /** Number of distinct keys that this client's requests access. Range: 1 to 1000000. Default: `1000`. */
       keys?: number;
       /** Alias of `reads`. Default: `"80%"`. */
-      read_ratio?: string;
+      read_ratio?: string | Shorthand<Short, 0>;
       /** Percentage of requests that are reads rather than writes. Range: 0% to 100%. It has no effect beside `requests`, whose `weight` and `operation` decide the read ratio. It has no effect beside a `journey`. Default: `"80%"`. */
-      reads?: string;
+      reads?: string | Shorthand<Short, 0>;
       /** The request types that the client sends, each in proportion to its `weight`. If no request types are listed, the client sends generic reads and writes. */
       requests?: string[];
       /** Skew of key popularity, as a Zipf exponent: 0 gives a uniform distribution, and an exponent of 1 is typical of web traffic. Range: 0 to 5. Default: `0.0`. */
@@ -3893,9 +3942,9 @@ export type Scenario = {
     /** Number of requests that each user sends. Unlimited if omitted. Range: 1 to 1000000000. */
     requests?: number | null;
     /** Think time: the pause between a response and the user's next request. Default: `"100ms"`. */
-    think?: string;
+    think?: string | Shorthand<Short, 0>;
     /** Think time: the pause between a response and the user's next request. Default: `"100ms"`. */
-    think_time?: string;
+    think_time?: string | Shorthand<Short, 0>;
     /** The node to which this client sends its requests. */
     to: string;
     /** Read-your-writes tokens: each read carries a token that identifies the user's last acknowledged write. A projection (read model) delays a read until the projection has applied the write that the read's token identifies. Only projections honour read-your-writes tokens; all other nodes ignore them. It has no effect without a projection. Default: `false`. */
@@ -5328,10 +5377,10 @@ export type CanonicalScenario = {
   }>;
 };
 
-/** One step of a handler. */
-export type Step = {
+/** The fields of {@link Step} and {@link StepInput}. */
+export type StepFields<Short> = {
   /** Processing time, as a constant or a distribution. It occupies a thread. */
-  work: string;
+  work: string | Shorthand<Short, 0>;
 } | {
   /** Calls this node and waits for the response. The handler fails if the call fails. */
   call: string;
@@ -5349,33 +5398,33 @@ export type Step = {
   compare_and_set: string;
 } | {
   /** Fails the request at random: a map from HTTP status to probability. */
-  fail: Record<string, string>;
+  fail: Record<string, string | Shorthand<Short, 0>>;
 } | {
   /** A delay that holds the thread and uses no CPU, as a constant or a distribution. */
-  wait: string;
+  wait: string | Shorthand<Short, 0>;
 } | {
   /** Runs one of several lists of steps, chosen at random by weight. */
   branch: {
     /** The steps to run if the handler takes this branch. */
-    do: Step[];
+    do: StepFields<Short>[];
     /** Relative weight of this branch; the probability of taking the branch is its weight divided by the sum of all branch weights. Range: 0 to 1000000000000. Default: `1.0`. */
     weight?: number;
   }[];
 } | {
   /** Poison requests: this percentage of client requests crashes the replica. */
-  poison: string;
+  poison: string | Shorthand<Short, 0>;
 } | {
   /** Whether a response from the `else` steps counts as degraded (a fallback), which excludes it from goodput. Set `degraded` to false if the `else` steps return a complete response, for example by failing over to another region. Default: `true`. */
   degraded?: boolean;
   /** The fallback steps that run if a step in `try` fails. If `else` is empty, the handler ignores the failure and continues. */
-  else?: Step[];
+  else?: StepFields<Short>[];
   /** The steps to attempt first; if one of them fails, the `else` steps run. */
-  try: Step[];
+  try: StepFields<Short>[];
 } | {
   /** The cache in which this step looks up the request's key (cache-aside). */
   cached: string;
   /** The steps that access the underlying data, which run on a cache miss and on every write. After a cache miss, the value that the `load` steps return is stored in the cache. */
-  load: Step[];
+  load: StepFields<Short>[];
   /** How a read proceeds if its cache lookup fails. If storing or invalidating a cache entry fails, the handler always ignores the error. Default: `"load"`. */
   on_error?: "load" | "fail";
   /** How a write updates or invalidates the cached value. Default: `"invalidate"`. */
@@ -5388,10 +5437,10 @@ export type Step = {
   /** Number of fan-out calls that must respond before the handler continues. If `need` is omitted or exceeds `calls`, the handler waits for all responses. A request that continues without all fan-out responses counts as a fallback (degraded response). Range: 0 to 1000. */
   need?: number | null;
   /** How long a fan-out waits for all responses; after this time, the handler continues once it has `need` responses. By default, a fan-out ends as soon as the required number of responses (`need`) has arrived. Range: 10us to 3600s. */
-  within?: string | null;
+  within?: string | Shorthand<Short, 0> | null;
 } | {
   /** The steps to run while the lock is held. The handler releases the lock at the end of this critical section, even if a step fails. If the handler crashes or exceeds its deadline, the lock stays held until its lease expires. */
-  do: Step[];
+  do: StepFields<Short>[];
   /** The lock service from which this step acquires the lock for the request's key. */
   locked: string;
 } | {
@@ -5417,23 +5466,23 @@ export type Step = {
   /** Maximum number of loop iterations that run concurrently. Range: 1 to 10000. Default: `1`. */
   concurrency?: number;
   /** The steps to run in each iteration of the loop. */
-  do: Step[];
+  do: StepFields<Short>[];
   /** Number of times that the handler runs the steps in `do`. Range: 0 to 10000. */
   repeat: number;
 } | {
   /** Lists of steps that the handler runs concurrently, waiting for all of them to finish. */
-  parallel: Step[][];
+  parallel: StepFields<Short>[][];
 } | {
   /** Lists of steps that the handler starts in the background, without waiting for their results. */
-  async: Step[][];
+  async: StepFields<Short>[][];
 } | {
   /** Correlation between this step's duration and the durations of other steps in the same client request (Gaussian copula). All handler steps that set `correlation` tend to be slow for the same requests, even in different services. At a correlation of 100%, all correlated steps of a request take their durations from the same latency percentile. Range: 0% to 100%. */
-  correlation: string;
+  correlation: string | Shorthand<Short, 0>;
   /** Processing time of this handler step. */
-  work: string;
+  work: string | Shorthand<Short, 0>;
 } | {
   /** Correlation between this step's duration and the durations of other steps in the same client request (Gaussian copula). All handler steps that set `correlation` tend to be slow for the same requests, even in different services. At a correlation of 100%, all correlated steps of a request take their durations from the same latency percentile. Range: 0% to 100%. */
-  correlation: string;
+  correlation: string | Shorthand<Short, 0>;
   /** Time for which this step holds the thread without using the CPU. */
-  wait: string;
+  wait: string | Shorthand<Short, 0>;
 };

@@ -7,7 +7,7 @@
 //! ```
 //!
 //! `cli/tests/terminal/released_flags.rs` guards the command line; `tests/e2e/released/` has the elements, saved designs and
-//! TypeScript programs.
+//! TypeScript declarations and programs.
 
 mod blocks;
 mod engine;

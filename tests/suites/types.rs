@@ -1,12 +1,9 @@
 //! The types for TypeScript match the inputs and results of the interface for other pages.
 //!
 //! The part of `netsplit.d.ts` below the line that says so is made from the core; after an intended change of the core,
-//! `UPDATE_TYPES=1 cargo test --package netsplit-tests types` writes it anew.
+//! `UPDATE_TYPES=1 cargo test --package netsplit-tests types` writes it anew. `tests/e2e/types/` compares it with each release.
 
-use std::collections::BTreeMap;
-
-use netsplit_core::params::Field;
-use netsplit_core::scenario::{self, Step};
+use netsplit_core::scenario;
 use netsplit_tests::typescript::{alias, interfaces};
 use serde_json::{Map, Value, json};
 
@@ -25,7 +22,7 @@ const SOURCES: [&str; 5] = [
 const CANONICAL: &str = "The keys of a scenario with the values that `parse` returns: options have their canonical spelling.";
 
 /// Calls `visit` with every object in a schema.
-fn each_object(schema: &mut Value, visit: fn(&mut Map<String, Value>)) {
+fn each_object(schema: &mut Value, visit: &mut dyn FnMut(&mut Map<String, Value>)) {
     match schema {
         Value::Object(map) => {
             visit(map);
@@ -36,24 +33,45 @@ fn each_object(schema: &mut Value, visit: fn(&mut Map<String, Value>)) {
     }
 }
 
-/// Gives a count that may be a percentage the type `any`: one release reads it as a number, and the next writes it as text.
-fn with_untyped_percentages(mut schema: Value) -> Value {
-    each_object(&mut schema, |own| {
-        let types = own.get("anyOf").and_then(Value::as_array);
+/// Gives steps the type `step`. A count that may be a percentage gets `any`: one release reads a number, and the next writes text.
+fn with_overrides(mut schema: Value, step: &str) -> Value {
+    each_object(&mut schema, &mut |part| {
+        let types = part.get("anyOf").and_then(Value::as_array);
         if types.is_some_and(|all| {
-            all[0]["type"] == "integer" && all.iter().any(|one| one["pattern"] == "%$")
+            all[0]["type"] == "integer" && all.iter().any(|form| form["pattern"] == "%$")
         }) {
-            own.remove("anyOf");
-            own.insert("type".to_owned(), "any".into());
+            part.insert("tsType".to_owned(), "any".into());
+        } else if part.get("$ref").is_some_and(|to| to == "#/$defs/step") {
+            part.insert("tsType".to_owned(), step.into());
+        }
+    });
+    schema
+}
+
+/// Marks the options in which the parser ignores case and separators. The help text tells equal words of different keys apart.
+fn with_loose_spellings(mut schema: Value) -> Value {
+    let mut loose = Vec::new();
+    each_object(&mut scenario::annotated_schema(), &mut |part| {
+        if let (Some(_), Some(Value::Array(words))) = (part.get("const"), part.get("spellings")) {
+            let help = part.get("description");
+            loose.extend(words.iter().map(|word| (word.clone(), help.cloned())));
+        }
+    });
+    each_object(&mut schema, &mut |part| {
+        if let Some(word) = part.get("const")
+            && loose.contains(&(word.clone(), part.get("description").cloned()))
+        {
+            let kind = format!("Spellings<Short, {word}>");
+            part.insert("tsType".to_owned(), kind.into());
         }
     });
     schema
 }
 
 fn without_help(mut schema: Value) -> Value {
-    each_object(&mut schema, |own| {
-        if own.get("description").is_some_and(Value::is_string) {
-            own.retain(|keyword, _| keyword != "description" && keyword != "default");
+    each_object(&mut schema, &mut |part| {
+        if part.get("description").is_some_and(Value::is_string) {
+            part.retain(|keyword, _| keyword != "description" && keyword != "default");
         }
     });
     schema
@@ -61,16 +79,23 @@ fn without_help(mut schema: Value) -> Value {
 
 #[test]
 fn the_types_are_those_of_the_core() {
-    let about = "A scenario: a system with its workload, faults and SLOs.";
-    let canonical = without_help(with_untyped_percentages(scenario::annotated_schema()));
+    let input = with_overrides(
+        with_loose_spellings(scenario::schema()),
+        "StepFields<Short>",
+    );
+    let canonical = without_help(with_overrides(scenario::annotated_schema(), "Step"));
     let made = interfaces(&SOURCES, &["Summary", "Issue"])
         + &alias(
-            "Scenario",
-            about,
-            &with_untyped_percentages(scenario::schema()),
+            "ScenarioFields<Short>",
+            "The fields of {@link Scenario} and {@link ScenarioInput}.",
+            &input,
         )
         + &alias("CanonicalScenario", CANONICAL, &canonical)
-        + &alias("Step", "One step of a handler.", &Step::schema());
+        + &alias(
+            "StepFields<Short>",
+            "The fields of {@link Step} and {@link StepInput}.",
+            &input["$defs"]["step"],
+        );
     let text = std::fs::read_to_string(FILE).expect("the types are there");
     let (own, frozen) = text
         .split_once(LINE)
@@ -118,54 +143,4 @@ fn a_list_of_alternatives_is_parenthesized() {
         list(object("a")),
         "\nexport type List = {\n  a?: 1 | 2;\n}[];\n"
     );
-}
-
-#[test]
-fn every_released_name_is_declared() {
-    let text = std::fs::read_to_string(FILE).expect("netsplit.d.ts is readable");
-    let declared = exports(&text);
-    let released = include_str!("released_types.txt").lines();
-    let mut missing = Vec::new();
-    for line in released.filter(|line| !line.starts_with('#')) {
-        let (name, members) = line.split_once(' ').unwrap_or((line, ""));
-        let Some(found) = declared.get(name) else {
-            missing.push(name.to_owned());
-            continue;
-        };
-        let lost = members
-            .split_whitespace()
-            .filter(|one| !found.contains(one));
-        missing.extend(lost.map(|member| format!("{name}.{member}")));
-    }
-    assert!(missing.is_empty(), "netsplit.d.ts lacks {missing:?}");
-}
-
-/// The exports of a declaration file with their direct members. An alias has the members of its target.
-fn exports(text: &str) -> BTreeMap<&str, Vec<&str>> {
-    let mut exports: BTreeMap<_, Vec<_>> = BTreeMap::new();
-    let mut aliases = Vec::new();
-    let mut current = "";
-    for line in text.lines() {
-        if let Some(declaration) = line.strip_prefix("export ") {
-            let (_keyword, rest) = declaration.split_once(' ').expect("an export has a name");
-            current = identifier(rest);
-            exports.entry(current).or_default();
-            if let Some((_, target)) = rest.split_once(" = ") {
-                aliases.push((current, identifier(target)));
-            }
-        } else if let Some(member) = line.strip_prefix("  | \"").or(line.strip_prefix("  ")) {
-            exports.entry(current).or_default().push(identifier(member));
-        }
-    }
-    for (name, target) in aliases.into_iter().filter(|(_, target)| !target.is_empty()) {
-        let members = exports.get(target).cloned().unwrap_or_default();
-        exports.insert(name, members);
-    }
-    exports
-}
-
-/// The identifier that a text starts with; empty if there is none.
-fn identifier(text: &str) -> &str {
-    let mut words = text.split(|letter: char| !letter.is_alphanumeric() && letter != '_');
-    words.next().unwrap_or_default()
 }

@@ -24,7 +24,7 @@ pub(crate) fn lint() -> Outcome {
     step(eslint.args(scripts()?), "Fix what is reported above.")
 }
 
-/// Runs `tsc` on the published types and on every script that is neither exempt nor a test.
+/// Runs `tsc` on the published types and on every script that is neither exempt nor a test, and compares the types with each release.
 pub(crate) fn type_check() -> Outcome {
     let mut sources = scripts()?;
     sources.retain(|file| !file.starts_with("tests/"));
@@ -40,6 +40,10 @@ pub(crate) fn type_check() -> Outcome {
             "node",
         ],
         &for_node,
+    )?;
+    step(
+        &mut command("node", ["tests/e2e/types/check.mjs"]),
+        "Keep the TypeScript types compatible with every release.",
     )
 }
 

@@ -4,6 +4,8 @@ import assert from "node:assert/strict";
 import { readFileSync, readdirSync } from "node:fs";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
+import { deflateRawSync } from "node:zlib";
+import ts from "typescript";
 import { host } from "../harness.mjs";
 import { execute, project } from "../npm-package.mjs";
 import { small } from "../page.mjs";
@@ -87,8 +89,17 @@ export const tests = {
 
   "a TypeScript consumer, and the program of each release, type-check": async () => {
     const released = readdirSync(path.join(ROOT, "tests/e2e/released")).map((name) => [`${name}.ts`, read(`tests/e2e/released/${name}/program.ts`)]);
-    const files = { "consumer.ts": CONSUMER, ...Object.fromEntries(released) };
+    const files = { "consumer.ts": CONSUMER, "current.ts": read("tests/e2e/types/program.ts"), ...Object.fromEntries(released) };
     assert.equal(await execute(await project(files), process.execPath, TSC, "--noEmit", "--strict", "--module", "nodenext", ...Object.keys(files)), "");
+  },
+
+  "the shorthands that the types accept run, and parse expands them": async () => {
+    const { outputText } = ts.transpileModule(read("tests/e2e/types/program.ts"), { compilerOptions: { target: "es2022" } });
+    const scenario = small();
+    scenario.workload.users.rate = 400;
+    const link = `#s1=${deflateRawSync(JSON.stringify(scenario)).toString("base64url")}`;
+    const source = `${outputText}\nconsole.log(parse("${link}").scenario.workload.users.rate);`;
+    assert.equal(await inNode(source), "400/s\n");
   },
 
   "a browser runs a lab, and the element loads from the given site only": async (world) => {

@@ -8,6 +8,8 @@ use super::{comment, list};
 
 /// A schema as a type with this name.
 ///
+/// The keyword `tsType` overrides the type of a subschema. A type with shorthands needs the parameter `Short`, which switches them on.
+///
 /// # Panics
 /// If the schema uses a keyword in a way that is not supported here.
 pub fn alias(name: &str, help: &str, schema: &Value) -> String {
@@ -22,8 +24,8 @@ fn written(schema: &Value, level: usize) -> String {
     let Value::Object(schema) = schema else {
         return "unknown".to_owned();
     };
-    if let Some(Value::String(place)) = schema.get("$ref") {
-        return named(place);
+    if let Some(Value::String(kind)) = schema.get("tsType") {
+        return kind.clone();
     }
     if let Some(value) = schema.get("const") {
         return value.to_string();
@@ -36,13 +38,35 @@ fn written(schema: &Value, level: usize) -> String {
             return union(alternatives.iter().map(|one| written(one, level)));
         }
     }
-    // Further types are shorthands for text files. Leaving them out keeps the released types readable without narrowing.
-    let main = schema.get("type").map(|all| all.get(0).unwrap_or(all));
-    match main.and_then(Value::as_str) {
+    let kind = schema.get("type").unwrap_or(&Value::Null);
+    match kind.as_array().map(Vec::as_slice) {
+        Some([long, short]) => format!(
+            "{} | Shorthand<Short, {}>",
+            of_type(long, schema, level),
+            shorthand(short, schema, level)
+        ),
+        _ => of_type(kind, schema, level),
+    }
+}
+
+/// The type of a shorthand, as literals if the schema allows only a few values.
+fn shorthand(kind: &Value, schema: &Map<String, Value>, level: usize) -> String {
+    let pattern = schema.get("pattern").and_then(Value::as_str);
+    if let Some(words) = pattern.and_then(|text| text.strip_prefix("^(")?.strip_suffix(")$")) {
+        union(words.split('|').map(|word| format!("\"{word}\"")))
+    } else if schema.get("maximum").is_some_and(|maximum| maximum == 0) {
+        "0".to_owned()
+    } else {
+        of_type(kind, schema, level)
+    }
+}
+
+fn of_type(kind: &Value, schema: &Map<String, Value>, level: usize) -> String {
+    match kind.as_str() {
         Some("string") => "string".to_owned(),
         Some("integer" | "number") => "number".to_owned(),
         Some("boolean") => "boolean".to_owned(),
-        Some(word @ ("null" | "any")) => word.to_owned(),
+        Some("null") => "null".to_owned(),
         Some("array") => list(&written(
             schema.get("items").unwrap_or(&Value::Bool(true)),
             level,
@@ -51,13 +75,6 @@ fn written(schema: &Value, level: usize) -> String {
         None if schema.keys().all(|keyword| keyword == "description") => "unknown".to_owned(),
         other => panic!("a schema of type {other:?} is not known here"),
     }
-}
-
-/// The type that stands for a definition: `#/$defs/step` is `Step`.
-fn named(place: &str) -> String {
-    let name = place.rsplit('/').next().unwrap_or_default();
-    let (first, rest) = name.split_at(name.len().min(1));
-    first.to_uppercase() + rest
 }
 
 fn union(alternatives: impl Iterator<Item = String>) -> String {
