@@ -60,8 +60,8 @@ fn share_digits(value: f64) -> usize {
         missing if missing < 0.001 => 3,
         missing if missing < 0.1 => 2,
         // A share that is not zero must not read as zero.
-        _ if value > 0.0 && value < 0.000_05 => 4,
-        _ if value > 0.0 && value < 0.0005 => 2,
+        _ if value != 0.0 && value.abs() < 0.000_05 => 4,
+        _ if value != 0.0 && value.abs() < 0.0005 => 2,
         _ => 1,
     }
 }
