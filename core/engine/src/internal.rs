@@ -1,8 +1,10 @@
 //! Items that only other Netsplit crates need. They are no API, and any release may change them.
 
 pub use crate::plan::assumptions::Assumptions;
-pub use crate::plan::options::{PlanOptions, RouteOptions};
+pub use crate::plan::options::{PlanOptions, RouteOptions, settings_at};
+pub use crate::recording::failures::{FailureSource, TracedFailure, traced_failures};
 pub use crate::recording::latency_set::LatencySet;
 pub use crate::recording::saga_writes::transaction_index;
 pub use crate::recording::totals::{BeforeFaults, RequestTotals, Second, TypeTotals, second_of};
 pub use crate::recording::unfinished::stored_commits;
+pub use crate::simulation::lineage::{Activity, Lineage, Trigger};

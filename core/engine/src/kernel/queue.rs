@@ -151,6 +151,18 @@ impl<E: Copy> Queue<E> {
         self.soon.last().map(|key| key.at())
     }
 
+    /// The next event, with its position in the order of scheduling.
+    pub(crate) fn peek(&self) -> Option<(u64, E)> {
+        let key = self.soon.last()?;
+        let sequence = (key.0 as u64 >> PLACE_BITS) & ((1 << SCHEDULED_BITS) - 1);
+        Some((sequence, self.events[key.place() as usize]))
+    }
+
+    /// The number of positions that have been assigned.
+    pub(crate) fn scheduled(&self) -> u64 {
+        self.scheduled
+    }
+
     /// Takes the next event.
     #[inline]
     pub fn pop(&mut self) -> Option<(Instant, E)> {

@@ -5,7 +5,9 @@
 use std::sync::Arc;
 
 use super::assumptions::Assumptions;
-use super::{LifecycleSettings, Notice, Settings};
+use netsplit_base::time::Instant;
+
+use super::{Change, LifecycleSettings, Notice, Plan, Settings};
 
 /// The settings of a plan that have no field in its released types.
 #[derive(Clone, Debug, Default)]
@@ -84,4 +86,14 @@ impl PlanOptions {
             ..assumptions
         };
     }
+}
+
+/// The settings in effect at an instant.
+pub fn settings_at(plan: &Plan, at: Instant) -> &Settings {
+    let mut before = plan.changes.iter().rev().filter(|(when, _)| *when <= at);
+    let latest = before.find_map(|(_, change)| match change {
+        Change::Settings(_, index) => Some(*index),
+        Change::Begin(_) | Change::End(_) => None,
+    });
+    &plan.settings[latest.unwrap_or(0) as usize]
 }

@@ -7,6 +7,7 @@ mod breaker_calls;
 mod cpu;
 mod digest;
 mod entry;
+pub(crate) mod failures;
 pub(crate) mod latency_set;
 mod memory;
 mod messages;

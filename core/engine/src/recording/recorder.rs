@@ -24,7 +24,7 @@ const MAX_PREALLOCATION: u64 = 32_000_000;
 #[derive(Clone, Debug)]
 pub struct Recorder {
     pub(super) recording: Recording,
-    level: Level,
+    pub(super) level: Level,
     /// Number of trace entries dropped.
     untraced: u64,
     /// Number of requests sent.

@@ -113,6 +113,11 @@ impl Recorder {
         }
     }
 
+    /// The number of steps and observations so far.
+    pub(crate) fn records(&self) -> usize {
+        self.recording.steps.len() + self.recording.observations.len()
+    }
+
     #[cold]
     fn note_step(&mut self, step: Step) {
         self.recording.steps.push(step);

@@ -13,6 +13,8 @@ pub struct Unfinished {
     pub(crate) saga_writes: Vec<super::SagaWrite>,
     /// See [`Recording::annotations`](super::Recording::annotations).
     pub(crate) annotations: Vec<(Instant, super::Annotation)>,
+    /// See [`traced_failures`](super::failures::traced_failures).
+    pub(crate) failures: Vec<super::failures::TracedFailure>,
     /// See [`Recording::seed`](super::Recording::seed).
     pub(crate) seed: Option<Seed>,
     /// Pairs of a client request and a node that has work for it.

@@ -194,6 +194,7 @@ impl Simulation {
             .recorder
             .close(end, self.events, in_flight, self.truncated);
         unfinished.annotations = recording.unfinished.annotations;
+        unfinished.failures = recording.unfinished.failures;
         unfinished.totals = recording.unfinished.totals;
         Recording {
             unfinished,
@@ -316,7 +317,7 @@ impl Simulation {
 
     /// The process that handles an event, if any.
     #[inline]
-    fn process_of(&self, event: &Event) -> Option<u32> {
+    pub(super) fn process_of(&self, event: &Event) -> Option<u32> {
         match event {
             Event::Deliver(packet)
                 if self.is_tcp_check(packet) || self.is_tcp_handshake(packet) =>

@@ -35,6 +35,7 @@ mod drive;
 mod event;
 mod event_loop;
 mod faults;
+pub(crate) mod lineage;
 mod outages;
 mod replicas;
 mod run;

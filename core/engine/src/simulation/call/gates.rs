@@ -11,6 +11,7 @@ use crate::gate::{Admission, Assignment, BREAKER, Caller, Connection, GATES, Gat
 use crate::packet::CallId;
 use crate::plan::Load;
 use crate::recording::Asked;
+use crate::recording::failures::FailureSource;
 use crate::simulation::event::Event;
 use crate::simulation::run::Simulation;
 use crate::simulation::state::call::{Call, Tickets};
@@ -393,6 +394,10 @@ impl Simulation {
         call.attempt += 1;
         let (route, original) = (call.route, call.is_original());
         let (request, attempt) = (call.request(), call.attempt);
+        if call.context.traced {
+            self.recorder
+                .failed(self.now, request, FailureSource::Policy(route), outcome);
+        }
         self.note_over(id, request, attempt, outcome);
         self.recorder.refused(self.now, route, original);
         self.recorder.attempt_ended(self.now, route, outcome);

@@ -17,6 +17,7 @@ use crate::kernel::{
 use crate::letters::{Letter, Letters};
 use crate::packet::{Body, Packet};
 use crate::plan::{Plan, Settings, Shape};
+use crate::recording::failures::FailureSource;
 use crate::recording::{MessageNote, Recorder};
 use crate::simulation::event::Event;
 use crate::vocabulary::MessageKind;
@@ -120,12 +121,25 @@ impl<'a> Output<'a> {
     fn note_sent(&mut self, packet: &Packet, arrives: Instant) {
         if packet.traced {
             self.recorder.sent(self.now, packet.note(), arrives);
+            self.note_failure(packet);
         }
     }
 
     fn note_lost(&mut self, packet: &Packet) {
         if packet.traced {
             self.recorder.lost(self.now, packet.note());
+            self.note_failure(packet);
+        }
+    }
+
+    #[inline(always)]
+    fn note_failure(&mut self, packet: &Packet) {
+        if packet.kind == MessageKind::Failure
+            && let Body::Response { outcome, .. } = packet.body
+        {
+            let source = FailureSource::Response(packet.link);
+            self.recorder
+                .failed(self.now, packet.request, source, outcome);
         }
     }
 

@@ -1,0 +1,55 @@
+//! The outcomes of failed attempts, which trace entries do not carry. They are not part of the digest.
+
+use netsplit_base::time::Instant;
+
+use super::{Level, Outcome, Recorder, Recording};
+
+/// The origin of a failure.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum FailureSource {
+    /// A callee sent an error response on this link.
+    Response(u32),
+    /// A call policy on this route rejected an attempt.
+    Policy(u16),
+}
+
+/// A failed attempt of a traced request.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct TracedFailure {
+    /// The time of the response or rejection.
+    pub at: Instant,
+    /// The id of the client request.
+    pub request: u32,
+    /// Its origin.
+    pub source: FailureSource,
+    /// Its outcome.
+    pub outcome: Outcome,
+}
+
+impl Recorder {
+    #[cold]
+    pub(crate) fn failed(
+        &mut self,
+        at: Instant,
+        request: u32,
+        source: FailureSource,
+        outcome: Outcome,
+    ) {
+        if self.level == Level::Full {
+            let failure = TracedFailure {
+                at,
+                request,
+                source,
+                outcome,
+            };
+            self.recording.unfinished.failures.push(failure);
+        }
+    }
+}
+
+/// The traced failures from `from` up to and including `to`, in time order.
+pub fn traced_failures(recording: &Recording, from: Instant, to: Instant) -> &[TracedFailure] {
+    let all = &recording.unfinished.failures;
+    let later = &all[all.partition_point(|failure| failure.at < from)..];
+    &later[..later.partition_point(|failure| failure.at <= to)]
+}
