@@ -18,6 +18,13 @@ pub use crate::scenario::needs::inactive_parameters;
 pub use crate::scenario::question::question;
 pub use crate::scenario::reserved::{RESERVED_NAMES, is_reserved};
 
+/// The measured causes of harms.
+pub mod cause {
+    pub use crate::cause::{Cause, Delay, Mechanism, Part, Place, Vacancy, Witness};
+    pub use crate::evaluation::harms::Harm;
+    pub use crate::stores::leadership::vacancies::{VacantPeriod, vacancies};
+}
+
 /// Detects growing backlogs.
 pub mod backlog {
     pub use crate::evaluation::backlog::{Backlog, CHARTS, async_routes, growing, overflowing};

@@ -10,6 +10,7 @@
 //! | `assumptions` | the guesses that a result depends on |
 //! | [`planner`] | validates a scenario and compiles it to a plan |
 //! | [`node_kinds`], [`stores`], [`policies`] | one folder for each node kind, replication mode and call policy |
+//! | `cause` | the typed cause of a harm |
 //! | `censoring` | durations that the end of a run cuts off |
 //! | [`scenario`] | the JSON document and its typed form, which includes the `params` of those folders |
 
@@ -21,6 +22,7 @@ mod deprecated;
 
 #[doc(hidden)]
 pub mod assumptions;
+mod cause;
 mod censoring;
 mod challenge;
 mod editing;

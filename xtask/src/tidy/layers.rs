@@ -5,7 +5,7 @@ use super::{Finding, Source};
 
 /// The layers, from the bottom up.
 const LAYERS: [&[&str]; 7] = [
-    &["scenario", "censoring"],
+    &["scenario", "censoring", "cause"],
     &["node_kinds", "stores", "policies"],
     &["planner"],
     &["assumptions"],

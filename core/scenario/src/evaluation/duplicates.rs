@@ -8,9 +8,26 @@ use netsplit_base::topology::NodeShape;
 use netsplit_engine::observer::Facts;
 use netsplit_engine::vocabulary::{DecreeChange, Observed, written_by};
 
+use crate::cause::{Mechanism, Part};
 use crate::stores::leadership::final_log;
 
 pub(super) fn count(facts: &Facts<'_>) -> u32 {
+    by_request(facts).values().sum()
+}
+
+pub(super) fn parts(facts: &Facts<'_>) -> Vec<Part> {
+    let mut parts = Vec::new();
+    for ((node, request), count) in by_request(facts) {
+        let cause = Mechanism::Unknown.at(facts.plan.shape.topology.nodes[usize::from(node)].first);
+        let operation = facts.recording.operations.get(request as usize);
+        let at = operation.map_or(facts.recording.end, |operation| operation.arrived);
+        parts.extend(std::iter::repeat_n(cause.hits(request, at), count as usize));
+    }
+    parts
+}
+
+/// The number of duplicates by node and request.
+fn by_request(facts: &Facts<'_>) -> SortedMap<(u16, u32), u32> {
     let shape = &facts.plan.shape;
     let mut duplicates: SortedMap<_, u32> = SortedMap::new();
     for seen in &facts.recording.observations {
@@ -32,7 +49,7 @@ pub(super) fn count(facts: &Facts<'_>) -> u32 {
         let min = if versions.is_complete { 0 } else { *count };
         *count = applied.saturating_sub(write.intended).max(min);
     }
-    duplicates.values().sum()
+    duplicates
 }
 
 /// The versions that a replicated store has created.

@@ -1,16 +1,19 @@
 //! Lost acknowledged writes. Each pattern that can lose writes supplies its own detector.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::sort;
 use netsplit_base::summary::{Better, Evidence};
 use netsplit_base::topology::NodeShape;
 use netsplit_base::unit::Unit;
+use netsplit_engine::kernel::Effect;
 use netsplit_engine::observer::{
     Derived, Facts, Judgement, Loss, MetricDefinition, Observer, Shown, VerdictDefinition, no_note,
 };
 use netsplit_engine::plan::Plan;
-use netsplit_engine::vocabulary::{Observed, Outcome, TransactionChange, written_by};
+use netsplit_engine::vocabulary::{NO_REQUEST, Observed, Outcome, TransactionChange, written_by};
+use netsplit_machines::replication::quorum::QuorumSettings;
 
+use crate::cause::{Mechanism, Part};
 use crate::censoring::is_worst_case;
 use crate::node_kinds::unconfirmed_flushes;
 use crate::stores::{is_acknowledged_write, stranded_writes};
@@ -177,4 +180,77 @@ fn check(facts: &Facts<'_>) -> Judgement {
         says,
     };
     Judgement::failed(all, evidence)
+}
+
+/// The lost writes, each at the first process of its node. A kind of node has one detector, which finds one mechanism.
+pub(super) fn parts(facts: &Facts<'_>) -> Vec<Part> {
+    let (plan, shape) = (facts.plan, &facts.plan.shape);
+    let part = |loss: &Loss| {
+        let node = usize::from(shape.processes[loss.process as usize].node);
+        let first = shape.topology.nodes[node].first;
+        let mechanism = if plan.settings[0].nodes[node]
+            .machine_as::<QuorumSettings>()
+            .is_some()
+        {
+            inversion(facts, node)
+        } else if shape.traits[node].is_cache || shape.topology.nodes[node].members() == 1 {
+            Mechanism::Unflushed
+        } else if plan.led_stores().any(|(store, _)| store.first == first) {
+            Mechanism::UnreplicatedTail
+        } else if facts.get::<Discarded>().0.contains(&loss.value) {
+            Mechanism::Overwritten
+        } else {
+            Mechanism::Unknown
+        };
+        mechanism
+            .at(first)
+            .hits(loss.request().unwrap_or(NO_REQUEST), loss.at)
+    };
+    let mut parts: Vec<_> = facts.get::<All>().0.iter().map(part).collect();
+    if is_worst_case(facts) {
+        let at_risk = Mechanism::Unknown
+            .at(0)
+            .hits(NO_REQUEST, facts.recording.end);
+        parts.extend(std::iter::repeat_n(at_risk, stranded(facts)));
+    }
+    parts
+}
+
+/// The mechanism by which a later write to a store gets the older timestamp. Without clock skew, a delayed retry can do that too.
+pub(super) fn inversion(facts: &Facts<'_>, store: usize) -> Mechanism {
+    let processes = facts.plan.shape.topology.nodes[store].processes();
+    let mut clocks = facts.plan.faults.iter().filter(|fault| {
+        matches!(fault.effect, Some(Effect::Clock { .. }))
+            && fault.does_something()
+            && fault.from < facts.recording.end
+    });
+    if clocks.any(|fault| {
+        fault
+            .processes
+            .iter()
+            .any(|process| processes.contains(process))
+    }) {
+        Mechanism::OlderTimestamp
+    } else {
+        Mechanism::Overwritten
+    }
+}
+
+/// The values that conflict resolution has discarded at any replica.
+struct Discarded(SortedSet<u32>);
+
+impl Derived for Discarded {
+    fn of(facts: &Facts<'_>) -> Self {
+        let all = facts.recording.observations.iter();
+        let values = all.filter_map(|seen| match seen.what {
+            Observed::Replaced { value, .. }
+            | Observed::Merged {
+                value,
+                counts: false,
+                ..
+            } => Some(value),
+            _ => None,
+        });
+        Self(values.collect())
+    }
 }

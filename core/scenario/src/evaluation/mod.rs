@@ -9,6 +9,7 @@ mod deployments;
 mod duplicates;
 mod effects;
 mod forgery;
+pub(crate) mod harms;
 mod health;
 pub(crate) mod incident;
 mod losses;

@@ -119,3 +119,11 @@ pub(crate) fn lifecycle(
     }
     settings
 }
+
+/// The functions that split the metrics of node kinds into parts.
+pub(crate) mod parts {
+    pub(crate) use super::broker::observer::{lost_events, peak_backlog};
+    pub(crate) use super::database::observer::{aborts, anomalies};
+    pub(crate) use super::saga::observer::{compensations, slow_saga};
+    pub(crate) use super::two_phase::observer::{commit_aborts, longest_doubt};
+}

@@ -1,6 +1,7 @@
 //! The categories of a latency breakdown, and their labels.
 
 use netsplit_engine::plan::Shape;
+pub use netsplit_scenario::internal::cause::Place;
 use serde::{Deserialize, Serialize};
 
 /// A category in the latency breakdown of a request.
@@ -26,15 +27,6 @@ pub enum Spent {
     Standstill,
     /// The sum of the categories that are too small to list.
     Rest,
-}
-
-/// The process or call to which a part of the latency is attributed.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum Place {
-    /// A process, identified by its index.
-    Process(u32),
-    /// A call, identified by the index of its route (caller-to-callee edge).
-    Call(u16),
 }
 
 /// The label for the latency components that are too small to list individually.
@@ -72,52 +64,6 @@ impl Spent {
             Self::InVain => format!("wasted attempts at {place}"),
             Self::Standstill => format!("downtime or pauses of {place}"),
             Self::Rest => REST.to_owned(),
-        }
-    }
-}
-
-impl Place {
-    /// Display text for the resources that a request waits for at this process or call during [`Spent::Inside`], such as `a lock`.
-    pub fn awaits(self, shape: &Shape) -> &'static str {
-        let node = match self {
-            Self::Process(process) => shape.processes[process as usize].node,
-            Self::Call(route) => shape.routes[route as usize].from,
-        } as usize;
-        if shape.traits[node].grants_locks {
-            "a lock"
-        } else if shape.topology.nodes[node].kind == "orchestrator" {
-            "the participants and the log"
-        } else {
-            "disks, replicas or locks"
-        }
-    }
-
-    /// Maps a process to the first process of its node, so that times can be grouped by node.
-    #[must_use]
-    pub fn of_node(self, shape: &Shape) -> Self {
-        match self {
-            Self::Process(process) => {
-                let node = shape.processes[process as usize].node;
-                Self::Process(shape.topology.nodes[node as usize].first)
-            }
-            Self::Call(_) => self,
-        }
-    }
-
-    /// The name of the node or the call.
-    pub fn name(self, shape: &Shape) -> String {
-        let topology = &shape.topology;
-        match self {
-            Self::Process(process) => {
-                let node = shape.processes[process as usize].node;
-                topology.nodes[node as usize].label.clone()
-            }
-            Self::Call(route) => {
-                let route = &topology.routes[route as usize];
-                let [from, to] =
-                    [route.from, route.to].map(|node| &topology.nodes[node as usize].label);
-                format!("{from} to {to}")
-            }
         }
     }
 }

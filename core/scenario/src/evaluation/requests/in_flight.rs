@@ -58,7 +58,7 @@ impl Derived for Grace {
 }
 
 impl Grace {
-    pub(super) fn covers(&self, age: Span) -> bool {
+    pub(in crate::evaluation) fn covers(&self, age: Span) -> bool {
         age < self.pending
     }
 }

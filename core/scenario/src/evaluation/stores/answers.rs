@@ -12,9 +12,10 @@ use netsplit_engine::vocabulary::{Observed, RequestKind, TransactionChange, Verb
 
 use super::history;
 use super::staleness::{Read, dated_reads, is_read, share};
+use crate::cause::{Mechanism, Part, out_of};
 
-/// Every successful read of a client, with the type of the request.
-pub(super) struct Answers(Vec<(Read, RequestKind)>);
+/// Every successful read of a client, with the id of the request.
+pub(super) struct Answers(Vec<(Read, u32)>);
 
 /// A client, a request type, and true for writes.
 type Source = (u16, RequestKind, bool);
@@ -153,14 +154,19 @@ impl Derived for Answers {
             (loader != read.request && load.kind == Verb::Read).then_some(fresh_until)
         };
         let reads = calls.iter().filter(|call| is_read(call));
-        let kinds = reads.map(|read| kind_of(recording, read.request));
-        Self(dated_reads(&calls, loaded).into_iter().zip(kinds).collect())
+        let requests = reads.map(|read| read.request);
+        Self(
+            dated_reads(&calls, loaded)
+                .into_iter()
+                .zip(requests)
+                .collect(),
+        )
     }
 }
 
 impl Answers {
     /// The reads that started in the measured window.
-    fn measured(&self, facts: &Facts<'_>) -> impl Iterator<Item = &(Read, RequestKind)> {
+    fn measured(&self, facts: &Facts<'_>) -> impl Iterator<Item = &(Read, u32)> {
         let (from, to) = facts.window();
         let all = self.0.iter();
         all.filter(move |(read, _)| (from..to).contains(&read.invoked))
@@ -179,13 +185,34 @@ impl Answers {
     /// The cost of the stale reads, in dollars.
     pub(super) fn cost(&self, facts: &Facts<'_>) -> f64 {
         let costs = &facts.plan.stale_costs;
-        let cost = |kind: &RequestKind| {
+        let cost = |kind: RequestKind| {
             let place = usize::from(kind.0).checked_sub(1);
             let cost = place.and_then(|place| costs.get(place));
             cost.copied().unwrap_or_default()
         };
         let stale = self.measured(facts).filter(|(read, _)| read.is_stale());
         // An empty sum of floats is a negative zero.
-        stale.fold(0.0, |all, (_, kind)| all + cost(kind))
+        stale.fold(0.0, |all, (_, request)| {
+            all + cost(kind_of(facts.recording, *request))
+        })
     }
+}
+
+/// The stale responses. One that passes on a store's stale read has the cause of that read.
+pub(in crate::evaluation) fn parts(facts: &Facts<'_>) -> Vec<Part> {
+    let (answers, reads) = (facts.get::<Answers>(), super::stale_causes::parts(facts));
+    let causes: SortedMap<_, _> = reads
+        .iter()
+        .map(|part| (part.witness.request, part.cause))
+        .collect();
+    let stale = answers.measured(facts).filter(|(read, _)| read.is_stale());
+    let parts = stale.map(|&(read, request)| {
+        let client = usize::from(facts.recording.operations[request as usize].client);
+        let unknown = Mechanism::Unknown.at(facts.plan.shape.topology.nodes[client].first);
+        causes
+            .get(&Some(request))
+            .unwrap_or(&unknown)
+            .hits(request, read.invoked)
+    });
+    out_of(answers.measured(facts).count(), parts.collect())
 }

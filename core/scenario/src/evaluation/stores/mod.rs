@@ -1,6 +1,6 @@
 //! Consistency verdicts and staleness metrics for stores.
 
-mod answers;
+pub(super) mod answers;
 mod bounded;
 #[doc(hidden)]
 pub(crate) mod freshness;
@@ -12,6 +12,7 @@ pub(crate) mod linearizable;
 pub(crate) mod load;
 mod sessions;
 mod settled;
+pub(super) mod stale_causes;
 #[doc(hidden)]
 pub(crate) mod staleness;
 mod timeline;

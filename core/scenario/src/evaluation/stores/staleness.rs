@@ -97,19 +97,20 @@ pub(super) struct Reads(pub(super) Vec<Read>);
 impl Derived for Reads {
     fn of(facts: &Facts<'_>) -> Self {
         let stores = 0..facts.plan.shape.traits.len();
-        // In a counter or a set, a later write does not replace an earlier one that a read has missed.
-        let has_registers = |store: &usize| {
-            let mode = facts.plan.settings[0].nodes[*store].machine_as::<MultiLeaderSettings>();
-            facts.plan.shape.traits[*store].is_store
-                && mode.is_none_or(|own| own.data == Data::Register)
-        };
+
         let mut all: Vec<_> = stores
-            .filter(has_registers)
+            .filter(|store| has_registers(facts, *store))
             .flat_map(|store| reads(&history::of_store(facts, store)))
             .collect();
         sort::by_key(&mut all, |read| read.invoked);
         Self(all)
     }
+}
+
+/// False for a counter or a set, in which a later write does not replace an earlier one that a read has missed.
+pub(super) fn has_registers(facts: &Facts<'_>, store: usize) -> bool {
+    let mode = facts.plan.settings[0].nodes[store].machine_as::<MultiLeaderSettings>();
+    facts.plan.shape.traits[store].is_store && mode.is_none_or(|mode| mode.data == Data::Register)
 }
 
 impl Reads {

@@ -83,13 +83,13 @@ pub(super) fn terms(facts: &Facts<'_>) -> Option<f64> {
 }
 
 /// The roles and connectivity of a replica group during a run.
-struct Course<'a> {
+pub(super) struct Course<'a> {
     plan: &'a Plan,
     recording: &'a Recording,
     group: &'a NodeShape,
-    leadership: Leadership,
+    pub(super) leadership: Leadership,
     active: Vec<bool>,
-    roles: Vec<Option<(ReplicaRole, u32)>>,
+    pub(super) roles: Vec<Option<(ReplicaRole, u32)>>,
     /// Each replica's view of the membership.
     members: Vec<GroupMembers>,
     /// For each two replicas, true if messages pass from the first to the second.
@@ -159,29 +159,37 @@ impl<'a> Course<'a> {
         }
     }
 
-    /// True if a replica that works leads and, where replicas elect it, can exchange messages with a quorum that works.
-    fn is_led(&self) -> bool {
+    pub(super) fn is_running(&self, replica: usize) -> bool {
+        self.works[replica] && self.roles[replica].is_some()
+    }
+
+    /// True if these replicas suffice for a leader to act.
+    pub(super) fn is_quorum(&self, leader: usize, replicas: impl Iterator<Item = usize>) -> bool {
+        match self.leadership {
+            Leadership::ByMajority => self.members[leader]
+                .is_decided_by(replicas.fold(0, |side, other| side | 1 << other)),
+            Leadership::ByQuorum(needed) => replicas.count() >= needed as usize,
+            Leadership::Appointed => true,
+        }
+    }
+
+    /// True if a replica can exchange messages with a quorum of running replicas.
+    pub(super) fn reaches_quorum(&self, replica: usize) -> bool {
         let replicas = self.roles.len();
         let passes = |from: usize, to: usize| from == to || self.passes[from * replicas + to];
-        let reached = |leader: usize| {
-            (0..replicas)
-                .filter(|other| self.works[*other] && self.roles[*other].is_some())
-                .filter(move |other| passes(leader, *other) && passes(*other, leader))
-        };
-        let has_majority = |leader: usize| {
-            let side = reached(leader).fold(0, |side, other| side | 1 << other);
-            self.members[leader].is_decided_by(side)
-        };
-        let leads = |replica: &usize| {
-            let leader = matches!(self.roles[*replica], Some((ReplicaRole::Leader, _)));
-            let may_act = match self.leadership {
-                Leadership::ByMajority => has_majority(*replica),
-                Leadership::ByQuorum(needed) => reached(*replica).count() >= needed as usize,
-                Leadership::Appointed => true,
-            };
-            leader && self.works[*replica] && may_act
-        };
-        (0..replicas).any(|replica| leads(&replica))
+        let reached = (0..replicas).filter(|other| {
+            self.is_running(*other) && passes(replica, *other) && passes(*other, replica)
+        });
+        self.is_quorum(replica, reached)
+    }
+
+    /// True if a running replica leads and reaches a quorum.
+    fn is_led(&self) -> bool {
+        (0..self.roles.len()).any(|replica| {
+            matches!(self.roles[replica], Some((ReplicaRole::Leader, _)))
+                && self.works[replica]
+                && self.reaches_quorum(replica)
+        })
     }
 }
 
@@ -191,37 +199,50 @@ fn without_leader(
     group: &NodeShape,
     leadership: Leadership,
 ) -> Vec<(Instant, Instant)> {
-    let Facts {
-        plan, recording, ..
-    } = *facts;
-    let (from, to) = (plan.window.0, plan.window.1.min(recording.end));
+    let (from, to) = (
+        facts.plan.window.0,
+        facts.plan.window.1.min(facts.recording.end),
+    );
     let within = |moment: Instant| moment.clamp(from, to.max(from));
+    let mut stretches = Vec::new();
+    walk(facts, group, leadership, &mut |_, since, until| {
+        extend(&mut stretches, within(since), within(until));
+    });
+    stretches
+}
+
+/// Visits each period of a run in which a group was not led and its state was constant.
+pub(super) fn walk(
+    facts: &Facts<'_>,
+    group: &NodeShape,
+    leadership: Leadership,
+    visit: &mut dyn FnMut(&Course<'_>, Instant, Instant),
+) {
     let mut course = Course::new(facts, group, leadership);
-    let mut changes = plan.changes.iter().peekable();
-    let (mut stretches, mut since, mut led) = (Vec::new(), Instant::ZERO, false);
+    let (mut changes, end) = (facts.plan.changes.iter().peekable(), facts.recording.end);
+    let mut since = Instant::ZERO;
     let mut pass = |course: &Course<'_>, at: Instant| {
-        if !led {
-            extend(&mut stretches, within(since), within(at));
+        if since < at && !course.is_led() {
+            visit(course, since, at);
         }
-        (since, led) = (at, course.is_led());
+        since = at;
     };
     let concerns = |seen: &&Observation| {
         Replica::after(seen).is_some() || matches!(seen.what, Observed::Configured(_))
     };
     for observation in facts.observations_of(group).filter(concerns) {
         while let Some((at, change)) = changes.next_if(|(at, _)| *at <= observation.at) {
-            course.change(*change);
             pass(&course, *at);
+            course.change(*change);
         }
-        course.observe(observation);
         pass(&course, observation.at);
+        course.observe(observation);
     }
-    for (at, change) in changes.filter(|(at, _)| *at <= recording.end) {
-        course.change(*change);
+    for (at, change) in changes.filter(|(at, _)| *at <= end) {
         pass(&course, *at);
+        course.change(*change);
     }
-    pass(&course, recording.end);
-    stretches
+    pass(&course, end);
 }
 
 /// Appends a time range, merging it with the previous one if they are adjacent.

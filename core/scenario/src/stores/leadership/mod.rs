@@ -12,6 +12,7 @@ mod log_lines;
 pub(crate) mod logs;
 mod losses;
 mod replica_log;
+pub(crate) mod vacancies;
 
 pub(super) use guarantees::judge;
 pub(super) use invariants::InvariantChecker;

@@ -61,7 +61,7 @@ pub(super) const METRICS: [MetricDefinition; 3] = [
         applies: has_groups,
         measure: |facts| {
             let lags = by_partition(facts);
-            let lags = lags.values().map(|own| longest_backlog(own));
+            let lags = lags.values().map(|journeys| longest_backlog(journeys).0);
             Some(lags.max().unwrap_or(0) as f64)
         },
         note: no_note,

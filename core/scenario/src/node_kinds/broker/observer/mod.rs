@@ -28,6 +28,7 @@ pub(in crate::node_kinds) use chains::{due_events, handlers};
 pub(crate) use journeys::is_pending;
 use journeys::{Fate, Journey, Journeys};
 
+use crate::cause::{Mechanism, Part};
 use crate::censoring::cut_off;
 use crate::node_kinds::table::{excluded_delay, outboxes_flushed};
 
@@ -106,7 +107,7 @@ const METRICS: [MetricDefinition; 8] = [
         line: Some(("backlog", "all")),
         text: "Peak consumer lag: the largest number of published events that were waiting to be processed, summed over all subscribers.",
         applies: has_brokers,
-        measure: |facts| Some(longest_backlog(&facts.get::<Journeys>().0) as f64),
+        measure: |facts| Some(longest_backlog(&facts.get::<Journeys>().0).0 as f64),
         note: no_note,
     },
     MetricDefinition {
@@ -211,17 +212,50 @@ fn sorted(moments: impl Iterator<Item = Instant>) -> Vec<Instant> {
     moments
 }
 
-/// The peak backlog.
-fn longest_backlog(journeys: &[Journey]) -> u64 {
+/// The peak backlog, and the index of the journey that first reaches it.
+fn longest_backlog(journeys: &[Journey]) -> (usize, usize) {
     let ends = sorted(journeys.iter().filter_map(Journey::over));
-    let (mut gone, mut most) = (0, 0);
-    for (published, own) in journeys.iter().enumerate() {
-        while ends.get(gone).is_some_and(|at| *at <= own.published) {
+    let (mut gone, mut peak) = (0, (0, 0));
+    for (index, journey) in journeys.iter().enumerate() {
+        while ends.get(gone).is_some_and(|at| *at <= journey.published) {
             gone += 1;
         }
-        most = most.max(published + 1 - gone);
+        if index + 1 > peak.0 + gone {
+            peak = (index + 1 - gone, index);
+        }
     }
-    most as u64
+    peak
+}
+
+/// The events that wait at the peak of the backlog, each on the route to its subscriber.
+pub(crate) fn peak_backlog(facts: &Facts<'_>) -> Vec<Part> {
+    let all = &facts.get::<Journeys>().0;
+    let (_, last) = longest_backlog(all);
+    let waiting = all
+        .iter()
+        .take(last + 1)
+        .filter(|journey| journey.over().is_none_or(|at| at > all[last].published));
+    waiting
+        .map(|journey| {
+            Mechanism::Unknown
+                .on(journey.to)
+                .hits(journey.request, journey.published)
+        })
+        .collect()
+}
+
+pub(crate) fn lost_events(facts: &Facts<'_>) -> Vec<Part> {
+    let part = |journey: &Journey| {
+        let Fate::Lost(at) = journey.fate() else {
+            return None;
+        };
+        let mechanism = match journey.end {
+            Some((EventChange::Expired { .. }, _)) => Mechanism::Expired,
+            _ => Mechanism::Discarded,
+        };
+        Some(mechanism.on(journey.to).hits(journey.request, at))
+    };
+    facts.get::<Journeys>().0.iter().filter_map(part).collect()
 }
 
 /// End of the last fault that does something.

@@ -11,6 +11,7 @@ pub(crate) mod races;
 mod rules;
 mod table;
 
+use netsplit_base::internal::SortedMap;
 use netsplit_base::summary::{Better, Line};
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{
@@ -18,8 +19,11 @@ use netsplit_engine::observer::{
     share,
 };
 use netsplit_engine::plan::Plan;
+use netsplit_engine::vocabulary::Outcome;
+use netsplit_machines::transactions::database::Abort;
 
 use super::settings::{Settings, transactional};
+use crate::cause::{Mechanism, Part, out_of};
 pub(in crate::node_kinds) use fold::surviving_commits;
 use fold::{Ended, Transactions};
 use isolation::Reports;
@@ -123,4 +127,48 @@ fn has_rules(plan: &Plan) -> bool {
 fn measured<'a>(facts: &Facts<'_>, all: &'a Transactions) -> impl Iterator<Item = &'a Ended> {
     let (from, to) = facts.window();
     all.ended().filter(move |one| (from..to).contains(&one.at))
+}
+
+pub(crate) fn aborts(facts: &Facts<'_>) -> Vec<Part> {
+    let all = facts.get::<Transactions>();
+    let parts = measured(facts, &all)
+        .filter(|ended| ended.is_aborted())
+        .map(|ended| {
+            let mechanism = match ended.end {
+                Err(Abort::Conflict) => Mechanism::Failed(Outcome::Conflict),
+                Err(Abort::Deadlock) => Mechanism::Deadlock,
+                Err(Abort::Outdated) => Mechanism::Fenced,
+                _ => Mechanism::Unknown,
+            };
+            mechanism.at(ended.process).hits(ended.request, ended.at)
+        });
+    out_of(measured(facts, &all).count(), parts.collect())
+}
+
+pub(crate) fn anomalies(facts: &Facts<'_>) -> Vec<Part> {
+    let (all, reports, (from, to)) = (
+        facts.get::<Transactions>(),
+        facts.get::<Reports>(),
+        facts.window(),
+    );
+    let mut mechanisms = SortedMap::new();
+    for race in races::races(facts) {
+        let mechanism = match race.kind {
+            races::RaceKind::LostUpdate(_) => Mechanism::LostUpdate,
+            races::RaceKind::WriteSkew => Mechanism::WriteSkew,
+            _ => continue,
+        };
+        mechanisms.extend([(race.request, mechanism), (race.rival, mechanism)]);
+    }
+    let entangled = reports
+        .entangled(&all)
+        .filter(|ended| (from..to).contains(&ended.at));
+    let parts = entangled.map(|ended| {
+        let mechanism = mechanisms
+            .get(&ended.request)
+            .unwrap_or(&Mechanism::Unknown);
+        mechanism.at(ended.process).hits(ended.request, ended.at)
+    });
+    let committed = measured(facts, &all).filter(|ended| ended.commit().is_some());
+    out_of(committed.count(), parts.collect())
 }

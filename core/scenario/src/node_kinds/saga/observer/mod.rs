@@ -21,6 +21,7 @@ use netsplit_engine::observer::{
 use netsplit_engine::plan::Plan;
 use netsplit_machines::transactions::saga::SagaOutcome;
 
+use crate::cause::{Mechanism, Part, out_of};
 use crate::censoring::cut_off;
 
 /// The observer (metric, check and chart definitions) for sagas.
@@ -54,7 +55,7 @@ const METRICS: [MetricDefinition; 2] = [
         line: None,
         text: "Saga duration (p99): the 99th percentile of the time from a saga's logged start to its end, for sagas started in the measurement window. A saga that is abandoned, or still running when the run ends, counts with its age.",
         applies: Plan::has_sagas,
-        measure: p99,
+        measure: |facts| slow_saga(facts).map(|part| part.amount),
         note: no_note,
     },
 ];
@@ -91,14 +92,33 @@ fn compensated(facts: &Facts<'_>) -> Option<f64> {
     share(compensated as u64, all.ended(facts).count() as u64)
 }
 
-fn p99(facts: &Facts<'_>) -> Option<f64> {
+/// The compensated sagas, each at its orchestrator.
+pub(crate) fn compensations(facts: &Facts<'_>) -> Vec<Part> {
+    let all = facts.get::<All>();
+    let compensated = all
+        .ended(facts)
+        .filter(|saga| saga.outcome() == Some(SagaOutcome::Compensated));
+    let parts = compensated.map(|saga| {
+        Mechanism::Unknown
+            .at(saga.process)
+            .hits(saga.request(), saga.begun)
+    });
+    out_of(all.ended(facts).count(), parts.collect())
+}
+
+/// The saga at the 99th percentile of duration.
+pub(crate) fn slow_saga(facts: &Facts<'_>) -> Option<Part> {
     let all = facts.get::<All>();
     let ((from, to), end) = (facts.window(), cut_off(facts));
-    let took = |saga: &Saga| saga.progress - saga.begun;
-    let mut spans: Vec<_> = all.ended(facts).map(took).collect();
-    let measured = all.0.iter().filter(|saga| (from..to).contains(&saga.begun));
-    let running = measured.filter(|saga| saga.outcome().is_none());
-    spans.extend(running.map(|saga| end - saga.begun));
+    let duration = |saga: &Saga| saga.outcome().map_or(end, |_| saga.progress) - saga.begun;
+    let mut measured = all.0.iter().filter(|saga| (from..to).contains(&saga.begun));
+    let mut spans: Vec<Span> = measured.clone().map(duration).collect();
     let [p99] = quantiles(&mut spans, [0.99]);
-    p99.map(Span::as_secs)
+    let saga = measured.find(|saga| Some(duration(saga)) == p99)?;
+    Some(Part {
+        amount: p99?.as_secs(),
+        ..Mechanism::Unknown
+            .at(saga.process)
+            .hits(saga.request(), saga.begun)
+    })
 }

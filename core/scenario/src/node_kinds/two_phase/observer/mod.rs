@@ -25,6 +25,7 @@ use netsplit_engine::vocabulary::{CommitmentChange, Observed};
 use netsplit_machines::transactions::two_phase::Decision;
 
 use super::settings::{CoordinatorSettings, coordinator};
+use crate::cause::{Mechanism, Part, out_of};
 
 /// The observer of atomic commit.
 pub(in crate::node_kinds) const TRANSACTIONS: Observer = Observer {
@@ -64,13 +65,7 @@ const METRICS: [MetricDefinition; 7] = [
         line: Some(("in_doubt", "in doubt")),
         text: "In-doubt time: the longest time that a participant held a lock between voting yes and learning the commit or abort decision. If a participant never learns the decision, its in-doubt time is measured until the run ends.",
         applies: has_transactions,
-        measure: |facts| {
-            let doubts = facts.get::<All>();
-            doubts
-                .doubts()
-                .map(|doubt| doubt.span(facts).as_secs())
-                .max_by(f64::total_cmp)
-        },
+        measure: |facts| longest_doubt(facts).map(|part| part.amount),
         note: no_note,
     },
     MetricDefinition {
@@ -257,4 +252,39 @@ fn tell(_: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
     };
     let request = transaction as u32;
     Some((format!("{verb} the transaction of request {request}"), bad))
+}
+
+/// The aborted transactions, each at its coordinator.
+pub(crate) fn commit_aborts(facts: &Facts<'_>) -> Vec<Part> {
+    let ((from, to), all) = (facts.window(), facts.get::<All>());
+    let decided = all.0.iter().filter(|transaction| {
+        (from..to).contains(&transaction.begun) && transaction.outcome().is_some()
+    });
+    let aborted = decided
+        .clone()
+        .filter(|transaction| transaction.outcome() == Some(Decision::Aborted));
+    let parts = aborted.map(|transaction| {
+        let mechanism = transaction
+            .decision
+            .map_or(Mechanism::PresumedAbort, |_| Mechanism::Unknown);
+        mechanism
+            .at(transaction.process)
+            .hits(transaction.request(), transaction.begun)
+    });
+    out_of(decided.count(), parts.collect())
+}
+
+/// The longest period in doubt, at the coordinator whose decision was awaited.
+pub(crate) fn longest_doubt(facts: &Facts<'_>) -> Option<Part> {
+    let all = facts.get::<All>();
+    let doubts = all
+        .0
+        .iter()
+        .flat_map(|transaction| transaction.doubts().map(move |doubt| (transaction, doubt)));
+    let (transaction, doubt) = doubts.max_by_key(|(_, doubt)| doubt.span(facts))?;
+    let cause = Mechanism::Unknown.at(transaction.process);
+    Some(Part {
+        amount: doubt.span(facts).as_secs(),
+        ..cause.hits(transaction.request(), doubt.since)
+    })
 }

@@ -1,0 +1,260 @@
+//! The typed cause of a harm: a place, a mechanism and a witness.
+//!
+//! Each pattern splits its metrics into [`Part`]s beside the code that measures them, so the parts add up to the metric.
+
+use netsplit_base::time::Instant;
+use netsplit_engine::plan::Shape;
+use netsplit_engine::vocabulary::{NO_REQUEST, Outcome};
+
+/// The process or call to which a cause is attributed.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Place {
+    /// A process, identified by its index.
+    Process(u32),
+    /// A call, identified by the index of its route (caller-to-callee edge).
+    Call(u16),
+}
+
+impl Place {
+    /// Display text for the resources that a request waits for at this process or call during an internal wait, such as `a lock`.
+    pub fn awaits(self, shape: &Shape) -> &'static str {
+        let node = match self {
+            Self::Process(process) => shape.processes[process as usize].node,
+            Self::Call(route) => shape.routes[route as usize].from,
+        } as usize;
+        if shape.traits[node].grants_locks {
+            "a lock"
+        } else if shape.topology.nodes[node].kind == "orchestrator" {
+            "the participants and the log"
+        } else {
+            "the operation to complete"
+        }
+    }
+
+    /// Maps a process to the first process of its node, so that times can be grouped by node.
+    #[must_use]
+    pub fn of_node(self, shape: &Shape) -> Self {
+        match self {
+            Self::Process(process) => {
+                let node = shape.processes[process as usize].node;
+                Self::Process(shape.topology.nodes[node as usize].first)
+            }
+            Self::Call(_) => self,
+        }
+    }
+
+    /// The name of the node or the call.
+    pub fn name(self, shape: &Shape) -> String {
+        let topology = &shape.topology;
+        match self {
+            Self::Process(process) => {
+                let node = shape.processes[process as usize].node;
+                topology.nodes[node as usize].label.clone()
+            }
+            Self::Call(route) => {
+                let route = &topology.routes[route as usize];
+                let [from, to] =
+                    [route.from, route.to].map(|node| &topology.nodes[node as usize].label);
+                format!("{from} to {to}")
+            }
+        }
+    }
+}
+
+/// A mechanism at a place.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub struct Cause {
+    /// How the harm arises.
+    pub mechanism: Mechanism,
+    /// Where it arises.
+    pub place: Place,
+}
+
+/// The occurrence that shows a cause.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Witness {
+    /// Its time.
+    pub at: Instant,
+    /// The client request, which also identifies a saga, a transaction or an event. `None` for an election.
+    pub request: Option<u32>,
+}
+
+/// The contribution of one occurrence to a metric.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct Part {
+    /// Its cause.
+    pub cause: Cause,
+    /// The occurrence.
+    pub witness: Witness,
+    /// In the unit of the metric.
+    pub amount: f64,
+}
+
+/// The reason why a store has no working leader.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Vacancy {
+    /// Too few replicas are running.
+    NoMajority,
+    /// Enough replicas are running, but none reaches a quorum.
+    Partitioned,
+    /// No replica that reaches a quorum has started an election.
+    Unnoticed,
+    /// No successor has been appointed.
+    Failover,
+    /// Several candidates stand, and none of them wins.
+    SplitVote,
+    /// A candidate times out in less than a round trip.
+    SlowVotes,
+    /// A single candidate stands and does not win.
+    LostElection,
+    /// The eventual winner, or a pre-candidate, collects votes.
+    Voting,
+}
+
+/// An activity that takes time.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Delay {
+    /// Queueing for a thread.
+    Queue,
+    /// Service time.
+    Work,
+    /// Network transit between nodes.
+    Network,
+    /// Transit that packet loss has prolonged.
+    Retransmission,
+    /// A message is blocked by a network partition.
+    Partition,
+    /// Waiting for a call policy to admit an attempt.
+    Admission,
+    /// Backoff before a retry.
+    Backoff,
+    /// An attempt that did not produce the response.
+    FailedAttempt,
+    /// The process is down.
+    Downtime,
+    /// The process is paused.
+    Pause,
+    /// A disk sync.
+    Disk,
+    /// Network transit between the replicas of a node.
+    Replication,
+    /// Queueing and service time at the replica that completes a quorum.
+    Replica,
+    /// Too few replicas are reachable for a quorum.
+    NoQuorum,
+    /// The store has no working leader.
+    Leaderless(Vacancy),
+    /// A Paxos ballot that another proposer preempts, and the backoff after it.
+    Preempted,
+    /// Waiting for a lock.
+    Lock,
+    /// Waiting until a leader ships its log to a follower.
+    FollowerLag,
+    /// Waiting until a projection has applied an event.
+    ProjectionLag,
+    /// Waiting for a protocol's timer.
+    Timer,
+    /// Time inside a process that no record accounts for.
+    Unknown,
+}
+
+/// The way in which a harm arises.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Mechanism {
+    /// Time is spent.
+    Spent(Delay),
+    /// A timeout expires, mostly during this activity.
+    TimedOut(Delay),
+    /// The run ends, mostly during this activity.
+    Unfinished(Delay),
+    /// A callee or a call policy fails an attempt.
+    Failed(Outcome),
+    /// An attempt fails while the store has no working leader.
+    NoLeader(Vacancy),
+    /// An attempt fails while a partition separates its replica from a quorum.
+    Minority,
+    /// An attempt outlasts the hedge delay.
+    Hedged,
+    /// A participant rejects a step or votes no.
+    Vetoed,
+    /// A coordinator restarts without a decision.
+    PresumedAbort,
+    /// A read quorum has no replica in common with a write quorum.
+    DisjointQuorums,
+    /// A write is stored as a hint outside its replicas.
+    SloppyQuorum,
+    /// A later write has a lower timestamp.
+    OlderTimestamp,
+    /// A replica has not applied a write yet.
+    LaggingReplica,
+    /// A partition separates a replica from its peers.
+    IsolatedReplica,
+    /// A leader serves although a higher term has a leader.
+    DeposedLeader,
+    /// A cache entry is older than a write.
+    CachedCopy,
+    /// A projection has not applied an event yet.
+    LaggingProjection,
+    /// A new leader lacks the write.
+    UnreplicatedTail,
+    /// Conflict resolution keeps another write.
+    Overwritten,
+    /// A write was acknowledged before it was durable.
+    Unflushed,
+    /// A former lock holder acts.
+    StaleHolder,
+    /// A fencing token rejects a former lock holder.
+    Fenced,
+    /// A transaction is the victim of a deadlock.
+    Deadlock,
+    /// A transaction overwrites a value that it has not seen.
+    LostUpdate,
+    /// Two transactions each change a value that the other has read.
+    WriteSkew,
+    /// A broker discards an event that no subscriber has processed.
+    Discarded,
+    /// An event outlives its retention period.
+    Expired,
+    /// A broker delivers an event again.
+    Redelivered,
+    /// The recording does not show the mechanism.
+    Unknown,
+}
+
+impl Mechanism {
+    /// This mechanism at a process.
+    pub fn at(self, process: u32) -> Cause {
+        Cause {
+            mechanism: self,
+            place: Place::Process(process),
+        }
+    }
+
+    /// This mechanism on a route.
+    pub fn on(self, route: u16) -> Cause {
+        Cause {
+            mechanism: self,
+            place: Place::Call(route),
+        }
+    }
+}
+
+impl Cause {
+    /// One occurrence of this cause.
+    pub fn hits(self, request: u32, at: Instant) -> Part {
+        let request = (request != NO_REQUEST).then_some(request);
+        Part {
+            cause: self,
+            witness: Witness { at, request },
+            amount: 1.0,
+        }
+    }
+}
+
+/// Converts occurrences to parts of a ratio with this denominator.
+pub(crate) fn out_of(total: usize, mut parts: Vec<Part>) -> Vec<Part> {
+    for part in &mut parts {
+        part.amount /= total as f64;
+    }
+    parts
+}

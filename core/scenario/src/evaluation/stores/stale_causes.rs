@@ -1,0 +1,112 @@
+//! The cause of each stale read, from the write that it missed.
+
+use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::sort;
+use netsplit_engine::observer::Facts;
+use netsplit_engine::recording::StoreCall;
+use netsplit_engine::vocabulary::{Observed, Outcome};
+use netsplit_machines::replication::quorum::QuorumSettings;
+
+use super::history;
+use super::staleness::{has_registers, is_read, reads};
+use crate::cause::{Mechanism, Part, out_of};
+use crate::evaluation::losses;
+
+pub(in crate::evaluation) fn parts(facts: &Facts<'_>) -> Vec<Part> {
+    let ((from, to), mut parts, mut total) = (facts.window(), Vec::new(), 0);
+    let losses = losses::parts(facts);
+    let lost: SortedMap<_, _> = losses
+        .iter()
+        .map(|loss| ((loss.cause.place, loss.witness.request), loss))
+        .collect();
+    for store in (0..facts.plan.shape.traits.len()).filter(|store| has_registers(facts, *store)) {
+        let calls = history::of_store(facts, store);
+        let writes = Writes::of(facts, store, &calls);
+        let first = facts.plan.shape.topology.nodes[store].first;
+        let judged = calls.iter().filter(|call| is_read(call)).zip(reads(&calls));
+        for (call, read) in judged.filter(|(call, _)| (from..to).contains(&call.invoked)) {
+            total += 1;
+            if let Some(missed) = writes.latest_before(call).filter(|_| read.is_stale()) {
+                let cause = writes.mechanism(call, missed).at(first);
+                let loss = lost.get(&(cause.place, Some(missed.request)));
+                let loss = loss.filter(|loss| loss.witness.at <= call.completed);
+                parts.push(
+                    loss.map_or(cause, |loss| loss.cause)
+                        .hits(call.request, call.invoked),
+                );
+            }
+        }
+    }
+    out_of(total, parts)
+}
+
+/// The writes to one store.
+struct Writes<'a> {
+    /// The acknowledged ones, by key and start.
+    acknowledged: Vec<&'a StoreCall>,
+    /// The highest timestamp of each stored value.
+    timestamps: SortedMap<u32, u64>,
+    hinted: SortedSet<u32>,
+    has_quorums: bool,
+    inversion: Mechanism,
+}
+
+impl<'a> Writes<'a> {
+    fn of(facts: &Facts<'_>, store: usize, calls: &'a [StoreCall]) -> Self {
+        let is_acknowledged =
+            |call: &&StoreCall| call.kind.mutates() && call.outcome == Some(Outcome::Success);
+        let mut acknowledged: Vec<_> = calls.iter().filter(is_acknowledged).collect();
+        sort::by_key(&mut acknowledged, |call| (call.key, call.invoked));
+        let (mut timestamps, mut hinted) = (SortedMap::new(), SortedSet::new());
+        for seen in facts.observations_of(&facts.plan.shape.topology.nodes[store]) {
+            if let Observed::Stored {
+                value, timestamp, ..
+            }
+            | Observed::Hinted {
+                value, timestamp, ..
+            } = seen.what
+            {
+                let highest = timestamps.entry(value).or_insert(timestamp);
+                *highest = timestamp.max(*highest);
+            }
+            if let Observed::Hinted { value, .. } = seen.what {
+                hinted.insert(value);
+            }
+        }
+        let has_quorums = facts.plan.settings[0].nodes[store]
+            .machine_as::<QuorumSettings>()
+            .is_some();
+        Self {
+            acknowledged,
+            timestamps,
+            hinted,
+            has_quorums,
+            inversion: losses::inversion(facts, store),
+        }
+    }
+
+    /// Of the writes that were acknowledged before a read began, the last to begin.
+    fn latest_before(&self, read: &StoreCall) -> Option<&'a StoreCall> {
+        let end = self
+            .acknowledged
+            .partition_point(|write| (write.key, write.invoked) < (read.key, read.invoked));
+        self.acknowledged[..end]
+            .iter()
+            .copied()
+            .rfind(|write| write.completed < read.invoked)
+    }
+
+    /// A quorum read returns the highest version that it meets, so it has not met a higher one.
+    fn mechanism(&self, read: &StoreCall, missed: &StoreCall) -> Mechanism {
+        let [returned, newer] = [read, missed].map(|call| self.timestamps.get(&call.value));
+        if !self.has_quorums {
+            Mechanism::Unknown
+        } else if newer <= returned {
+            self.inversion
+        } else if self.hinted.contains(&missed.value) {
+            Mechanism::SloppyQuorum
+        } else {
+            Mechanism::DisjointQuorums
+        }
+    }
+}
