@@ -5,9 +5,11 @@
 use std::collections::VecDeque;
 
 use netsplit_base::time::{Instant, Span};
-use netsplit_engine::plan::{Change, Plan, Settings};
+pub(in crate::figures) use netsplit_engine::internal::settings_at;
+use netsplit_engine::internal::{FailureSource, traced_failures};
+use netsplit_engine::plan::{Plan, Settings};
 use netsplit_engine::recording::{Entry, Recording, What};
-use netsplit_engine::vocabulary::{MessageKind, Status};
+use netsplit_engine::vocabulary::{MessageKind, Outcome, Status};
 use netsplit_machines::traffic::{Order, STANDING};
 
 use super::latest::{Key, Latest};
@@ -42,6 +44,16 @@ pub(in crate::figures) struct Attempt {
 }
 
 impl Attempt {
+    /// The outcome of its error response, if the callee sent one.
+    pub(in crate::figures) fn failure(&self, recording: &Recording) -> Option<Outcome> {
+        let mut failures = traced_failures(recording, self.left, self.left).iter();
+        let found = failures.find(|failure| {
+            (failure.request, failure.source)
+                == (self.request, FailureSource::Response(self.link ^ 1))
+        });
+        found.map(|failure| failure.outcome)
+    }
+
     pub(in crate::figures) fn is_handshake(&self) -> bool {
         self.kind == MessageKind::Connect
     }
@@ -88,16 +100,6 @@ struct Fold<'a> {
 const TWINS: usize = 32;
 
 const NEVER: Instant = Instant::NEVER;
-
-/// The settings in effect at an instant.
-pub(in crate::figures) fn settings_at(plan: &Plan, at: Instant) -> &Settings {
-    let mut before = plan.changes.iter().rev().filter(|(when, _)| *when <= at);
-    let latest = before.find_map(|(_, change)| match change {
-        Change::Settings(_, index) => Some(*index),
-        Change::Begin(_) | Change::End(_) => None,
-    });
-    &plan.settings[latest.unwrap_or(0) as usize]
-}
 
 impl Attempts {
     pub(in crate::figures) fn of(plan: &Plan, recording: &Recording) -> Self {

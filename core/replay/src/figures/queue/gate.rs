@@ -3,10 +3,11 @@
 use netsplit_base::panel::Tone;
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::unit::Unit;
-use netsplit_engine::observer::Moment;
+use netsplit_engine::internal::{FailureSource, traced_failures};
+use netsplit_engine::observer::{Course, Moment};
 use netsplit_engine::plan::{RouteSettings, Settings};
 use netsplit_engine::recording::Recording;
-use netsplit_engine::vocabulary::{BreakerState, Feedback, Observed, ReportName, Status};
+use netsplit_engine::vocabulary::{BreakerState, Feedback, Observed, Outcome, ReportName, Status};
 use netsplit_machines::resilience::{BreakerSettings, Counting, RateSettings, Trip};
 
 use super::attempts::Attempts;
@@ -19,20 +20,81 @@ use netsplit_scenario::internal::{ResolvedBulkhead, ResolvedLimit, ResolvedPool}
 #[derive(Debug)]
 pub(in crate::figures) struct Gates(Vec<(Instant, u32, u16, BreakerState)>);
 
-/// The name of the gate that a call's figure shows. Of several gates, it is the first in the order below.
-pub(in crate::figures) fn name(route: &RouteSettings) -> Option<&'static str> {
-    if route.gate_as::<BreakerSettings>().is_some() {
-        return Some("Circuit breaker");
-    } else if route.has_pool {
-        return Some("Connection pool");
-    } else if route.gate_as::<ResolvedBulkhead>().is_some() {
-        return Some("Bulkhead");
+/// A call policy that admits or rejects attempts.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(in crate::figures) enum Policy {
+    Breaker,
+    Pool,
+    Bulkhead,
+    Limit,
+}
+
+impl Policy {
+    const ALL: [Self; 4] = [Self::Breaker, Self::Pool, Self::Bulkhead, Self::Limit];
+
+    fn behind(rejection: Outcome) -> Option<Self> {
+        match rejection {
+            Outcome::BreakerOpen => Some(Self::Breaker),
+            Outcome::NoConnection => Some(Self::Pool),
+            Outcome::BulkheadFull => Some(Self::Bulkhead),
+            Outcome::TooManyRequests => Some(Self::Limit),
+            _ => None,
+        }
     }
-    Some(match route.gate_as()? {
-        ResolvedLimit::Rate(limit) => limit_name(limit),
-        ResolvedLimit::Adaptive(_) => "Adaptive concurrency limit",
-        ResolvedLimit::Throttle(_) => "Adaptive throttling",
-    })
+
+    /// Its name, if a route has it.
+    pub(in crate::figures) fn name(self, route: &RouteSettings) -> Option<&'static str> {
+        match self {
+            Self::Breaker => route
+                .gate_as::<BreakerSettings>()
+                .map(|_| "Circuit breaker"),
+            Self::Pool => route.has_pool.then_some("Connection pool"),
+            Self::Bulkhead => route.gate_as::<ResolvedBulkhead>().map(|_| "Bulkhead"),
+            Self::Limit => Some(match route.gate_as()? {
+                ResolvedLimit::Rate(limit) => limit_name(limit),
+                ResolvedLimit::Adaptive(_) => "Adaptive concurrency limit",
+                ResolvedLimit::Throttle(_) => "Adaptive throttling",
+            }),
+        }
+    }
+
+    /// The policy that a route's figure shows, with its rejections per second: the one that has rejected most lately, or else the first.
+    pub(in crate::figures) fn shown(
+        moment: &Moment<'_>,
+        settings: &RouteSettings,
+        route: u16,
+    ) -> Option<(Self, f64)> {
+        let recording = moment.recording;
+        let since = Instant(
+            moment
+                .at
+                .0
+                .saturating_sub((Course::of(recording).window() + recording.bin).0),
+        );
+        let recent = traced_failures(recording, since, moment.at)
+            .iter()
+            .filter(|failure| failure.source == FailureSource::Policy(route));
+        let count = |policy| {
+            recent
+                .clone()
+                .filter(|failure| Self::behind(failure.outcome) == Some(policy))
+                .count()
+        };
+        let present = Self::ALL
+            .into_iter()
+            .filter(|policy| policy.name(settings).is_some());
+        let policy = present.rev().max_by_key(|policy| count(*policy))?;
+        let ratio = count(policy) as f64 / recent.count().max(1) as f64;
+        Some((
+            policy,
+            ratio * rate(moment, &recording.routes[usize::from(route)].refused),
+        ))
+    }
+}
+
+/// The name of a route's first gate.
+pub(in crate::figures) fn name(route: &RouteSettings) -> Option<&'static str> {
+    Policy::ALL.iter().find_map(|policy| policy.name(route))
 }
 
 fn limit_name(limit: &RateSettings) -> &'static str {
@@ -87,7 +149,8 @@ impl Gates {
     ) -> Option<Gate> {
         let (index, at) = (usize::from(route), moment.at);
         let (own, shape) = (&settings.routes[index], &moment.plan.shape);
-        let mut title = name(own)?.to_owned();
+        let (policy, rejected) = Policy::shown(moment, own, route)?;
+        let mut title = policy.name(own)?.to_owned();
         let caller = &shape.topology.nodes[usize::from(shape.routes[index].from)];
         let is_tripped = |process: &u32| moment.breaker(*process, route) != BreakerState::Closed;
         let process = caller.processes().find(is_tripped).unwrap_or(caller.first);
@@ -95,11 +158,11 @@ impl Gates {
             let all = attempts.in_flight(process, at);
             all.filter(|own| own.route == route).count() as u32
         };
-        let state = if let Some(breaker) = own.gate_as() {
+        let state = if let (Policy::Breaker, Some(breaker)) = (policy, own.gate_as()) {
             self.breaker(moment, breaker, process, route)
         } else if moment.plan.tracing.share < 1.0 {
             unknown()
-        } else if let Some(pool) = own.gate_as::<ResolvedPool>() {
+        } else if let (Policy::Pool, Some(pool)) = (policy, own.gate_as::<ResolvedPool>()) {
             let used = caller.processes().map(in_flight);
             let used = used.map(|attempts| attempts.div_ceil(pool.streams)).sum();
             let (first, end) = shape.routes[index].endpoints;
@@ -112,7 +175,8 @@ impl Gates {
             let callers = caller.processes().filter(exists).count().max(1) as u32;
             let size = pool.pool.size.saturating_mul(each * callers);
             return Some(pools(moment, settings, index, used, size));
-        } else if let Some(ResolvedBulkhead(bulkhead)) = own.gate_as() {
+        } else if let (Policy::Bulkhead, Some(ResolvedBulkhead(bulkhead))) = (policy, own.gate_as())
+        {
             let (used, all) = (in_flight(process), bulkhead.permits);
             let status = format!("{used} of {all} permits in use");
             (GateState::Permits(used, 0, all), status)
@@ -130,7 +194,7 @@ impl Gates {
         if caller.replicas > 1 {
             title = format!("{title} of {}", moment.name(process));
         }
-        let rejected = rate(moment, &moment.recording.routes[index].refused);
+
         let mut gate = gate(title, state, rejected);
         if rejected > 0.0 && caller.replicas > 1 {
             gate.effect += " in total";

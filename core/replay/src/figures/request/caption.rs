@@ -22,6 +22,15 @@ const MANY_CALLS: usize = 8;
 /// The rows that the text alternative lists.
 const DESCRIBED: u32 = 9;
 
+/// The subject of a caption, as far as the drawing depends on it.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Topic {
+    Hedge,
+    /// A successful request without a notable mechanism.
+    Latency,
+    Other,
+}
+
 fn caption(headline: &str, reason: String, tone: Tone) -> Caption {
     Caption {
         headline: headline.to_owned(),
@@ -57,13 +66,13 @@ pub(super) fn description(figure: &RequestTrace) -> String {
     format!("From {start:.3} s: {}.", rows.join(" \u{2192} "))
 }
 
-pub(super) fn of(traced: &[Traced<'_>], example: &Example) -> Caption {
+pub(super) fn of(traced: &[Traced<'_>], example: &Example) -> (Caption, Topic) {
     let (mut own, mut rival) = (&traced[0], &traced[traced.len() - 1]);
     if own.number != example.request {
         std::mem::swap(&mut own, &mut rival);
     }
     if let Some((reason, tone)) = finding(own, rival, &example.finding) {
-        return caption(example.finding.name(), reason, tone);
+        return (caption(example.finding.name(), reason, tone), Topic::Other);
     }
     let request = Request {
         own,
@@ -75,11 +84,13 @@ pub(super) fn of(traced: &[Traced<'_>], example: &Example) -> Caption {
         Request::deduplication,
         Request::outbox,
         Request::throttling,
-        Request::hedge,
-        Request::many_calls,
     ];
     let found = mechanisms.iter().find_map(|mechanism| mechanism(&request));
-    found.unwrap_or_else(|| request.longest_part())
+    found
+        .zip(Some(Topic::Other))
+        .or_else(|| Some((request.hedge()?, Topic::Hedge)))
+        .or_else(|| Some((request.many_calls()?, Topic::Other)))
+        .unwrap_or_else(|| (request.longest_part(), Topic::Latency))
 }
 
 fn finding(own: &Traced<'_>, rival: &Traced<'_>, finding: &Finding) -> Option<(String, Tone)> {

@@ -1,8 +1,13 @@
 //! Draws a waterfall. A short call becomes a mark on the lane of its caller, so that few lanes tell the story.
 
 use netsplit_base::panel::Tone;
+use netsplit_engine::vocabulary::Outcome;
+use netsplit_scenario::internal::RaceKind;
 
-use super::{Lane as Row, RequestTrace, Spent};
+use super::caption::Topic;
+use super::examples::Finding;
+use super::row::{Ending, Role, Row};
+use super::{RequestTrace, Spent};
 use crate::figures::drawing::{Bar, Drawing, Ink, Label, Lane};
 use crate::figures::schedule::ticks;
 
@@ -12,264 +17,264 @@ const BRIEF: f64 = 0.05;
 /// Work for a caller that has given up extends the axis by at most this factor.
 const OVERRUN: f64 = 1.2;
 
-pub(super) fn of(trace: &RequestTrace) -> Drawing {
-    let mut drawing = Drawing {
+/// The drawing of a figure without rows.
+pub(super) fn empty(trace: &RequestTrace) -> Drawing {
+    Drawing {
         callout: Ink::from(trace.caption.tone).says(&trace.caption.headline),
         ..Drawing::default()
-    };
-    let Some(start) = trace.lanes.first().map(|row| row.from) else {
-        return drawing;
-    };
-    let last = trace.lanes.iter().map(|row| row.to).fold(start, f64::max);
-    let segments = trace.lanes.iter().flat_map(|row| &row.segments);
-    let end = segments.map(|own| own.1).fold(last, f64::max);
-    let length = (end - start).min((last - start) * OVERRUN).max(1e-6) / 0.97;
-    let x = |at: f64| ((at - start) / length).clamp(0.0, 1.0);
-    // The lane at each depth of the current row, and a wait that belongs before the next attempt.
-    let (mut path, mut wait): (Vec<usize>, Option<Bar>) = (Vec::new(), None);
-    for row in &trace.lanes {
-        path.truncate(row.depth as usize);
-        let (from, to) = (x(row.from), x(row.to));
-        let reach = row.segments.iter().map(|own| x(own.1)).fold(to, f64::max);
-        let mut lane = path.last().copied().unwrap_or(0);
-        if row.label == "backoff" {
-            wait = Some(Ink::Repeat.says("backoff").during(from, to));
-        } else if row.label == "CPU quota" {
-            let stops = row.segments.iter();
-            let stops = stops.map(|own| {
-                Ink::Waiting
-                    .says("CPU throttled")
-                    .during(x(own.0), x(own.1))
-            });
-            let bars = &mut drawing.lanes[lane].bars;
-            for idle in bars.iter_mut().filter(|bar| bar.label.ink == Ink::Plain) {
-                idle.label.text.clear();
-            }
-            bars.extend(stops);
-        } else if row.depth > 0 && reach - from < BRIEF && (row.target.is_none() || !is_actor(row))
-        {
-            // The loser of a hedge may still commit, but that is another story.
-            let mark = outcome(row)
-                .filter(|_| row.calls.is_empty() && !trace.caption.headline.starts_with("Hedged"));
-            drawing.lanes[lane]
-                .bars
-                .extend(mark.map(|label| label.at(to)));
-        } else {
-            let mut own = self::lane(row, trace.requests.len() > 1, &x);
-            own.bars.splice(..0, wait.take());
-            let caller = path.last().copied();
-            lane = join(
-                &mut drawing.lanes,
-                own,
-                caller,
-                row.from > trace.lanes[0].to && trace.requests.len() == 1,
-            );
-        }
-        path.push(lane);
     }
-    conclude(&mut drawing, trace);
+}
+
+struct Painter<'a> {
+    drawing: Drawing,
+    trace: &'a RequestTrace,
+    topic: Topic,
+    finding: &'a Finding,
+    /// The start and length of the time axis, in seconds.
+    axis: (f64, f64),
+    has_duplicate: bool,
+    /// The lanes on which a crash has interrupted work.
+    interrupted: Vec<usize>,
+    /// The lanes on which an event has been handled.
+    handled: Vec<usize>,
+}
+
+pub(super) fn of(trace: &RequestTrace, rows: &[Row], topic: Topic, finding: &Finding) -> Drawing {
+    let Some(start) = trace.lanes.first().map(|lane| lane.from) else {
+        return empty(trace);
+    };
+    let last = trace.lanes.iter().map(|lane| lane.to).fold(start, f64::max);
+    let segments = trace.lanes.iter().flat_map(|lane| &lane.segments);
+    let end = segments.map(|segment| segment.1).fold(last, f64::max);
+    let length = (end - start).min((last - start) * OVERRUN).max(1e-6) / 0.97;
+    let mut painter = Painter {
+        drawing: empty(trace),
+        trace,
+        topic,
+        finding,
+        axis: (start, length),
+        has_duplicate: rows
+            .iter()
+            .any(|row| matches!(row.ending, Ending::DuplicateWrite | Ending::DuplicateEvent)),
+        interrupted: Vec::new(),
+        handled: Vec::new(),
+    };
+    if let Finding::Evidence(check, _) = finding {
+        painter.drawing.callout.text = format!("{}: {check}", finding.name());
+    }
+    painter.rows(rows);
+    let mut drawing = painter.drawing;
+    if let (Finding::Race(RaceKind::LostUpdate(_) | RaceKind::WriteSkew), [_, _, _, _]) =
+        (finding, &drawing.lanes[..])
+    {
+        // The requests only wait for their transactions, which take their names.
+        let merged = drawing.lanes.chunks(2).map(|pair| Lane {
+            name: pair[0].name.clone(),
+            ..pair[1].clone()
+        });
+        drawing.lanes = merged.collect();
+    }
     drawing.ticks = ticks(start, length, true);
     drawing
 }
 
-/// Adds a lane, or continues the one that its process has. Returns its index.
-fn join(lanes: &mut Vec<Lane>, mut own: Lane, caller: Option<usize>, is_event: bool) -> usize {
-    let start = own.bars.first().map_or(0.0, |bar| bar.from);
-    let is_free = |other: &Lane| {
-        other.name == own.name
-            && other.strands.is_empty()
-            && other.bars.iter().all(|bar| bar.to <= start + 0.002)
-    };
-    let Some(index) = lanes
-        .iter()
-        .position(is_free)
-        .filter(|_| own.strands.is_empty() && caller.is_some())
-    else {
-        lanes.push(own);
-        return lanes.len() - 1;
-    };
-    let was_interrupted = lanes[index]
-        .bars
-        .iter()
-        .any(|bar| bar.label.text == "crashed");
-    for bar in own
-        .bars
-        .iter_mut()
-        .filter(|bar| is_event && was_interrupted && bar.label.text == "work")
-    {
-        bar.label = Ink::Repeat.says("redelivered");
+impl Painter<'_> {
+    fn x(&self, at: f64) -> f64 {
+        ((at - self.axis.0) / self.axis.1).clamp(0.0, 1.0)
     }
-    lanes[index].bars.append(&mut own.bars);
-    index
-}
 
-/// Sharpens the words for what the waterfall shows as a whole.
-fn conclude(drawing: &mut Drawing, trace: &RequestTrace) {
-    let headline = &*trace.caption.headline;
-    if let ("Lost update" | "Write skew", [first, _, second, _]) = (headline, &drawing.lanes[..]) {
-        // The requests only wait for their transactions, which take their names.
-        let names = [first, second].map(|lane| lane.name.clone());
-        drawing.lanes = [1, 3]
-            .into_iter()
-            .zip(names)
-            .map(|(index, name)| Lane {
-                name,
-                ..drawing.lanes[index].clone()
-            })
-            .collect();
-    }
-    let has_duplicate = trace
-        .lanes
-        .iter()
-        .any(|row| row.text.contains(" again") && row.tone == Tone::Bad);
-    for lane in &mut drawing.lanes {
-        let mut handled = 0;
-        for bar in &mut lane.bars {
-            let text = &bar.label.text;
-            handled += u32::from(text == "event handled");
-            if text == "event handled" && handled > 1 && has_duplicate {
-                bar.label = Ink::Bad.says("handled twice");
-                drawing.callout =
-                    Ink::Bad.says(format!("{} handles one request twice", lane.name.text));
-            } else if text == "same write committed again" {
-                drawing.callout =
-                    Ink::Bad.says(format!("{} executes one write twice", lane.name.text));
-            } else if headline == "Lost update"
-                && bar.label.ink == Ink::Bad
-                && !text.ends_with(" lost")
-            {
-                bar.label.text += ": overwrites the other";
-            } else if text.ends_with(" lost")
-                && bar.label.ink == Ink::Bad
-                && headline.starts_with("Response")
-            {
-                drawing.callout =
-                    Ink::Waiting.says(format!("Packet loss: {}", headline.to_lowercase()));
+    fn rows(&mut self, rows: &[Row]) {
+        // The lane at each depth of the current row, and a wait that belongs before the next attempt.
+        let (mut path, mut wait): (Vec<usize>, Option<Bar>) = (Vec::new(), None);
+        for row @ Row { lane, .. } in rows {
+            path.truncate(lane.depth as usize);
+            let (from, to) = (self.x(lane.from), self.x(lane.to));
+            let reach = lane
+                .segments
+                .iter()
+                .map(|segment| self.x(segment.1))
+                .fold(to, f64::max);
+            let mut index = path.last().copied().unwrap_or(0);
+            if row.role == Role::Backoff {
+                wait = Some(Ink::Repeat.says("backoff").during(from, to));
+            } else if row.role == Role::Throttling {
+                let stops = lane.segments.iter().map(|stop| {
+                    Ink::Waiting
+                        .says("CPU throttled")
+                        .during(self.x(stop.0), self.x(stop.1))
+                });
+                let stops: Vec<_> = stops.collect();
+                let bars = &mut self.drawing.lanes[index].bars;
+                for idle in bars.iter_mut().filter(|bar| bar.label.ink == Ink::Plain) {
+                    idle.label.text.clear();
+                }
+                bars.extend(stops);
+            } else if lane.depth > 0 && reach - from < BRIEF && !is_actor(row) {
+                // The loser of a hedge may still commit, but that is another story.
+                if lane.calls.is_empty() && self.topic != Topic::Hedge {
+                    self.mark(index, row, to);
+                }
+            } else {
+                index = self.lane_for(row, wait.as_ref().map_or(from, |wait| wait.from));
+                self.drawing.lanes[index].bars.extend(wait.take());
+                self.fill(index, row);
             }
+            path.push(index);
         }
     }
-    if let ("Failed check", Some((check, _))) = (
-        &*drawing.callout.text,
-        trace.caption.reason.split_once(": "),
-    ) {
-        drawing.callout.text = format!("Failed check: {check}");
-    }
-}
 
-/// True for a call that deserves a lane however short it is: a hedge, a retry, or one that its callee refused, or the delivery of an event.
-fn is_actor(row: &Row) -> bool {
-    ["hedge", "retry", "crashed", "host down", "event handled"]
-        .iter()
-        .any(|start| row.text.starts_with(start))
-}
-
-fn lane(row: &Row, is_race: bool, x: &dyn Fn(f64) -> f64) -> Lane {
-    let name = lane_name(row, is_race);
-    let id = row.target.as_ref().map_or("", |target| &target.0);
-    let mut lane = Lane {
-        rank: row.rank,
-        ..Lane::new(id, name)
-    };
-    let is_repeat = row.text.starts_with("retry") || row.text.starts_with("hedge");
-    let is_down = row.text.contains("crashed") || row.text.contains("host down");
-    let bar = |&(from, to, spent): &(f64, f64, Spent)| {
-        let label = match spent {
-            Spent::Work if is_repeat => {
-                Ink::Repeat.says(row.text.split([' ', ':']).next().unwrap_or_default())
-            }
-            Spent::Work => Ink::Active.says("work"),
-            Spent::Inside => Ink::Active.says(""),
-            Spent::Travel => Ink::Network.says("network"),
-            Spent::Standstill if is_down => Ink::Bad.says("down"),
-            Spent::Standstill => Ink::Waiting.says("paused"),
-            Spent::Rest => Ink::Good.says("lock held"),
-            Spent::Queue => Ink::Waiting.says("queued"),
-            Spent::Gate => Ink::Waiting.says("waits"),
-            Spent::Backoff | Spent::InVain => Ink::Plain.says(""),
-        };
-        label.during(x(from), x(to))
-    };
-    if row.calls.is_empty() {
-        let is_idle = row.segments.iter().all(|own| x(own.1) - x(own.0) < 0.1);
-        lane.bars.push(
-            Ink::Plain
-                .says(if is_idle { "waiting" } else { "" })
-                .during(x(row.from), x(row.to)),
+    /// Adds a lane, or continues the one that a row's process has if that is free from `start`.
+    fn lane_for(&mut self, row: &Row, start: f64) -> usize {
+        let (id, lanes) = (
+            row.lane.target.as_ref().map_or("", |target| &target.0),
+            &mut self.drawing.lanes,
         );
-    }
-    lane.bars.extend(
-        row.segments
+        let new = Lane {
+            rank: row.lane.rank,
+            ..Lane::new(id, &row.name)
+        };
+        let is_free = |other: &Lane| {
+            other.name == new.name
+                && other.strands.is_empty()
+                && other.bars.iter().all(|bar| bar.to <= start + 0.002)
+        };
+        let free = lanes
             .iter()
-            .filter(|own| x(own.1) - x(own.0) > 0.002)
-            .map(bar),
-    );
-    lane.strands = row
-        .calls
-        .iter()
-        .map(|call| call.iter().map(bar).collect())
-        .collect();
-    let label = match outcome(row) {
-        // A transaction reads when it starts.
-        Some(read) if read.text.starts_with("read") && row.calls.is_empty() => {
-            let work = row.segments.iter().find(|own| own.2 == Spent::Work);
-            Some(read.at(x(work.map_or(row.to, |work| work.0))))
+            .position(is_free)
+            .filter(|_| row.lane.calls.is_empty() && row.lane.depth > 0);
+        free.unwrap_or_else(|| {
+            lanes.push(new);
+            lanes.len() - 1
+        })
+    }
+
+    fn fill(&mut self, index: usize, row: &Row) {
+        let (lane, is_single) = (&row.lane, self.trace.requests.len() == 1);
+        let is_redelivery =
+            is_single && lane.from > self.trace.lanes[0].to && self.interrupted.contains(&index);
+        let bar = |&(from, to, spent): &(f64, f64, Spent)| {
+            activity(row, spent, is_redelivery).during(self.x(from), self.x(to))
+        };
+        let width = |segment: &(f64, f64, Spent)| self.x(segment.1) - self.x(segment.0);
+        let (mut bars, end) = (Vec::new(), self.x(lane.to));
+        if lane.calls.is_empty() {
+            let is_idle = lane.segments.iter().all(|segment| width(segment) < 0.1);
+            bars.push(
+                Ink::Plain
+                    .says(if is_idle { "waiting" } else { "" })
+                    .during(self.x(lane.from), end),
+            );
         }
-        Some(label) => Some(label.at(x(row.to))),
-        None if row.depth == 0 && !is_race => Some(
-            Ink::Good
-                .says(row.text.rsplit(": ").next().unwrap_or_default())
-                .at(x(row.to)),
-        ),
-        None => None,
-    };
-    lane.bars.extend(label);
-    lane
+        bars.extend(
+            lane.segments
+                .iter()
+                .filter(|segment| width(segment) > 0.002)
+                .map(bar),
+        );
+        if lane.depth == 0 && is_single && outcome(row).is_none() {
+            bars.push(Ink::Good.says(&row.brief).at(end));
+        }
+        self.drawing.lanes[index].strands = lane
+            .calls
+            .iter()
+            .map(|call| call.iter().map(bar).collect())
+            .collect();
+        self.drawing.lanes[index].bars.append(&mut bars);
+        // A transaction reads when it starts.
+        let read = lane
+            .segments
+            .iter()
+            .find(|segment| segment.2 == Spent::Work && row.ending == Ending::Read);
+        self.mark(index, row, read.map_or(end, |work| self.x(work.0)));
+    }
+
+    /// Marks the end of a row, and sharpens the callout if that end is the point of the waterfall.
+    fn mark(&mut self, index: usize, row: &Row, at: f64) {
+        let Some(mut label) = outcome(row) else {
+            return;
+        };
+        let Drawing { lanes, callout, .. } = &mut self.drawing;
+        let name = &lanes[index].name.text;
+        match row.ending {
+            Ending::EventHandled if self.has_duplicate && self.handled.contains(&index) => {
+                label = Ink::Bad.says("handled twice");
+                *callout = Ink::Bad.says(format!("{name} handles one request twice"));
+            }
+            Ending::EventHandled => self.handled.push(index),
+            Ending::DuplicateWrite => {
+                *callout = Ink::Bad.says(format!("{name} executes one write twice"));
+            }
+            Ending::PacketLost if self.topic == Topic::Latency => {
+                *callout = Ink::Waiting.says(format!(
+                    "Packet loss: {}",
+                    self.trace.caption.headline.to_lowercase()
+                ));
+            }
+            Ending::Other
+                if label.ink == Ink::Bad
+                    && matches!(self.finding, Finding::Race(RaceKind::LostUpdate(_))) =>
+            {
+                label.text += ": overwrites the other";
+            }
+            _ if is_interrupted(row) => self.interrupted.push(index),
+            _ => {}
+        }
+        lanes[index].bars.push(label.at(at));
+    }
 }
 
-/// The process of a row without its number, or the type of a racing request.
-fn lane_name(row: &Row, is_race: bool) -> &str {
-    let mut name = row
-        .label
-        .trim_start_matches(|letter: char| {
-            letter == '#' || letter.is_ascii_digit() && row.depth == 0
-        })
-        .trim_start();
-    if is_race
-        && row.depth == 0
-        && let Some((kind, _)) = row.text.split_once(": ")
-    {
-        name = kind;
+/// True for a call that deserves a lane however short it is: a hedge, a retry, one to a crashed process, or the delivery of an event.
+fn is_actor(row: &Row) -> bool {
+    row.lane.target.is_some()
+        && (matches!(row.role, Role::Retry | Role::Hedge)
+            || row.is_down
+            || row.ending == Ending::EventHandled)
+}
+
+/// True if a crash ended an attempt whose work had begun.
+fn is_interrupted(row: &Row) -> bool {
+    row.ending == Ending::Outcome(Outcome::Refused)
+        && row.is_down
+        && row
+            .lane
+            .segments
+            .iter()
+            .any(|segment| segment.2 == Spent::Work)
+}
+
+fn activity(row: &Row, spent: Spent, is_redelivery: bool) -> Label {
+    match spent {
+        Spent::Work if row.role == Role::Retry => Ink::Repeat.says("retry"),
+        Spent::Work if row.role == Role::Hedge => Ink::Repeat.says("hedge"),
+        Spent::Work if is_redelivery => Ink::Repeat.says("redelivered"),
+        Spent::Work => Ink::Active.says("work"),
+        Spent::Inside => Ink::Active.says(""),
+        Spent::Travel => Ink::Network.says("network"),
+        Spent::Standstill if row.is_down => Ink::Bad.says("down"),
+        Spent::Standstill => Ink::Waiting.says("paused"),
+        Spent::Rest => Ink::Good.says("lock held"),
+        Spent::Queue => Ink::Waiting.says("queued"),
+        Spent::Gate => Ink::Waiting.says("waits"),
+        Spent::Backoff | Spent::InVain => Ink::Plain.says(""),
     }
-    name
 }
 
 /// The end of a row in a few words, unless it is only a duration.
 fn outcome(row: &Row) -> Option<Label> {
-    let text = row.text.rsplit(": ").next()?;
-    let text = text
-        .split("; ")
-        .find(|part| !["crashed", "host down"].contains(part) && !part.starts_with("paused"))?;
-    let text = text.split(" after ").next()?;
-    let is_duration =
-        text.starts_with(|letter: char| letter.is_ascii_digit()) && row.calls.is_empty();
-    let label = match text {
-        "timeout" => Ink::Waiting.says("timed out"),
-        "cancelled" | "released" => Ink::Idle.says(text),
-        "refused"
-            if row.text.contains("crashed")
-                && row.segments.iter().any(|own| own.2 == Spent::Work) =>
-        {
-            Ink::Bad.says("crashed")
+    let (lane, text) = (&row.lane, &row.brief);
+    Some(match row.ending {
+        Ending::Outcome(Outcome::Timeout) => Ink::Waiting.says("timed out"),
+        Ending::Outcome(Outcome::Cancelled) | Ending::Released => Ink::Idle.says(text),
+        Ending::Outcome(Outcome::Success) if row.role == Role::Hedge => {
+            Ink::Repeat.says("hedge answers")
         }
-        _ if !row.calls.is_empty() => Ink::Plain.says(text),
-        "retransmitted" => Ink::Repeat.says(text),
-        "packet lost" | "response lost" => Ink::Bad.says(text),
-        _ if is_duration && row.text.starts_with("hedge") => Ink::Repeat.says("hedge answers"),
-        _ if is_duration || row.target.is_none() && row.from < row.to && row.depth > 0 => {
-            return None;
-        }
-        _ if row.tone == Tone::Plain => Ink::Active.says(text),
-        _ => Ink::from(row.tone).says(text),
-    };
-    Some(label)
+        Ending::Outcome(Outcome::Success) => return None,
+        Ending::Retransmitted => Ink::Repeat.says(text),
+        Ending::PacketLost => Ink::Bad.says(text),
+        _ if is_interrupted(row) => Ink::Bad.says("crashed"),
+        _ if !lane.calls.is_empty() => Ink::Plain.says(text),
+        _ if lane.target.is_none() && lane.from < lane.to && lane.depth > 0 => return None,
+        _ if lane.tone == Tone::Plain => Ink::Active.says(text),
+        _ => Ink::from(lane.tone).says(text),
+    })
 }

@@ -9,6 +9,7 @@ use netsplit_engine::vocabulary::{Outcome, Status};
 use super::examples::{Example, Finding};
 use super::journey::{Attempt, Call, Outage, Task};
 use super::notes::{Fact, Note};
+use super::row::{Ending, Remark, Role, Row};
 use super::traced::Traced;
 use super::{Lane, Spent, duration, times};
 use netsplit_scenario::internal::RaceKind;
@@ -24,9 +25,9 @@ const MAX_STRANDS: usize = 100;
 const BRIEF: f64 = 0.06;
 
 /// The rows of the requests, and the number of rows left out. `last` is the last event.
-pub(super) fn of(traced: &[Traced<'_>], example: &Example, last: Instant) -> (Vec<Lane>, u32) {
+pub(super) fn of(traced: &[Traced<'_>], example: &Example, last: Instant) -> (Vec<Row>, u32) {
     let scale = (last - traced[0].operation.arrived).as_secs().max(1e-9);
-    let mut lanes = Vec::new();
+    let mut rows = Vec::new();
     for own in traced {
         let finding = if own.number == example.request {
             &example.finding
@@ -38,21 +39,21 @@ pub(super) fn of(traced: &[Traced<'_>], example: &Example, last: Instant) -> (Ve
             finding,
             scale,
             unplaced: own.notes.iter().collect(),
-            lanes: &mut lanes,
+            rows: &mut rows,
         };
-        builder.request();
+        builder.request(traced.len() > 1);
     }
-    rank(&mut lanes, scale);
-    let omitted = lanes.len().saturating_sub(MAX_LANES) as u32;
-    lanes.retain(|lane| (lane.rank as usize) < MAX_LANES);
-    (lanes, omitted)
+    rank(&mut rows, scale);
+    let omitted = rows.len().saturating_sub(MAX_LANES) as u32;
+    rows.retain(|row| (row.lane.rank as usize) < MAX_LANES);
+    (rows, omitted)
 }
 
 /// Failures come first, then effects and long rows. A row never ranks before its parent.
-fn rank(lanes: &mut [Lane], scale: f64) {
-    let mut weights = vec![0.0; lanes.len()];
+fn rank(rows: &mut [Row], scale: f64) {
+    let mut weights = vec![0.0; rows.len()];
     let mut path = Vec::new();
-    for (index, lane) in lanes.iter().enumerate() {
+    for (index, Row { lane, .. }) in rows.iter().enumerate() {
         let bonus = match lane.tone {
             _ if lane.depth == 0 => 9.0,
             Tone::Bad if lane.from == lane.to => 2.0,
@@ -68,12 +69,12 @@ fn rank(lanes: &mut [Lane], scale: f64) {
             weights[row] = weight.max(weights[row]);
         }
     }
-    let mut order: Vec<_> = (0..lanes.len()).collect();
+    let mut order: Vec<_> = (0..rows.len()).collect();
     sort::by(&mut order, |one, other| {
         weights[*other].total_cmp(&weights[*one])
     });
     for (index, rank) in order.into_iter().zip(0..) {
-        lanes[index].rank = rank;
+        rows[index].lane.rank = rank;
     }
 }
 
@@ -83,7 +84,7 @@ struct Builder<'a> {
     /// Length of the time axis, in seconds.
     scale: f64,
     unplaced: Vec<&'a Note>,
-    lanes: &'a mut Vec<Lane>,
+    rows: &'a mut Vec<Row>,
 }
 
 impl<'a> Builder<'a> {
@@ -92,19 +93,18 @@ impl<'a> Builder<'a> {
         depth: u32,
         label: &str,
         (from, to): (Instant, Instant),
-        (text, tone): (String, Tone),
+        remark: Remark,
     ) -> &mut Lane {
-        let index = self.lanes.len();
-        self.lanes.push(Lane {
+        let index = self.rows.len();
+        let lane = Lane {
             depth,
             label: label.to_owned(),
             from: from.as_secs(),
             to: to.min(self.own.horizon).as_secs(),
-            text,
-            tone,
             ..Lane::default()
-        });
-        &mut self.lanes[index]
+        };
+        self.rows.push(Row::new(lane, remark));
+        &mut self.rows[index].lane
     }
 
     fn wait(
@@ -120,19 +120,26 @@ impl<'a> Builder<'a> {
         } else {
             Tone::Busy
         };
-        let lane = self.push(depth, label, (from, to), (text, tone));
+        let index = self.rows.len();
+        let lane = self.push(depth, label, (from, to), Ending::Other.says(&text, tone));
         lane.segments.push((lane.from, lane.to, spent));
+        if spent == Spent::Backoff {
+            self.rows[index].role = Role::Backoff;
+        }
     }
 
     fn take(&mut self, belongs: &dyn Fn(&Note) -> bool) -> Vec<&'a Note> {
         self.unplaced.extract_if(.., |note| belongs(note)).collect()
     }
 
-    fn outcome(&self, outcome: Option<Outcome>, (from, to): (Instant, Instant)) -> (String, Tone) {
+    fn outcome(&self, outcome: Option<Outcome>, (from, to): (Instant, Instant)) -> Remark {
         let time = duration(to.min(self.own.horizon) - from);
         match outcome {
-            None => (format!("no response after {time}"), Tone::Busy),
-            Some(Outcome::Success) => (time, Tone::Plain),
+            None => Remark {
+                text: format!("no response after {time}"),
+                ..Ending::Other.says("no response", Tone::Busy)
+            },
+            Some(Outcome::Success) => Ending::Outcome(Outcome::Success).says(&time, Tone::Plain),
             Some(other) => {
                 let tone = if other.is_failure() {
                     Tone::Bad
@@ -140,13 +147,16 @@ impl<'a> Builder<'a> {
                     Tone::Plain
                 };
                 let time = if from == to { "" } else { &time };
-                (joined(other.word(), " after ", time), tone)
+                Remark {
+                    text: joined(other.word(), " after ", time),
+                    ..Ending::Outcome(other).says(other.word(), tone)
+                }
             }
         }
     }
 
-    fn request(&mut self) {
-        let (own, first) = (self.own, self.lanes.len());
+    fn request(&mut self, is_race: bool) {
+        let (own, first) = (self.own, self.rows.len());
         let span = (own.operation.arrived, own.operation.completed);
         let root = own.journey.calls.first();
         let is_direct = root.is_some_and(
@@ -164,7 +174,12 @@ impl<'a> Builder<'a> {
         if let Some(call) = root {
             self.call(call, u32::from(!is_direct));
         }
-        let head = &mut self.lanes[first];
+        let Row {
+            lane: head, name, ..
+        } = &mut self.rows[first];
+        if is_race && !own.kind.is_empty() {
+            own.kind.clone_into(name);
+        }
         head.label = format!("#{} {}", own.number, head.label);
         head.text = joined(own.kind, ": ", &head.text);
         if let Some((committed, published)) = own.outbox() {
@@ -187,12 +202,18 @@ impl<'a> Builder<'a> {
                 );
             }
         }
-        let background: Vec<_> = own.journey.background().collect();
+        self.aftermath();
+    }
+
+    /// Adds the calls and effects that the client did not wait for.
+    fn aftermath(&mut self) {
+        let traced = self.own;
+        let background: Vec<_> = traced.journey.background().collect();
         self.calls(&background, 1);
         for note in std::mem::take(&mut self.unplaced) {
             self.push(
                 1,
-                own.plan.process_label(note.process),
+                traced.plan.process_label(note.process),
                 (note.at, note.at),
                 note.fact.describe(),
             );
@@ -202,8 +223,13 @@ impl<'a> Builder<'a> {
             Finding::PhantomEvent => "the event has no row",
             _ => return,
         };
-        let end = span.1.min(own.horizon);
-        self.push(1, "result", (end, end), (missing.to_owned(), Tone::Bad));
+        let end = traced.operation.completed.min(traced.horizon);
+        self.push(
+            1,
+            "result",
+            (end, end),
+            Ending::Other.says(missing, Tone::Bad),
+        );
     }
 
     /// Calls in the order of their start. Fan-outs and long series of calls to one node are grouped.
@@ -258,7 +284,7 @@ impl<'a> Builder<'a> {
             depth,
             &node.label,
             (calls[0].from, last.to),
-            (text, Tone::Plain),
+            Ending::Other.says(&text, Tone::Plain),
         );
         lane.target = Some((node.name.clone(), node.label.clone()));
         let sample = calls.iter().step_by(calls.len().div_ceil(MAX_STRANDS));
@@ -295,7 +321,7 @@ impl<'a> Builder<'a> {
     }
 
     fn attempt(&mut self, call: &Call, attempt: &Attempt, depth: u32) {
-        let (own, index, span) = (self.own, self.lanes.len(), (attempt.sent, attempt.over));
+        let (own, index, span) = (self.own, self.rows.len(), (attempt.sent, attempt.over));
         let task = own.task(attempt);
         // The row of the lease shows the release.
         if depth > 0 && task.is_some_and(|task| matches!(task.payload, Some(Payload::Unlock(1..))))
@@ -324,15 +350,16 @@ impl<'a> Builder<'a> {
             self.effects(index, task);
             self.lease(index, task);
         }
-        let role = match attempt.number {
-            _ if attempt.to.is_none() => "not sent".to_owned(),
-            _ if call.is_hedge(attempt) => "hedge".to_owned(),
-            2.. => format!("retry {}", attempt.number - 1),
-            _ => String::new(),
+        let (role, heading) = match attempt.number {
+            _ if attempt.to.is_none() => (Role::Other, "not sent".to_owned()),
+            _ if call.is_hedge(attempt) => (Role::Hedge, "hedge".to_owned()),
+            2.. => (Role::Retry, format!("retry {}", attempt.number - 1)),
+            _ => return,
         };
-        let lane = &mut self.lanes[index];
-        lane.text = joined(&role, ": ", &lane.text);
-        if !role.is_empty() && lane.tone == Tone::Plain {
+        self.rows[index].role = role;
+        let lane = &mut self.rows[index].lane;
+        lane.text = joined(&heading, ": ", &lane.text);
+        if lane.tone == Tone::Plain {
             lane.tone = Tone::Busy;
         }
     }
@@ -342,13 +369,20 @@ impl<'a> Builder<'a> {
         let own = self.own;
         let seconds =
             |(from, to, spent): (Instant, Instant, Spent)| (from.as_secs(), to.as_secs(), spent);
-        let lane = &mut self.lanes[index];
+        let Row {
+            lane,
+            is_down,
+            brief,
+            ..
+        } = &mut self.rows[index];
         lane.segments = own.phases(attempt).into_iter().map(seconds).collect();
         if let Some(Outage { from, to, status }) = own.outage(process, own.served(attempt)) {
             lane.segments.push(seconds((from, to, Spent::Standstill)));
+            *is_down = status != Status::Paused;
             lane.text = match status {
                 Status::Paused if attempt.outcome == Some(Outcome::Success) => {
-                    format!("paused {} of {}", duration(to - from), lane.text)
+                    *brief = format!("paused {} of {}", duration(to - from), lane.text);
+                    brief.clone()
                 }
                 Status::Paused => format!("paused {}; {}", duration(to - from), lane.text),
                 _ => format!("{}; {}", status.word(), lane.text),
@@ -365,15 +399,22 @@ impl<'a> Builder<'a> {
         let (depth, throttled) = (lane.depth + 1, own.throttled(attempt));
         if let Some((first, last)) = throttled.first().zip(throttled.last()) {
             let text = format!("used up: throttled {}", times(throttled.len()));
-            let lane = self.push(depth, "CPU quota", (first.0, last.1), (text, Tone::Busy));
+            let row = self.rows.len();
+            let lane = self.push(
+                depth,
+                "CPU quota",
+                (first.0, last.1),
+                Ending::Other.says(&text, Tone::Busy),
+            );
             lane.segments.extend(
                 throttled
                     .iter()
                     .map(|&(from, to)| seconds((from, to, Spent::Standstill))),
             );
+            self.rows[row].role = Role::Throttling;
         }
         let is_packet = |note: &Note| {
-            matches!(note.fact, Fact::Packet(number, _) if number == attempt.number)
+            matches!(note.fact, Fact::Packet(number, ..) if number == attempt.number)
                 && note.process == process
                 && (attempt.sent..=attempt.over).contains(&note.at)
         };
@@ -388,53 +429,58 @@ impl<'a> Builder<'a> {
         let notes = self.take(&|note| own.is_effect_of(note, task));
         let main = notes.iter().max_by_key(|note| note.fact.precedence());
         let main = main.map(|note| (note.at, note.fact.describe()));
-        let Some((at, (mut text, mut tone))) =
-            main.or_else(|| Some((task.left, self.response(task)?)))
+        let Some((at, mut remark)) = main.or_else(|| Some((task.left, self.response(task)?)))
         else {
             return;
         };
-        let lane = &mut self.lanes[index];
+        let row = &mut self.rows[index];
         if matches!(task.payload, Some(Payload::Event(_)))
             && notes
                 .iter()
                 .any(|note| matches!(note.fact, Fact::Duplicate))
         {
-            "same event again".clone_into(&mut text);
+            remark = Ending::DuplicateEvent.says("same event again", remark.tone);
         }
         if task.token() > 0 {
-            text = format!("token {}: {text}", task.token());
+            remark = remark.under(&format!("token {}", task.token()));
         }
         let is_race = matches!(
             self.finding,
             Finding::Race(RaceKind::LostUpdate(_) | RaceKind::WriteSkew)
         );
-        let is_brief = (lane.to - lane.from) / self.scale < BRIEF;
-        let is_received = task.response.is_some() && task.left.as_secs() <= lane.to;
+        let is_brief = (row.lane.to - row.lane.from) / self.scale < BRIEF;
+        let is_received = task.response.is_some() && task.left.as_secs() <= row.lane.to;
         for note in notes {
             if let Fact::Transaction(access) = &note.fact
                 && !(access.reads.is_empty() || access.writes.is_empty())
             {
                 if is_received {
-                    lane.text = format!("read {}", access.reads);
+                    row.end_with(
+                        Ending::Read.says(&format!("read {}", access.reads), row.lane.tone),
+                    );
                 }
                 if is_race {
-                    tone = Tone::Bad;
+                    remark.tone = Tone::Bad;
                 }
             }
         }
-        if is_received && (is_brief || !task.mutates || lane.tone == Tone::Bad) {
-            (lane.text, lane.tone) = (text, tone);
+        if is_received && (is_brief || !task.mutates || row.lane.tone == Tone::Bad) {
+            row.end_with(remark);
         } else {
-            let depth = lane.depth + 1;
-            self.push(depth, "", (at, at), (text, tone));
+            let depth = row.lane.depth + 1;
+            self.push(depth, "", (at, at), remark);
         }
     }
 
     /// The effect of a task that only its response shows.
-    fn response(&self, task: &Task) -> Option<(String, Tone)> {
+    fn response(&self, task: &Task) -> Option<Remark> {
         let (outcome, value) = task.response?;
         if task.is_deduplicated {
-            return Some(("key known: not executed again".to_owned(), Tone::Good));
+            return Some(
+                Ending::Other
+                    .says("not executed again", Tone::Good)
+                    .under("key known"),
+            );
         }
         let shape = &self.own.plan.shape;
         let node = self.own.node(task.process);
@@ -445,13 +491,13 @@ impl<'a> Builder<'a> {
         }
         match (task.mutates, value) {
             (true, _) if shape.peer_routes[node].is_some() => {
-                Some(("write acknowledged".to_owned(), Tone::Good))
+                Some(Ending::Other.says("write acknowledged", Tone::Good))
             }
             (true, _) => Some(Fact::Stored.describe()),
             _ if !matches!(self.finding, Finding::Evidence(..)) => None,
-            (false, 0) => Some(("read no value".to_owned(), Tone::Busy)),
-            (false, _) => Some((
-                format!("read {value}, written by #{}", value - 1),
+            (false, 0) => Some(Ending::Read.says("read no value", Tone::Busy)),
+            (false, _) => Some(Ending::Read.says(
+                &format!("read {value}, written by #{}", value - 1),
                 Tone::Busy,
             )),
         }
@@ -468,9 +514,12 @@ impl<'a> Builder<'a> {
                 && self.own.node(note.process) == self.own.node(task.process)
         });
         let end = end.map(|position| self.unplaced.remove(position));
-        let lane = &mut self.lanes[index];
-        let how = end.map(|note| note.fact.describe().0).unwrap_or_default();
-        lane.text = joined(&format!("lock, token {token}"), ": ", &how);
+        let heading = format!("lock, token {token}");
+        self.rows[index].end_with(match end {
+            Some(note) => note.fact.describe().under(&heading),
+            None => Ending::Other.says(&heading, Tone::Busy),
+        });
+        let lane = &mut self.rows[index].lane;
         lane.tone = Tone::Busy;
         if let Some(end) = end {
             lane.to = end.at.as_secs();

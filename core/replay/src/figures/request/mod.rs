@@ -12,6 +12,7 @@ pub mod journey;
 mod lanes;
 mod notes;
 pub(super) mod packets;
+mod row;
 mod source;
 #[doc(hidden)]
 pub mod spent;

@@ -8,6 +8,7 @@ use netsplit_machines::events::EventChange;
 use netsplit_machines::transactions::database::Abort;
 
 use super::examples::Finding;
+use super::row::{Ending, Remark};
 use netsplit_scenario::internal::Access;
 use netsplit_scenario::internal::RaceKind;
 use netsplit_scenario::internal::accesses;
@@ -32,8 +33,8 @@ pub(super) enum Fact {
     LeaseEnded(bool),
     Published,
     /// A packet of this attempt, to or from the note's process.
-    Packet(u16, &'static str),
-    Other(&'static str, Tone),
+    Packet(u16, Ending, &'static str),
+    Other(Ending, &'static str, Tone),
 }
 
 impl Fact {
@@ -48,36 +49,34 @@ impl Fact {
         }
     }
 
-    pub(super) fn describe(&self) -> (String, Tone) {
-        let (text, tone) = match self {
-            Self::Stored => ("write committed", Tone::Good),
+    pub(super) fn describe(&self) -> Remark {
+        let other = |text: &str, tone| Ending::Other.says(text, tone);
+        match self {
+            Self::Stored => other("write committed", Tone::Good),
             Self::Transaction(access) => match access.abort {
                 None if access.writes.is_empty() => {
-                    return (format!("read {}", access.reads), Tone::Plain);
+                    Ending::Read.says(&format!("read {}", access.reads), Tone::Plain)
                 }
                 None => {
-                    let tone = if access.violates.is_some() {
-                        Tone::Bad
-                    } else {
-                        Tone::Good
-                    };
-                    return (format!("commit {}", access.writes), tone);
+                    let tone = access.violates.as_ref().map_or(Tone::Good, |_| Tone::Bad);
+                    other(&format!("commit {}", access.writes), tone)
                 }
-                Some(Abort::Declined) => ("declined: a precondition is false", Tone::Plain),
-                Some(Abort::Conflict) => ("aborted: conflict", Tone::Busy),
-                Some(Abort::Deadlock) => ("aborted: deadlock", Tone::Busy),
-                Some(Abort::Overflow) => ("aborted: integer overflow", Tone::Bad),
-                Some(Abort::Outdated) => ("stale, write rejected", Tone::Good),
+                Some(Abort::Declined) => {
+                    other("a precondition is false", Tone::Plain).under("declined")
+                }
+                Some(Abort::Conflict) => other("conflict", Tone::Busy).under("aborted"),
+                Some(Abort::Deadlock) => other("deadlock", Tone::Busy).under("aborted"),
+                Some(Abort::Overflow) => other("integer overflow", Tone::Bad).under("aborted"),
+                Some(Abort::Outdated) => other("stale, write rejected", Tone::Good),
             },
-            Self::Duplicate => ("same write committed again", Tone::Bad),
-            Self::StaleWrite => ("stale, write accepted", Tone::Bad),
-            Self::LeaseEnded(true) => ("lease expired", Tone::Busy),
-            Self::LeaseEnded(false) => ("released", Tone::Plain),
-            Self::Published => ("event published", Tone::Good),
-            Self::Packet(_, text) => (*text, Tone::Busy),
-            Self::Other(text, tone) => (*text, *tone),
-        };
-        (text.to_owned(), tone)
+            Self::Duplicate => Ending::DuplicateWrite.says("same write committed again", Tone::Bad),
+            Self::StaleWrite => other("stale, write accepted", Tone::Bad),
+            Self::LeaseEnded(true) => other("lease expired", Tone::Busy),
+            Self::LeaseEnded(false) => Ending::Released.says("released", Tone::Plain),
+            Self::Published => other("event published", Tone::Good),
+            Self::Packet(_, ending, text) => ending.says(text, Tone::Busy),
+            Self::Other(ending, text, tone) => ending.says(text, *tone),
+        }
     }
 }
 
@@ -100,7 +99,7 @@ pub(super) fn of(facts: &Facts<'_>, request: u32, finding: &Finding) -> Vec<Note
 }
 
 fn observations(facts: &Facts<'_>, own: u32, add: &mut dyn FnMut(Instant, u32, Fact)) {
-    const LOST: Fact = Fact::Other("acknowledged write lost", Tone::Bad);
+    const LOST: Fact = Fact::Other(Ending::WriteLost, "acknowledged write lost", Tone::Bad);
     let shape = &facts.plan.shape;
     let mut events = Vec::new();
     for seen in &facts.recording.observations {
@@ -108,7 +107,7 @@ fn observations(facts: &Facts<'_>, own: u32, add: &mut dyn FnMut(Instant, u32, F
         let fact = match seen.what {
             Observed::Stored { value, .. } if value == written_by(own) => {
                 match shape.peer_routes[usize::from(node)] {
-                    Some(_) => Fact::Other("write stored", Tone::Plain),
+                    Some(_) => Fact::Other(Ending::Other, "write stored", Tone::Plain),
                     None => Fact::Stored,
                 }
             }
@@ -140,9 +139,15 @@ fn observations(facts: &Facts<'_>, own: u32, add: &mut dyn FnMut(Instant, u32, F
                     continue;
                 }
                 _ if events.iter().all(|known| known.1 != event) => continue,
-                EventChange::Handled => Fact::Other("event handled", Tone::Good),
-                EventChange::Dead { .. } => Fact::Other("event dead-lettered", Tone::Bad),
-                EventChange::Expired { .. } => Fact::Other("event expired", Tone::Bad),
+                EventChange::Handled => {
+                    Fact::Other(Ending::EventHandled, "event handled", Tone::Good)
+                }
+                EventChange::Dead { .. } => {
+                    Fact::Other(Ending::Other, "event dead-lettered", Tone::Bad)
+                }
+                EventChange::Expired { .. } => {
+                    Fact::Other(Ending::Other, "event expired", Tone::Bad)
+                }
                 _ => continue,
             },
             _ => continue,

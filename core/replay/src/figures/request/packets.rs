@@ -7,6 +7,7 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Recording, What};
 
 use super::notes::Fact;
+use super::row::Ending;
 use crate::figures::queue::attempts::settings_at;
 
 /// A link's latency counts as below its retransmission timeout if this many samples are.
@@ -55,10 +56,18 @@ pub(super) fn note(facts: &Facts<'_>, own: u32, add: &mut dyn FnMut(Instant, u32
         };
         if !matches!(entry.what, What::Received { .. }) {
             lost.push(packet);
-            add(entry.at, callee, Fact::Packet(attempt, loss));
+            add(
+                entry.at,
+                callee,
+                Fact::Packet(attempt, Ending::PacketLost, loss),
+            );
         } else if lost.contains(&packet) {
             lost.retain(|other| *other != packet);
-            add(entry.at, callee, Fact::Packet(attempt, "retransmitted"));
+            add(
+                entry.at,
+                callee,
+                Fact::Packet(attempt, Ending::Retransmitted, "retransmitted"),
+            );
         }
     }
 }

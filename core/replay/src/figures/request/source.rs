@@ -25,7 +25,7 @@ pub(super) struct Examples {
     selection: Selection,
     schedule: Schedule,
     all: Vec<Example>,
-    figures: Vec<OnceLock<(RequestTrace, String)>>,
+    figures: Vec<OnceLock<(RequestTrace, String, Drawing)>>,
     /// A rerun that follows all examples. A slider move needs only one, so the first figure has a shorter rerun of its own.
     complete: OnceLock<Rerun>,
 }
@@ -42,7 +42,10 @@ impl Source for Examples {
         let index = started.saturating_sub(1);
         let build = || self.build(&Facts::new(moment.plan, moment.recording), index);
         let (figure, description) = match self.figures.get(index) {
-            Some(figure) => figure.get_or_init(build).clone(),
+            Some(figure) => {
+                let (trace, description, _) = figure.get_or_init(build);
+                (trace.clone(), description.clone())
+            }
             None => caption::empty(moment.recording, self.selection),
         };
         (Body::Request(figure), description)
@@ -52,9 +55,16 @@ impl Source for Examples {
         let Body::Request(trace) = body else {
             return Drawing::default();
         };
+        let built = self
+            .figures
+            .get(trace.position as usize)
+            .and_then(OnceLock::get);
         Drawing {
             now: self.schedule.progress(moment.at),
-            ..super::drawing::of(trace)
+            ..built.map_or_else(
+                || super::drawing::empty(trace),
+                |(.., drawing)| drawing.clone(),
+            )
         }
     }
 }
@@ -72,7 +82,7 @@ impl Examples {
         }
     }
 
-    fn build(&self, facts: &Facts<'_>, index: usize) -> (RequestTrace, String) {
+    fn build(&self, facts: &Facts<'_>, index: usize) -> (RequestTrace, String, Drawing) {
         let (plan, recording, example) = (facts.plan, facts.recording, &self.all[index]);
         let mut requests: Vec<_> = example.rival.into_iter().chain([example.request]).collect();
         netsplit_base::sort::ascending(&mut requests);
@@ -115,17 +125,19 @@ impl Examples {
             }
         };
         let traced: Vec<_> = requests.iter().zip(notes).map(trace).collect();
-        let (lanes, omitted) = lanes::of(&traced, example, last);
+        let (caption, topic) = caption::of(&traced, example);
+        let (rows, omitted) = lanes::of(&traced, example, last);
         let figure = RequestTrace {
-            caption: caption::of(&traced, example),
+            caption,
             requests,
-            lanes,
+            lanes: rows.iter().map(|row| row.lane.clone()).collect(),
             omitted,
             examples: self.all.iter().map(|own| entry(own, recording)).collect(),
             position: index as u32,
         };
         let description = caption::description(&figure);
-        (figure, description)
+        let drawing = super::drawing::of(&figure, &rows, topic, &example.finding);
+        (figure, description, drawing)
     }
 }
 

@@ -1,23 +1,14 @@
-//! Why an attempt ended as it did. The trace says only whether a response was an error, so the rest is inferred from its circumstances.
+//! Why an attempt ended as it did, from the recorded outcome of its response and of the calls that policies rejected.
 
 use netsplit_base::time::Instant;
-use netsplit_engine::observer::Course;
+use netsplit_engine::internal::{FailureSource, traced_failures};
 use netsplit_engine::vocabulary::{Outcome, Status};
 
 use super::script::Script;
 use crate::figures::drawing::{Ink, Label};
-use crate::figures::queue::attempts::{Attempt, settings_at};
+use crate::figures::queue::attempts::Attempt;
 use crate::figures::replicas::VersionRead;
 use crate::figures::request::packets::is_retransmitted;
-
-/// The outcomes of calls that were never sent.
-const GATES: [Outcome; 5] = [
-    Outcome::BreakerOpen,
-    Outcome::BulkheadFull,
-    Outcome::NoConnection,
-    Outcome::TooManyRequests,
-    Outcome::Rejected,
-];
 
 pub(super) enum Reason {
     /// The callee did not admit it.
@@ -30,59 +21,40 @@ pub(super) enum Reason {
     Passed,
 }
 
-pub(super) fn of(script: &Script<'_>, index: usize, own: &Attempt) -> Reason {
+pub(super) fn of(script: &Script<'_>, index: usize, attempt: &Attempt) -> Reason {
     let (shape, recording) = (&script.plan.shape, script.recording);
-    let callee = shape.topology.links[own.link as usize].to;
+    let callee = shape.topology.links[attempt.link as usize].to;
     let node = usize::from(shape.processes[callee as usize].node);
     let door = |word| Reason::Door(Ink::Bad.says(word));
-    if own.succeeded == Some(true) || own.left == Instant::NEVER {
+    if attempt.succeeded == Some(true) || attempt.left == Instant::NEVER {
         return Reason::Passed;
     }
-    let is_immediate = own.left == own.arrived;
-    match script.system.history.life(callee, own.left).status {
+    let is_immediate = attempt.left == attempt.arrived;
+    match script.system.history.life(callee, attempt.left).status {
         Status::Up | Status::Paused | Status::Terminating => {}
         _ if is_immediate => return door("refused"),
         _ => return Reason::Inside(Ink::Bad.says("crashed")),
     }
-    let mut children = script
-        .attempts
-        .iter()
-        .filter(|own| own.1.parent == Some(index));
-    let has_failed = |own: &Attempt| own.succeeded != Some(true) || own.ended < own.left;
-    if children.next_back().is_some_and(|own| has_failed(&own.1)) {
-        return Reason::Passed;
-    }
-    let bin = Course::of(recording).bin_of(own.left);
-    let peak = recording.processes[callee as usize].bins.get(bin);
-    let capacity = settings_at(script.plan, own.left).nodes[node].pool.queue;
-    let is_full = capacity
-        .zip(peak)
-        .is_some_and(|(capacity, bin)| bin.queue_max >= capacity);
-    if is_immediate && is_full && script.outcome_count(own.route, Outcome::Rejected) > 0 {
-        return door("queue full");
-    }
-    for &route in &shape.routes_of[node] {
-        let refused = recording.routes[usize::from(route)].refused.get(bin);
-        let mut gates = GATES.into_iter();
-        if refused.is_some_and(|count| *count > 0)
-            && let Some(gate) = gates.find(|gate| script.outcome_count(route, *gate) > 0)
+    for failure in traced_failures(recording, attempt.left, attempt.left) {
+        if let FailureSource::Policy(route) = failure.source
+            && failure.request == attempt.request
+            && shape.routes_of[node].contains(&route)
         {
-            return Reason::Gate(route, gate.word());
+            return Reason::Gate(route, failure.outcome.word());
         }
     }
-    // The outcome is known if the route has only one that can come from a handler.
-    let mut known = Outcome::ALL.into_iter().filter(|outcome| {
-        let is_elsewhere = matches!(
-            outcome,
-            Outcome::Timeout | Outcome::Refused | Outcome::Cancelled | Outcome::BreakerOpen
-        );
-        !outcome.is_success() && !is_elsewhere && script.outcome_count(own.route, *outcome) > 0
-    });
-    Reason::Inside(match (known.next(), known.next()) {
-        (Some(Outcome::Miss), _) => Ink::Waiting.says("miss"),
-        (Some(only), None) => Ink::Bad.says(only.word()),
-        _ => Ink::Bad.says("failed"),
-    })
+    let last_call = script
+        .attempts
+        .iter()
+        .rfind(|(_, call)| call.parent == Some(index));
+    if last_call.is_some_and(|(_, call)| call.succeeded != Some(true) || call.ended < call.left) {
+        return Reason::Passed;
+    }
+    match attempt.failure(recording) {
+        Some(Outcome::Rejected) if is_immediate => door("queue full"),
+        Some(Outcome::Miss) => Reason::Inside(Ink::Waiting.says("miss")),
+        outcome => Reason::Inside(Ink::Bad.says(outcome.map_or("failed", Outcome::word))),
+    }
 }
 
 /// The end of a request as its client sees it, with the version that it read.
@@ -106,13 +78,13 @@ pub(super) fn is_lost(script: &Script<'_>, link: u32, sent: Instant, arrived: In
 }
 
 /// Why a packet of an attempt was lost.
-pub(super) fn loss(script: &Script<'_>, own: &Attempt) -> &'static str {
+pub(super) fn loss(script: &Script<'_>, attempt: &Attempt) -> &'static str {
     let faults = &script.plan.faults;
-    let is_active = |fault: usize| (faults[fault].from..faults[fault].to).contains(&own.sent);
+    let is_active = |fault: usize| (faults[fault].from..faults[fault].to).contains(&attempt.sent);
     let conditions = script
         .plan
         .conditions(is_active, &script.recording.resolved_targets);
-    if conditions.links[own.link as usize].cut {
+    if conditions.links[attempt.link as usize].cut {
         "blocked"
     } else {
         "packet lost"
@@ -120,9 +92,9 @@ pub(super) fn loss(script: &Script<'_>, own: &Attempt) -> &'static str {
 }
 
 /// How much longer than usual an attempt takes to cross its wire on screen: up to 2.5 times, at a latency of 200 ms.
-pub(super) fn distance(script: &Script<'_>, own: &Attempt) -> f64 {
-    let latency = super::wires::latency(script.plan, own.link, own.sent);
-    let travel = (own.arrived - own.sent).as_secs();
+pub(super) fn distance(script: &Script<'_>, attempt: &Attempt) -> f64 {
+    let latency = super::wires::latency(script.plan, attempt.link, attempt.sent);
+    let travel = (attempt.arrived - attempt.sent).as_secs();
     1.0 + 1.5
         * (travel.min(latency * 4.0).max(latency) / 0.2)
             .min(1.0)

@@ -7,7 +7,7 @@ use netsplit_base::sort;
 use netsplit_base::time::Instant;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
-use netsplit_engine::vocabulary::{Outcome, Status};
+use netsplit_engine::vocabulary::Status;
 
 use super::System;
 use super::reason::{self, Reason};
@@ -453,10 +453,6 @@ impl Script<'_> {
         self.token.label = Ink::Bad.says(word);
         self.leg([Middle, Exit], at, READ);
         self.token.label.text.clear();
-    }
-
-    pub(super) fn outcome_count(&self, route: u16, outcome: Outcome) -> u64 {
-        self.recording.routes[usize::from(route)].outcomes[outcome as usize]
     }
 }
 

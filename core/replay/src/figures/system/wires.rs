@@ -11,6 +11,7 @@ use super::{Finding, System};
 use crate::figures::drawing::{Drawing, Ink, Label, Stop, Token, Wire};
 use crate::figures::queue::GateState;
 use crate::figures::queue::attempts::settings_at;
+use crate::figures::queue::gate::Policy;
 use crate::figures::schedule::beat;
 
 /// A shorter latency, in seconds, is not labelled.
@@ -85,12 +86,14 @@ impl System {
             self.gates
                 .at(moment, settings, &self.attempts, cable.route as u16)
         });
-        let Some(gate) = gate.flatten() else {
+        let route = &settings.routes[cable.route];
+        let shown = gate
+            .flatten()
+            .and_then(|gate| Some((gate, Policy::shown(moment, route, cable.route as u16)?)));
+        let Some((gate, (policy, _))) = shown else {
             return Vec::new();
         };
-        let is_pool = gate.title.starts_with("Connection");
-        let name =
-            crate::figures::queue::gate::name(&settings.routes[cable.route]).unwrap_or_default();
+        let name = policy.name(route).unwrap_or_default();
         let is_rejecting = gate.tone == Tone::Bad;
         let ink = if is_rejecting { Ink::Bad } else { Ink::Plain };
         let state = match gate.state {
@@ -110,13 +113,15 @@ impl System {
                 let text = format!("The open breaker rejects calls to {callee}");
                 findings.push((7, cable.path[0], Ink::Bad.says(text)));
             }
-            _ if is_pool && state.ink == Ink::Bad => {
+            _ if policy == Policy::Pool && state.ink == Ink::Bad => {
                 findings.push((
                     8,
                     cable.path[0],
                     Ink::Bad.says("The connection pool is exhausted"),
                 ));
             }
+            // Its recent rejections date from before it closed.
+            GateState::Breaker(0, _) => {}
             _ if is_rejecting => {
                 let text = format!("The {} rejects calls to {callee}", name.to_lowercase());
                 findings.push((7, cable.path[0], Ink::Bad.says(text)));

@@ -277,7 +277,7 @@ fn tally_outages(drawing: &mut Drawing) -> Label {
     for bar in drawing.lanes.iter().flat_map(|lane| &lane.bars) {
         let during = &drawing.histogram
             [((bar.from * bins) as usize).min(bins as usize - 1)..(bar.to * bins).ceil() as usize];
-        if bar.label.text == "down" && during.iter().any(|bin| bin.1 > 0) {
+        if bar.label.ink == Ink::Bad && during.iter().any(|bin| bin.1 > 0) {
             drawing
                 .bands
                 .push(Ink::Bad.says("").during(bar.from, bar.to));

@@ -65,7 +65,7 @@ impl Retries {
         } else {
             "Request"
         };
-        let word = failure(&recording.routes[route].outcomes);
+
         for (request, rank) in requests
             .iter()
             .step_by(requests.len().div_ceil(MAX_LANES))
@@ -75,7 +75,7 @@ impl Retries {
             // A low box keeps lanes from the whole range.
             lane.rank = rank % 2 * 6 + rank / 2;
             let attempts: Vec<_> = all.iter().filter(|own| own.request == *request).collect();
-            fill(&mut lane, &attempts, &x, &word);
+            fill(&mut lane, &attempts, &x, recording);
             own.drawing.lanes.push(lane);
         }
         let length = (range.1 - range.0).as_secs() / 0.96;
@@ -103,23 +103,6 @@ fn idle_lanes(plan: &Plan) -> Vec<Lane> {
 
 fn has_succeeded(attempt: &Attempt) -> bool {
     attempt.succeeded == Some(true) && attempt.left <= attempt.ended
-}
-
-/// The two most frequent ways in which the attempts of a route fail.
-fn failure(outcomes: &[u64]) -> String {
-    let mut all: Vec<_> = Outcome::ALL
-        .iter()
-        .zip(outcomes)
-        .filter(|own| own.0.is_failure())
-        .collect();
-    netsplit_base::sort::by_key(&mut all, |own| !*own.1);
-    let words: Vec<_> = all
-        .iter()
-        .take(2)
-        .filter(|own| *own.1 > 0)
-        .map(|own| own.0.word())
-        .collect();
-    words.join(" or ")
 }
 
 /// The retried requests that are in flight in the time bin with the most retries, and the time range of their attempts.
@@ -150,7 +133,7 @@ fn busiest(recording: &Recording, all: &[Attempt]) -> (Vec<u32>, (Instant, Insta
     (requests, range)
 }
 
-fn fill(lane: &mut Lane, attempts: &[&Attempt], x: &dyn Fn(Instant) -> f64, failure: &str) {
+fn fill(lane: &mut Lane, attempts: &[&Attempt], x: &dyn Fn(Instant) -> f64, recording: &Recording) {
     let (first, last) = (attempts[0], attempts[attempts.len() - 1]);
     lane.strands = vec![vec![
         Ink::Repeat
@@ -169,7 +152,9 @@ fn fill(lane: &mut Lane, attempts: &[&Attempt], x: &dyn Fn(Instant) -> f64, fail
         let label = match own.succeeded {
             _ if has_succeeded(own) => Ink::Good.says(if lane.rank < 2 { "done" } else { "" }),
             None if own.ended == Instant::NEVER => Ink::Active.says(""),
-            _ => Ink::Bad.says(if is_named { failure } else { "" }),
+            _ if !is_named => Ink::Bad.says(""),
+            _ if own.ended >= own.expires => Ink::Bad.says(Outcome::Timeout.word()),
+            _ => Ink::Bad.says(own.failure(recording).map_or("failed", Outcome::word)),
         };
         lane.bars
             .push(label.at(x(if own.number == 1 { own.ended } else { own.sent })));

@@ -1,0 +1,95 @@
+//! A row of a waterfall with its typed meaning, so that the drawing never reads its words.
+
+use netsplit_base::panel::Tone;
+use netsplit_engine::vocabulary::Outcome;
+
+use super::Lane;
+
+/// What a row stands for.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Role {
+    Retry,
+    Hedge,
+    Backoff,
+    Throttling,
+    Other,
+}
+
+/// How a row ends.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Ending {
+    Outcome(Outcome),
+    Read,
+    Released,
+    PacketLost,
+    Retransmitted,
+    WriteLost,
+    EventHandled,
+    DuplicateWrite,
+    DuplicateEvent,
+    Other,
+}
+
+/// The end of a row.
+pub(super) struct Remark {
+    pub(super) ending: Ending,
+    /// The full text.
+    pub(super) text: String,
+    /// The few words of its mark.
+    pub(super) brief: String,
+    pub(super) tone: Tone,
+}
+
+impl Ending {
+    pub(super) fn says(self, text: &str, tone: Tone) -> Remark {
+        Remark {
+            ending: self,
+            text: text.to_owned(),
+            brief: text.to_owned(),
+            tone,
+        }
+    }
+}
+
+impl Remark {
+    /// Prefixes the full text.
+    pub(super) fn under(self, heading: &str) -> Self {
+        Self {
+            text: format!("{heading}: {}", self.text),
+            ..self
+        }
+    }
+}
+
+pub(super) struct Row {
+    pub(super) lane: Lane,
+    /// The name of its lane in the drawing.
+    pub(super) name: String,
+    pub(super) role: Role,
+    /// True if its process crashed or lost its host meanwhile.
+    pub(super) is_down: bool,
+    pub(super) ending: Ending,
+    pub(super) brief: String,
+}
+
+impl Row {
+    pub(super) fn new(lane: Lane, remark: Remark) -> Self {
+        Self {
+            name: lane.label.clone(),
+            lane: Lane {
+                text: remark.text,
+                tone: remark.tone,
+                ..lane
+            },
+            role: Role::Other,
+            is_down: false,
+            ending: remark.ending,
+            brief: remark.brief,
+        }
+    }
+
+    pub(super) fn end_with(&mut self, remark: Remark) {
+        (self.lane.text, self.lane.tone) = (remark.text, remark.tone);
+        (self.ending, self.brief) = (remark.ending, remark.brief);
+    }
+}
