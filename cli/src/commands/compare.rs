@@ -1,8 +1,7 @@
 //! `compare`: two designs on the same seeds.
 
-use netsplit_core::experiment;
 use netsplit_core::experiment::seeds::{self, Answers, Compared, Design, Domain, Estimate};
-use netsplit_core::internal::{Profiler, explain_change};
+use netsplit_core::internal::{ChangeStudy, Scope};
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::products;
 use netsplit_core::scenario::Document;
@@ -77,7 +76,7 @@ pub(super) fn compare(compare: &Compare) -> Result<Holds, Issues> {
     if compare.json {
         output::print_json(&rows.iter().map(row).collect::<Vec<_>>())?;
     } else {
-        let why = why([&link.document, &other])?;
+        let why = why([&link.document, &other], [a.clone(), b.clone()])?;
         output::print(&output::harmless(&format!(
             "{}\nWhy: {why}\n",
             text(&rows, &a, &b)
@@ -89,15 +88,11 @@ pub(super) fn compare(compare: &Compare) -> Result<Holds, Issues> {
     })))
 }
 
-/// The reason why the second design differs from the first, on the first seed. The first design's own tiles are explained first.
-fn why(documents: [&Document; 2]) -> Result<String, Issues> {
-    let profile = |document| {
-        let run = experiment::run(document, 1)?;
-        Ok::<_, Issues>(Profiler::new(&run.plan, &run.recording, 1).finish(run.summary))
-    };
-    let [before, after] = documents.map(profile);
+/// The reason why the means of the second design differ. The first design's leading tiles weigh most.
+fn why(documents: [&Document; 2], runs: [Vec<Answers>; 2]) -> Result<String, Issues> {
     let tiles = &documents[0].scenario()?.story.tiles;
-    Ok(explain_change(&before?, &after?, &tiles[..tiles.len().min(2)]).says)
+    let focus = &tiles[..tiles.len().min(2)];
+    Ok(ChangeStudy::explain(documents, Scope::Means(runs), focus)?.says)
 }
 
 fn answers(design: &Design, compare: &Compare, progress: &Progress) -> Vec<Answers> {

@@ -69,7 +69,7 @@ export const tests = {
   "the sentence explains the difference, not the largest problem": async (world) => {
     const page = await world.open("?lab=start&t=15s");
     await enter(page, "global.loss", "15%");
-    assert.match(await explained(page), /^Lost packets hold App's threads longer, so requests now time out in its queue/);
+    assert.match(await explained(page), /^The threads of App spend longer waiting for lost packets, so .* in App's queue/);
   },
 
   "a lab brings its curves, and a change keeps them as ghosts": async (world) => {

@@ -88,7 +88,7 @@ fn a_timeout_names_the_call_and_what_took_the_time() {
         (
             "app->target",
             partition,
-            "with no usable response from target",
+            "mostly waiting on a network partition between app and target",
         ),
     ] {
         let mut scenario = design(

@@ -61,10 +61,7 @@ pub(crate) fn use_explanation(state: &Handle, client: &SessionClient) {
 fn explanation(state: &State) -> Option<Change> {
     let before = compared(state)?;
     if let Some(says) = without_analysis(state, before) {
-        return Some(Change {
-            says: says.to_owned(),
-            is_better: None,
-        });
+        return Some(Change::neutral(says));
     }
     let (runs, change) = state.comparison.change.as_ref()?;
     (*runs == (before.run, state.runs.shown)).then(|| (**change).clone())

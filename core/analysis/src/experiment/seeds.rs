@@ -111,7 +111,11 @@ impl Design {
         self.evaluate(&record(&self.0, seed, Level::Totals), ids)
     }
 
-    fn evaluate(&self, recording: &Recording, ids: Option<&[&str]>) -> Answers {
+    pub(crate) fn of(plan: &Arc<Plan>) -> Self {
+        Self(Arc::clone(plan))
+    }
+
+    pub(crate) fn evaluate(&self, recording: &Recording, ids: Option<&[&str]>) -> Answers {
         let plan = &self.0;
         let facts = Facts::new(plan, recording);
         let mut metrics = evaluation::measure_only(&facts, ids);
@@ -167,7 +171,7 @@ impl Answers {
     }
 
     /// Outcome of an objective or a verdict.
-    fn outcome(&self, name: &str) -> Option<Holds> {
+    pub(crate) fn outcome(&self, name: &str) -> Option<Holds> {
         let found = self.holds.iter().find(|(known, _)| known == name);
         found.map(|(_, holds)| *holds)
     }

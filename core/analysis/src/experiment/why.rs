@@ -3,8 +3,9 @@
 use std::sync::Arc;
 
 use netsplit_base::luck::Seed;
+use netsplit_engine::internal::Lineage;
 use netsplit_engine::plan::Plan;
-use netsplit_engine::recording::{Level, Recording, Step};
+use netsplit_engine::recording::{Level, Recording};
 use netsplit_engine::simulation::{Progress, Simulation};
 
 use super::Run;
@@ -15,6 +16,7 @@ use crate::views::{Explanation, Groups, Viewer, WantedRequests, Waterfall, Why};
 pub struct Inquiry {
     groups: Groups,
     simulation: Simulation,
+    lineage: Lineage,
 }
 
 impl Inquiry {
@@ -22,24 +24,27 @@ impl Inquiry {
     pub fn new(plan: &Arc<Plan>, recording: &Recording, seed: u32, wanted: WantedRequests) -> Self {
         let groups = Groups::of(plan, recording, wanted);
         let simulation = again(plan, recording, seed, &groups.requests());
-        Self { groups, simulation }
+        Self {
+            groups,
+            simulation,
+            lineage: Lineage::default(),
+        }
     }
 
     /// Simulates at most `events` events.
     pub fn advance(&mut self, events: u32) -> Progress {
-        self.simulation.advance(events)
+        self.lineage.advance(&mut self.simulation, events)
     }
 
     /// Returns the latency breakdown. Call it once [`Self::advance`] has reached the end of the run.
     pub fn finish(self, viewer: &Viewer) -> Why {
-        let steps = self.simulation.finish().steps;
-        viewer.why(&self.groups, &steps)
+        self.explain(viewer).latency
     }
 
     /// Like [`Self::finish`], and also explains failed requests and event delays.
     pub fn explain(self, viewer: &Viewer) -> Explanation {
         let steps = self.simulation.finish().steps;
-        viewer.explain(&self.groups, &steps)
+        viewer.explain_with(&self.groups, &steps, self.lineage)
     }
 }
 
@@ -75,8 +80,18 @@ pub fn explain(run: &Run, seed: u32) -> Explanation {
 /// Repeats a run to trace one request; `None` if the run has no request with that number.
 pub fn waterfall(run: &Run, seed: u32, request: u32) -> Option<Waterfall> {
     run.recording.operations.get(request as usize)?;
-    let steps: Vec<Step> = again(&run.plan, &run.recording, seed, &[request])
-        .run()
-        .steps;
-    Viewer::new(Arc::clone(&run.plan), Arc::clone(&run.recording)).request(request, &steps)
+    let mut inquiry = Inquiry::new(
+        &run.plan,
+        &run.recording,
+        seed,
+        WantedRequests::One(request),
+    );
+    while inquiry.advance(u32::MAX) == Progress::Running {}
+    inquiry
+        .finish(&Viewer::new(
+            Arc::clone(&run.plan),
+            Arc::clone(&run.recording),
+        ))
+        .shown
+        .pop()
 }

@@ -143,7 +143,7 @@ impl PageSession for Session {
     }
 
     fn compare(&mut self, comparison: Comparison) {
-        self.explainer.ask(comparison, &self.documents);
+        self.explainer.ask(comparison);
     }
 
     fn next_update(&mut self) -> Option<Update> {

@@ -10,18 +10,23 @@
 
 use std::collections::BTreeMap;
 
+use netsplit_base::internal::SortedMap;
 use netsplit_base::time::{Instant, Span};
+use netsplit_engine::internal::Lineage;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Recording, Step};
 use netsplit_engine::vocabulary::{Outcome, Status};
+use netsplit_model::internal::cause::Delay;
 
-use super::journey::{Attempt, Call, Journey, Outage, Task, journeys, outages};
+use super::attribution::Index;
+use super::circumstances::Circumstances;
+use super::journey::{Attempt, Call, Journey, Task, journeys};
 use super::{Place, Spent};
 
 /// A segment of a critical path.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct Piece {
-    pub(super) spent: Spent,
+    pub(super) delay: Delay,
     pub(super) place: Place,
     pub(super) time: Span,
 }
@@ -30,8 +35,10 @@ pub(super) struct Piece {
 pub(super) struct Followed<'a> {
     pub(super) plan: &'a Plan,
     pub(super) recording: &'a Recording,
-    journeys: BTreeMap<u32, Journey>,
-    outages: Vec<Vec<Outage>>,
+    pub(super) journeys: BTreeMap<u32, Journey>,
+    pub(super) circumstances: Circumstances<'a>,
+    pub(super) index: Index<'a>,
+    pub(super) lineage: Lineage,
 }
 
 impl<'a> Followed<'a> {
@@ -41,8 +48,35 @@ impl<'a> Followed<'a> {
             plan,
             recording,
             journeys: journeys(&plan.shape, steps, recording.end),
-            outages: outages(plan, recording),
+            circumstances: Circumstances::of(plan, recording),
+            index: Index::of(recording),
+            lineage: Lineage::default(),
         }
+    }
+
+    /// Adds the rerun's lineage, without which waits inside a process stay unknown.
+    pub(super) fn with(self, lineage: Lineage) -> Self {
+        Self { lineage, ..self }
+    }
+
+    pub(super) fn first_caller(&self, route: u16) -> u32 {
+        let shape = &self.plan.shape;
+        shape.topology.nodes[usize::from(shape.routes[usize::from(route)].from)].first
+    }
+
+    /// The activity that takes most of the time at one node or on one route, and the place of its longest piece.
+    pub(super) fn largest(&self, pieces: &[Piece]) -> Option<(Delay, Place)> {
+        let key = |piece: &Piece| (piece.delay, piece.place.of_node(&self.plan.shape));
+        let mut times = SortedMap::<_, u64>::new();
+        for piece in pieces {
+            *times.entry(key(piece)).or_default() += piece.time.0;
+        }
+        let (largest, _) = times.into_iter().max_by_key(|(_, time)| *time)?;
+        let longest = pieces
+            .iter()
+            .filter(|piece| key(piece) == largest)
+            .max_by_key(|piece| piece.time)?;
+        Some((longest.delay, longest.place))
     }
 
     /// The trace of a request, if it was traced.
@@ -63,8 +97,7 @@ impl<'a> Followed<'a> {
         };
         let mut path = self.path(journey);
         if let Some(call) = journey.calls.first() {
-            let client = self.plan.shape.routes[call.route as usize].from;
-            let client = self.plan.shape.topology.nodes[client as usize].first;
+            let client = self.first_caller(call.route);
             let (from, to) = self.span(request);
             path.call(call, client, from, to);
         }
@@ -79,8 +112,12 @@ impl<'a> Followed<'a> {
         attempt: &Attempt,
         to: Instant,
     ) -> Vec<Piece> {
-        let shape = &self.plan.shape;
-        let caller = shape.topology.nodes[shape.routes[call.route as usize].from as usize].first;
+        let waiter = journey.tasks.iter().find(|task| {
+            task.calls
+                .iter()
+                .any(|index| std::ptr::eq(&raw const journey.calls[*index], call))
+        });
+        let caller = waiter.map_or(self.first_caller(call.route), |task| task.process);
         let mut path = self.path(journey);
         path.attempt(call, attempt, caller, (attempt.sent, to));
         path.pieces
@@ -97,7 +134,7 @@ impl<'a> Followed<'a> {
 
     /// The time that a process was down or paused between `from` and `to`.
     pub(super) fn downtime(&self, process: u32, from: Instant, to: Instant) -> Span {
-        let outages = self.outages[process as usize].iter();
+        let outages = self.circumstances.outages[process as usize].iter();
         Span(
             outages
                 .map(|outage| (outage.to.min(to) - outage.from.max(from)).0)
@@ -105,64 +142,86 @@ impl<'a> Followed<'a> {
         )
     }
 
-    fn path<'b>(&'b self, journey: &'b Journey) -> Path<'b> {
+    pub(super) fn path<'b>(&'b self, journey: &'b Journey) -> Path<'b> {
         Path {
             journey,
-            outages: &self.outages,
+            run: self,
             pieces: Vec::new(),
         }
     }
 }
 
-struct Path<'a> {
-    journey: &'a Journey,
-    outages: &'a [Vec<Outage>],
-    pieces: Vec<Piece>,
+/// A critical path under construction.
+pub(super) struct Path<'a> {
+    pub(super) journey: &'a Journey,
+    pub(super) run: &'a Followed<'a>,
+    pub(super) pieces: Vec<Piece>,
 }
 
 impl Path<'_> {
-    fn add(&mut self, spent: Spent, place: Place, from: Instant, to: Instant) {
+    pub(super) fn add(&mut self, delay: Delay, place: Place, from: Instant, to: Instant) {
         if from < to {
             let time = to - from;
-            self.pieces.push(Piece { spent, place, time });
+            self.pieces.push(Piece { delay, place, time });
         }
     }
 
-    /// Adds a wait at a process. Time during which the process was down or paused counts as downtime instead.
-    fn wait_at(&mut self, spent: Spent, process: u32, from: Instant, to: Instant) {
-        let (place, mut since) = (Place::Process(process), from);
-        for outage in &self.outages[process as usize] {
-            let (begins, ends) = (outage.from.max(since), outage.to.min(to));
-            if begins < ends {
-                self.add(spent, place, since, begins);
-                self.add(Spent::Standstill, place, begins, ends);
-                since = ends;
-            }
-        }
-        self.add(spent, place, since, to);
-    }
-
-    /// Adds a message's network time. Time spent waiting for a paused receiver counts as the receiver's downtime.
-    fn travel(&mut self, route: u16, receiver: u32, from: Instant, to: Instant) {
-        let mut outages = self.outages[receiver as usize].iter();
+    /// Adds a message's network time. Time spent waiting for a paused receiver counts as the receiver's pause.
+    fn travel(&mut self, link: u32, from: Instant, to: Instant) {
+        let (circumstances, ends) = (
+            &self.run.circumstances,
+            &self.run.plan.shape.topology.links[link as usize],
+        );
+        let mut outages = circumstances.outages[ends.to as usize].iter();
         let kept = outages.find(|outage| outage.to == to && outage.status == Status::Paused);
         let arrives = kept.map_or(to, |outage| outage.from.clamp(from, to));
-        self.add(Spent::Travel, Place::Call(route), from, arrives);
-        self.add(Spent::Standstill, Place::Process(receiver), arrives, to);
+        self.add(
+            circumstances.transit(link, from, arrives),
+            Place::Call(ends.route as u16),
+            from,
+            arrives,
+        );
+        self.add(Delay::Pause, Place::Process(ends.to), arrives, to);
+    }
+
+    /// Classifies an attempt that has not reached its callee by `to`.
+    fn undelivered(
+        &self,
+        route: u16,
+        [caller, callee]: [u32; 2],
+        attempt: &Attempt,
+        to: Instant,
+    ) -> (Delay, Place) {
+        let circumstances = &self.run.circumstances;
+        let transit =
+            circumstances.transit(circumstances.link(route, caller, callee), attempt.sent, to);
+        match circumstances
+            .outage(callee, attempt.sent)
+            .or_else(|| circumstances.outage(callee, to))
+        {
+            Some(outage) => (outage, Place::Process(callee)),
+            None if transit == Delay::Network && attempt.task.is_none() => {
+                (Delay::FailedAttempt, Place::Process(callee))
+            }
+            None => (transit, Place::Call(route)),
+        }
     }
 
     /// Adds a call up to `to`: the awaited attempt, and the attempts and waits before it.
-    fn call(&mut self, call: &Call, caller: u32, from: Instant, to: Instant) {
+    pub(super) fn call(&mut self, call: &Call, caller: u32, from: Instant, to: Instant) {
         let last = call.awaited(to);
         let sent = last.map_or(to, |attempt| attempt.sent.max(from));
         if let Some(attempt) = last {
             self.attempt(call, attempt, caller, (sent, to));
         }
-        self.in_vain(call, from, sent);
+        self.in_vain(call, caller, from, sent);
     }
 
     /// Adds the waits and the attempts that did not produce the response.
-    fn in_vain(&mut self, call: &Call, from: Instant, to: Instant) {
+    fn in_vain(&mut self, call: &Call, caller: u32, from: Instant, to: Instant) {
+        let (shape, circumstances) = (&self.run.plan.shape, &self.run.circumstances);
+        let store =
+            shape.topology.nodes[usize::from(shape.routes[usize::from(call.route)].to)].first;
         let (by_call, mut until) = (Place::Call(call.route), to);
         while from < until {
             let (wait, attempt) = (call.wait_before(until), call.attempt_before(until));
@@ -170,14 +229,34 @@ impl Path<'_> {
                 wait.is_some() || attempt.is_some(),
                 "a call waits for nothing"
             );
-            let (spent, place, since) = match (wait, attempt) {
-                (Some(wait), _) => (wait.spent, by_call, wait.from),
-                (None, Some(Attempt { sent, to, .. })) => {
-                    (Spent::InVain, to.map_or(by_call, Place::Process), *sent)
+            let (delay, place, since) = match (wait, attempt) {
+                (Some(wait), _) if wait.spent == Spent::Backoff => {
+                    (Delay::Backoff, by_call, wait.from)
                 }
-                (None, None) => (Spent::Gate, by_call, from),
+                (Some(wait), _) => (Delay::Admission, by_call, wait.from),
+                (
+                    None,
+                    Some(&Attempt {
+                        sent,
+                        to: Some(callee),
+                        ..
+                    }),
+                ) if circumstances.is_cut(
+                    circumstances.link(call.route, caller, callee),
+                    sent,
+                    sent,
+                ) =>
+                {
+                    (Delay::Partition, by_call, sent)
+                }
+                (None, Some(Attempt { sent, to, .. })) => (
+                    Delay::FailedAttempt,
+                    to.map_or(by_call, Place::Process),
+                    *sent,
+                ),
+                (None, None) => (Delay::Admission, by_call, from),
             };
-            self.add(spent, place, since.max(from), until);
+            self.unless_stalled(store, (delay, place), since.max(from), until);
             until = since;
         }
     }
@@ -189,31 +268,40 @@ impl Path<'_> {
         caller: u32,
         (from, to): (Instant, Instant),
     ) {
-        let (route, place) = (call.route, attempt.to.map(Place::Process));
-        let place = place.unwrap_or(Place::Call(route));
+        let Some(callee) = attempt.to else {
+            return self.add(Delay::FailedAttempt, Place::Call(call.route), from, to);
+        };
+        let link = self.run.circumstances.link(call.route, caller, callee);
         let task = attempt.task.map(|place| &self.journey.tasks[place]);
         let is_answered = attempt.over <= to && attempt.outcome != Some(Outcome::Timeout);
         match task.filter(|task| task.entered <= to) {
             Some(task) => {
                 let left = task.left.min(to);
-                self.travel(route, task.process, from, task.entered);
+                self.travel(link, from, task.entered);
                 if let Some(crash) = self.crash(task, left) {
                     self.task(task, crash);
-                    self.add(Spent::Standstill, place, crash, to);
+                    self.add(Delay::Downtime, Place::Process(callee), crash, to);
                 } else {
                     self.task(task, left);
-                    self.travel(route, caller, left, to);
+                    self.travel(link ^ 1, left, to);
                 }
             }
             // It was refused at once.
-            None if is_answered => self.travel(route, caller, from, to),
-            None => self.add(Spent::InVain, place, from, to),
+            None if is_answered => {
+                let turn = from + (to - from).scaled(0.5);
+                self.travel(link, from, turn);
+                self.travel(link ^ 1, turn, to);
+            }
+            None => {
+                let (delay, place) = self.undelivered(call.route, [caller, callee], attempt, to);
+                self.add(delay, place, from, to);
+            }
         }
     }
 
     /// When the process of a task crashed, if it did before the task was done.
     fn crash(&self, task: &Task, before: Instant) -> Option<Instant> {
-        let mut outages = self.outages[task.process as usize].iter();
+        let mut outages = self.run.circumstances.outages[task.process as usize].iter();
         let crash = outages.find(|outage| {
             outage.status != Status::Paused && outage.from >= task.entered && outage.from < before
         });
@@ -230,11 +318,11 @@ impl Path<'_> {
             let worked = work.map_or(begun, |(_, ended)| ended.min(until));
             let called = call.map_or(begun, |call| call.to.min(until));
             let ended = worked.max(called).max(begun);
-            self.wait_at(Spent::Inside, process, ended, until);
+            self.blocked(task, ended, until);
             until = match (work, call) {
                 (Some((began, _)), _) if worked == ended => {
                     self.add(
-                        Spent::Work,
+                        Delay::Work,
                         Place::Process(process),
                         began.max(begun),
                         ended,
@@ -245,7 +333,7 @@ impl Path<'_> {
                     let began = call.from.max(begun);
                     // It went on without the answer, unless it was waited for no longer itself.
                     if call.to > ended && (ended < to || task.left <= to) {
-                        self.in_vain(call, began, ended);
+                        self.in_vain(call, process, began, ended);
                     } else {
                         self.call(call, process, began, ended);
                     }
@@ -254,6 +342,40 @@ impl Path<'_> {
                 _ => begun,
             };
         }
-        self.wait_at(Spent::Queue, process, task.entered, begun);
+        self.wait(
+            process,
+            (Delay::Queue, Place::Process(process)),
+            task.entered,
+            begun,
+        );
+    }
+
+    /// Adds a period in which a task neither works nor calls.
+    pub(super) fn blocked(&mut self, task: &Task, from: Instant, to: Instant) {
+        if from >= to {
+            return;
+        }
+        let work = task
+            .works
+            .iter()
+            .map(|work| work.0)
+            .find(|start| *start >= to);
+        // Between its statements, a transaction waits only for locks.
+        if work.is_some() && task.last_work(to).is_some() && self.run.is_transactional(task.process)
+        {
+            return self.wait(
+                task.process,
+                (Delay::Lock, Place::Process(task.process)),
+                from,
+                to,
+            );
+        }
+        let call = task
+            .calls
+            .iter()
+            .map(|call| self.journey.calls[*call].from)
+            .find(|start| *start >= to);
+        let end = work.into_iter().chain(call).fold(task.left, Instant::min);
+        self.inside(task.process, (from, to), end);
     }
 }

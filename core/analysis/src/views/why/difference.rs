@@ -3,11 +3,13 @@
 use netsplit_base::internal::SortedMap;
 use netsplit_base::sort;
 use netsplit_base::unit::Unit;
+use netsplit_engine::internal::Lineage;
 use netsplit_engine::plan::Shape;
 use netsplit_engine::recording::Step;
+use netsplit_model::internal::cause::Delay;
 
 use super::critical::Followed;
-use super::{Explanation, Group, Groups, Part, Place, REST, Spent, Why};
+use super::{Explanation, Group, Groups, Part, Place, REST, Spent, Why, words};
 use crate::views::Viewer;
 
 /// The maximum number of latency components to list. The rest are summed.
@@ -42,7 +44,7 @@ impl Means {
 }
 
 /// Latency components, keyed by activity and location.
-type Parts = SortedMap<(Spent, Place), Means>;
+type Parts = SortedMap<(Delay, Place), Means>;
 
 impl Viewer {
     /// Compares the latency breakdowns of slow and typical requests. `steps` must cover the requests of both groups.
@@ -52,7 +54,16 @@ impl Viewer {
 
     /// Like [`Self::why`], and also explains failed requests and event delays.
     pub fn explain(&self, groups: &Groups, steps: &[Step]) -> Explanation {
-        let followed = Followed::new(&self.plan, &self.recording, steps);
+        self.explain_with(groups, steps, Lineage::default())
+    }
+
+    pub(crate) fn explain_with(
+        &self,
+        groups: &Groups,
+        steps: &[Step],
+        lineage: Lineage,
+    ) -> Explanation {
+        let followed = Followed::new(&self.plan, &self.recording, steps).with(lineage);
         Explanation {
             latency: self.latency(&followed, groups),
             failures: groups.failed.explain(&followed),
@@ -93,9 +104,9 @@ impl Viewer {
         sort::by(&mut parts, |one, other| other.1.slow.total_cmp(&one.1.slow));
         let mut told: Vec<Part> = parts
             .into_iter()
-            .map(|((spent, place), means)| Part {
-                spent: *spent,
-                says: spent.says(*place, &self.plan.shape),
+            .map(|((delay, place), means)| Part {
+                spent: words::category(*delay),
+                says: words::label(*delay, *place, &self.plan.shape),
                 slow: means.slow,
                 usual: means.usual,
             })
@@ -113,14 +124,14 @@ impl Viewer {
 
     /// Describes the largest difference, and names the process if one process causes most of it.
     fn difference(&self, by_place: &Parts, by_node: &Parts, longer: f64) -> String {
-        let Some((&(spent, node), means)) = largest(by_node.iter()) else {
+        let Some((&(delay, node), means)) = largest(by_node.iter()) else {
             return String::new();
         };
         let shape = &self.plan.shape;
-        let what = spent.says(node, shape);
+        let what = words::label(delay, node, shape);
         let at_node = by_place.iter();
         let at_node =
-            at_node.filter(|((own, place), _)| *own == spent && place.of_node(shape) == node);
+            at_node.filter(|((own, place), _)| *own == delay && place.of_node(shape) == node);
         let most = match largest(at_node) {
             Some(((_, Place::Process(process)), own)) if own.more() > means.more() * GUILTY => {
                 let process = &shape.topology.processes[*process as usize].label;
@@ -144,8 +155,8 @@ impl Viewer {
 
 /// The part with the largest difference.
 fn largest<'a>(
-    parts: impl Iterator<Item = (&'a (Spent, Place), &'a Means)>,
-) -> Option<(&'a (Spent, Place), &'a Means)> {
+    parts: impl Iterator<Item = (&'a (Delay, Place), &'a Means)>,
+) -> Option<(&'a (Delay, Place), &'a Means)> {
     parts.max_by(|one, other| one.1.more().total_cmp(&other.1.more()))
 }
 
@@ -158,9 +169,9 @@ fn parts(followed: &Followed<'_>, groups: &Groups) -> Parts {
         (&groups.slow, slow as fn(&mut Means, f64)),
         (&groups.usual, usual),
     ] {
-        let mut sums: SortedMap<(Spent, Place), u128> = SortedMap::new();
+        let mut sums: SortedMap<(Delay, Place), u128> = SortedMap::new();
         for piece in group.iter().flat_map(|request| followed.pieces(*request)) {
-            *sums.entry((piece.spent, piece.place)).or_default() += u128::from(piece.time.0);
+            *sums.entry((piece.delay, piece.place)).or_default() += u128::from(piece.time.0);
         }
         for (of, sum) in sums {
             set(parts.entry(of).or_default(), mean(sum, group.len()));
@@ -172,8 +183,8 @@ fn parts(followed: &Followed<'_>, groups: &Groups) -> Parts {
 /// Sums the components of each node's processes.
 fn of_nodes(by_place: &Parts, shape: &Shape) -> Parts {
     let mut by_node = Parts::new();
-    for ((spent, place), own) in by_place {
-        let means = by_node.entry((*spent, place.of_node(shape))).or_default();
+    for ((delay, place), own) in by_place {
+        let means = by_node.entry((*delay, place.of_node(shape))).or_default();
         means.slow += own.slow;
         means.usual += own.usual;
     }

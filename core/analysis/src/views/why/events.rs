@@ -12,13 +12,14 @@ use netsplit_base::time::{Instant, Span};
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::{Plan, Shape};
 use netsplit_engine::recording::Recording;
+use netsplit_model::internal::cause;
 use serde::{Deserialize, Serialize};
 
 use super::critical::Followed;
 use super::deliveries::{self, Delivery};
 use super::groups::stratified;
 use super::journey::{Attempt, Call, Journey};
-use super::{Place, Spent};
+use super::{Place, words};
 
 /// The maximum number of deliveries to rank. Beyond it, they are sampled.
 const MAX_RANKED: usize = 40_000;
@@ -82,7 +83,7 @@ enum Delay {
     BrokerDown(Place),
     Backlog(Place),
     Redelivery(Place),
-    Handler(Spent, Place),
+    Handler(cause::Delay, Place),
 }
 
 impl Delay {
@@ -104,9 +105,9 @@ impl Delay {
                 EventStage::Redelivery,
                 format!("redelivery to {}", subscriber.name(shape)),
             ),
-            Self::Handler(spent, place) => (
+            Self::Handler(delay, place) => (
                 EventStage::Handler,
-                format!("handler: {}", spent.says(place, shape)),
+                format!("handler: {}", words::label(delay, place, shape)),
             ),
         }
     }
@@ -266,13 +267,16 @@ impl Followed<'_> {
             let pieces = self.attempt_pieces(journey, call, attempt, end).into_iter();
             delays.extend(pieces.map(|piece| {
                 (
-                    Delay::Handler(piece.spent, piece.place.of_node(shape)),
+                    Delay::Handler(piece.delay, piece.place.of_node(shape)),
                     piece.time,
                 )
             }));
             attempt.sent
         } else if delivery.handled.is_some() {
-            delays.push((Delay::Handler(Spent::Rest, at_subscriber), end - last));
+            delays.push((
+                Delay::Handler(cause::Delay::Unknown, at_subscriber),
+                end - last,
+            ));
             last
         } else {
             end

@@ -7,17 +7,18 @@ use std::ops::Range;
 
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::sort;
-use netsplit_base::time::{Instant, Span};
+use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::Shape;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::Outcome;
+use netsplit_model::internal::cause::{Cause, Delay, Harm, Mechanism};
 use serde::{Deserialize, Serialize};
 
 use super::critical::Followed;
 use super::groups::stratified;
 use super::journey::{Attempt, Call, Journey};
-use super::{Place, Spent};
+use super::{Place, words};
 
 /// The maximum number of failed requests to trace.
 const MAX_FOLLOWED: usize = 1000;
@@ -68,8 +69,7 @@ pub(super) struct Root {
     pub(super) place: Place,
     /// `None` if the run ended first.
     pub(super) outcome: Option<Outcome>,
-    /// For a timeout, the largest component of the attempt's latency.
-    pub(super) mostly: Option<(Spent, Place)>,
+    pub(super) cause: Cause,
 }
 
 impl FailureSample {
@@ -96,8 +96,16 @@ impl FailureSample {
         for request in &self.followed {
             let root = followed.root(*request);
             let place = root.place.of_node(shape);
+            let cause = Cause {
+                place: root.cause.place.of_node(shape),
+                ..root.cause
+            };
             by_cause
-                .entry(Root { place, ..root })
+                .entry(Root {
+                    place,
+                    cause,
+                    ..root
+                })
                 .or_default()
                 .push((*request, root.place));
         }
@@ -147,6 +155,17 @@ impl FailureSample {
 }
 
 impl Root {
+    /// A call that timed out or never ended, mostly during one activity.
+    fn of_wait(call: &Call, outcome: Option<Outcome>, (delay, place): (Delay, Place)) -> Self {
+        let mechanism =
+            outcome.map_or(Mechanism::Unfinished(delay), |_| Mechanism::TimedOut(delay));
+        Self {
+            place: Place::Call(call.route),
+            outcome,
+            cause: Cause { mechanism, place },
+        }
+    }
+
     fn word(self) -> &'static str {
         self.outcome.map_or("unfinished", Outcome::word)
     }
@@ -164,12 +183,24 @@ impl Root {
             Some(Place::Process(_)) | None => format!("{outcome} at {name}"),
             Some(Place::Call(_)) => format!("{outcome} on the call from {name}"),
         };
-        match self.mostly {
-            None => what,
-            Some((Spent::InVain, place)) => {
-                format!("{what}, with no usable response from {}", place.name(shape))
+        let Cause { mechanism, place } = self.cause;
+        match (mechanism, words::predicate(Harm::Failures, mechanism)) {
+            (
+                Mechanism::TimedOut(Delay::FailedAttempt)
+                | Mechanism::Unfinished(Delay::FailedAttempt),
+                _,
+            ) => format!("{what}, with no usable response from {}", place.name(shape)),
+            (Mechanism::TimedOut(delay) | Mechanism::Unfinished(delay), _)
+                if matches!(self.place, Place::Call(_)) =>
+            {
+                format!("{what}, mostly {}", words::label(delay, place, shape))
             }
-            Some((spent, place)) => format!("{what}, mostly {}", spent.says(place, shape)),
+            (Mechanism::Failed(_), _) if place == self.place => what,
+            (_, None) => what,
+            (_, Some(predicate)) => format!(
+                "{what}: requests {}",
+                words::locate(&predicate, place, false, shape)
+            ),
         }
     }
 }
@@ -177,77 +208,84 @@ impl Root {
 impl Followed<'_> {
     /// The root cause of a failed request.
     pub(super) fn root(&self, request: u32) -> Root {
-        let own = &self.recording.operations[request as usize];
-        let whole = self
-            .journey(request)
-            .and_then(|journey| Some((journey, journey.calls.first()?)));
-        let Some((journey, mut call)) = whole else {
-            let client = self.plan.shape.topology.nodes[own.client as usize].first;
-            return Root {
-                place: Place::Process(client),
-                outcome: own.outcome,
-                mostly: None,
-            };
-        };
-        loop {
-            let place = Place::Call(call.route);
-            let Some(attempt) = call.decisive() else {
-                // It ended while it waited for a permit, or never did.
-                let outcome = (call.to != Instant::NEVER).then_some(Outcome::Timeout);
-                return Root {
-                    place,
-                    outcome,
-                    mostly: Some((Spent::Gate, place)),
-                };
-            };
-            let outcome = attempt.outcome;
-            if attempt.to.is_some() && matches!(outcome, None | Some(Outcome::Timeout)) {
-                return Root {
-                    place,
-                    outcome,
-                    mostly: self.largest_part(journey, call, attempt),
-                };
-            }
-            let task = attempt.task.map(|task| &journey.tasks[task]);
-            match task.and_then(|task| task.failed_call(journey)) {
-                Some(inner) => call = inner,
-                None => {
-                    return Root {
-                        place: attempt.to.map_or(place, Place::Process),
-                        outcome,
-                        mostly: None,
-                    };
-                }
-            }
+        if let Some(journey) = self.journey(request)
+            && let Some(call) = journey.calls.first()
+        {
+            return self.root_of_call(request, journey, call);
+        }
+        let operation = &self.recording.operations[request as usize];
+        let cause = Mechanism::Unknown
+            .at(self.plan.shape.topology.nodes[usize::from(operation.client)].first);
+        Root {
+            place: cause.place,
+            outcome: operation.outcome,
+            cause,
         }
     }
 
-    /// The largest part of an attempt's time, by node.
-    fn largest_part(
+    pub(super) fn root_of_call(&self, request: u32, journey: &Journey, call: &Call) -> Root {
+        if let Some(attempt) = call.decisive() {
+            return self.root_of_attempt(request, journey, call, attempt);
+        }
+        // It ended while it waited for a permit, or never did.
+        let outcome = (call.to != Instant::NEVER).then_some(Outcome::Timeout);
+        Root::of_wait(call, outcome, (Delay::Admission, Place::Call(call.route)))
+    }
+
+    pub(super) fn root_of_attempt(
         &self,
+        request: u32,
         journey: &Journey,
         call: &Call,
         attempt: &Attempt,
-    ) -> Option<(Spent, Place)> {
-        let to = attempt.over.min(self.recording.end);
-        let mut times: SortedMap<(Spent, Place), Span> = SortedMap::new();
-        for piece in self.attempt_pieces(journey, call, attempt, to) {
-            let spent = match (piece.spent, piece.place) {
-                (Spent::InVain, Place::Process(process))
-                    if self.downtime(process, attempt.sent, to) > Span::ZERO =>
-                {
-                    Spent::Standstill
-                }
-                (spent, _) => spent,
-            };
-            let time = times
-                .entry((spent, piece.place.of_node(&self.plan.shape)))
-                .or_default();
-            *time = *time + piece.time;
+    ) -> Root {
+        let place = attempt.to.map_or(Place::Call(call.route), Place::Process);
+        let Some(outcome) = attempt
+            .outcome
+            .filter(|outcome| *outcome != Outcome::Timeout || attempt.to.is_none())
+        else {
+            let pieces =
+                self.attempt_pieces(journey, call, attempt, attempt.over.min(self.recording.end));
+            return Root::of_wait(
+                call,
+                attempt.outcome,
+                self.largest(&pieces).unwrap_or((Delay::Unknown, place)),
+            );
+        };
+        if let Some(inner) = attempt
+            .task
+            .and_then(|task| journey.tasks[task].failed_call(journey))
+        {
+            return self.root_of_call(request, journey, inner);
         }
-        times
-            .into_iter()
-            .max_by_key(|(_, time)| *time)
-            .map(|(part, _)| part)
+        let deeper = attempt.to.and_then(|process| match outcome {
+            Outcome::Compensated | Outcome::Aborted => self.rollback(request, journey, process),
+            Outcome::NotLeader | Outcome::Deposed | Outcome::Unavailable
+                if self.circumstances.is_isolated(process, attempt.sent) =>
+            {
+                Some(Mechanism::Minority.at(process))
+            }
+            Outcome::NotLeader | Outcome::Deposed | Outcome::Unavailable | Outcome::Refused => {
+                let stalls = self
+                    .circumstances
+                    .stalls(process, attempt.sent, attempt.over);
+                match stalls.max_by_key(|(from, to, _)| *to - *from)? {
+                    (.., Delay::Leaderless(reason)) => {
+                        Some(Mechanism::NoLeader(reason).at(process))
+                    }
+                    (.., delay) => (outcome == Outcome::Unavailable)
+                        .then(|| Mechanism::TimedOut(delay).at(process)),
+                }
+            }
+            _ => None,
+        });
+        Root {
+            place,
+            outcome: Some(outcome),
+            cause: deeper.unwrap_or(Cause {
+                mechanism: Mechanism::Failed(outcome),
+                place,
+            }),
+        }
     }
 }

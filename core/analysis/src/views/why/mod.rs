@@ -4,7 +4,9 @@
 //! path adds up to the latency. Groups of journeys are compared, and single ones are shown as waterfalls. The same journeys explain
 //! failed requests and event delays.
 
+mod attribution;
 pub(crate) mod change;
+mod circumstances;
 mod critical;
 mod deliveries;
 mod difference;
@@ -13,7 +15,9 @@ mod failures;
 mod groups;
 #[cfg(test)]
 mod tests;
+mod waits;
 mod waterfall;
+mod words;
 
 use serde::{Deserialize, Serialize};
 

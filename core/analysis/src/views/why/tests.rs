@@ -33,7 +33,9 @@ fn spent(run: &Run) -> BTreeMap<Spent, f64> {
     let mut spent = BTreeMap::new();
     for request in 0..run.recording.operations.len() as u32 {
         for piece in followed.pieces(request) {
-            *spent.entry(piece.spent).or_default() += piece.time.as_secs();
+            *spent
+                .entry(super::words::category(piece.delay))
+                .or_default() += piece.time.as_secs();
         }
     }
     spent

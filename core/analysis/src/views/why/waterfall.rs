@@ -5,10 +5,11 @@ use netsplit_base::sort;
 use netsplit_base::time::Instant;
 use netsplit_engine::plan::Shape;
 use netsplit_engine::recording::Step;
+use netsplit_model::internal::cause::Delay;
 
 use super::critical::Followed;
 use super::journey::{Attempt, Call, Journey, Task};
-use super::{Place, Row, Spent, Waterfall};
+use super::{Place, Row, Spent, Waterfall, words};
 use crate::views::Viewer;
 
 /// The maximum number of rows. A request can make thousands of calls.
@@ -24,6 +25,7 @@ impl Viewer {
     pub(super) fn waterfall(&self, followed: &Followed<'_>, request: u32) -> Option<Waterfall> {
         let journey = followed.journey(request)?;
         let mut rows = Listing {
+            followed,
             shape: &self.plan.shape,
             journey,
             rows: Vec::new(),
@@ -48,6 +50,7 @@ impl Viewer {
 
 /// Writes the rows of a request.
 struct Listing<'a> {
+    followed: &'a Followed<'a>,
     shape: &'a Shape,
     journey: &'a Journey,
     rows: Vec<Row>,
@@ -56,6 +59,8 @@ struct Listing<'a> {
 /// A child of a call or task in the waterfall.
 enum Part<'a> {
     Time(Spent, Instant),
+    /// A wait inside a task's process, until this time.
+    Blocked(&'a Task, Instant),
     Attempt(&'a Attempt),
     Call(&'a Call),
 }
@@ -96,7 +101,10 @@ impl Listing<'_> {
     fn task(&mut self, task: &Task, depth: u32) {
         let phases = self.journey.phases(task).into_iter();
         let mut parts: Vec<_> = phases
-            .map(|(from, to, spent)| (from, Part::Time(spent, to)))
+            .map(|(from, to, spent)| match spent {
+                Spent::Inside => (from, Part::Blocked(task, to)),
+                _ => (from, Part::Time(spent, to)),
+            })
             .collect();
         let calls = task.calls.iter().map(|place| &self.journey.calls[*place]);
         parts.extend(calls.map(|call| (call.from, Part::Call(call))));
@@ -117,6 +125,26 @@ impl Listing<'_> {
                     outcome: String::new(),
                     tone: Tone::Plain,
                 }),
+                Part::Blocked(task, to) => {
+                    let mut path = self.followed.path(self.journey);
+                    path.blocked(task, from, to.min(self.followed.recording.end));
+                    let largest = self
+                        .followed
+                        .largest(&path.pieces)
+                        .filter(|(delay, _)| *delay != Delay::Unknown);
+                    let says = largest.map(|(delay, place)| {
+                        format!("mostly {}", words::label(delay, place, self.shape))
+                    });
+                    self.rows.push(Row {
+                        depth,
+                        from: from.as_secs(),
+                        to: ended(to),
+                        says: says.unwrap_or_else(|| Spent::Inside.does(place, self.shape)),
+                        spent: Some(Spent::Inside),
+                        outcome: String::new(),
+                        tone: Tone::Plain,
+                    });
+                }
                 Part::Attempt(attempt) => self.attempt(attempt, depth),
                 Part::Call(call) => self.call(call, depth),
             }

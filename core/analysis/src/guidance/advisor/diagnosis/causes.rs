@@ -4,17 +4,19 @@ use netsplit_base::summary::{Holds, Summary};
 use netsplit_base::unit::Unit;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_model::assumptions::Assumptions;
+use netsplit_model::internal::cause::Delay;
 use netsplit_model::node_kinds::contract::Promise;
 use netsplit_model::scenario::Document;
 use serde_json::Value;
 
 use super::check::Check;
 use super::symptoms::{FailedAttempts, Symptoms, queueing_time};
-use crate::experiment::drop_leftovers;
+use crate::experiment::{self, drop_leftovers};
 use crate::guidance::advisor::apply_rules;
 use crate::guidance::advisor::resources::Resource;
 use crate::guidance::advisor::system::{System, readable};
 use crate::guidance::simulator::{Run, Sample, Simulator};
+use crate::views::why::change::{Profile, Profiler};
 
 /// The most causes of one kind.
 const MAX_PER_KIND: usize = 3;
@@ -35,16 +37,23 @@ pub(super) fn causes(
     if run.truncated.is_none() {
         causes.extend(faults(system, check, run, seed, simulator));
     }
+    let profile = experiment::run(system.document, seed)
+        .ok()
+        .filter(|run| run.recording.truncated.is_none());
+    let profile =
+        profile.map(|run| Profiler::new(&run.plan, &run.recording, run.summary, seed).finish());
+    let profile = profile.as_ref();
     let specific = if check.is_about_data() {
         data(system, check, run)
     } else if check.id().starts_with("cost") {
         Vec::from_iter(most_expensive(system))
     } else {
-        load(system, check, run)
+        load(system, check, run, profile)
     };
     causes.extend(specific);
+    causes.extend(profile.and_then(|profile| profile.main_cause(check.id())));
     if causes.is_empty() {
-        causes = load(system, check, run);
+        causes = load(system, check, run, profile);
     }
     if causes.is_empty() {
         causes.push(
@@ -214,7 +223,7 @@ fn most_expensive(system: &System<'_>) -> Option<String> {
 }
 
 /// Failed attempts, saturated nodes, and the slowest node if time is the problem.
-fn load(system: &System<'_>, check: &Check, run: &Run) -> Vec<String> {
+fn load(system: &System<'_>, check: &Check, run: &Run, profile: Option<&Profile>) -> Vec<String> {
     let symptoms = Symptoms::of(system, run);
     let roots = symptoms.failed.iter().filter(|one| !one.is_propagated);
     let roots: Vec<_> = roots.take(MAX_PER_KIND).collect();
@@ -249,6 +258,14 @@ fn load(system: &System<'_>, check: &Check, run: &Run) -> Vec<String> {
             Unit::Count.print(events)
         )
     }));
+    // A node's totals include the time of its calls on the network, so they name it only if the traces show its work.
+    let delay = profile
+        .filter(|_| is_slow && !is_about_events)
+        .and_then(Profile::main_delay);
+    if let Some((_, says)) = delay.filter(|(delay, _)| *delay != Delay::Work) {
+        causes.push(says);
+        return causes;
+    }
     causes.extend(symptoms.slowest.filter(|_| is_slow).map(|(node, time)| {
         let (name, time) = (&system.node(node).name, Unit::Seconds.print(time));
         if system.traits(node).sends {

@@ -1,4 +1,4 @@
-//! The measurements of one run that a comparison needs. Places are named, because the other run may have another topology.
+//! The measured parts of one run's harms and latencies.
 
 use std::sync::Arc;
 
@@ -6,133 +6,169 @@ use netsplit_base::internal::SortedMap;
 use netsplit_base::sort;
 use netsplit_base::summary::Summary;
 use netsplit_base::time::Instant;
-use netsplit_engine::observer::Facts;
-use netsplit_engine::plan::{Plan, Shape};
-use netsplit_engine::recording::Recording;
+use netsplit_base::unit::Unit;
+use netsplit_engine::internal::Lineage;
+use netsplit_engine::observer::{Facts, share};
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::{Recording, RouteSeries};
 use netsplit_engine::simulation::{Progress, Simulation};
-use netsplit_engine::vocabulary::Outcome;
+use netsplit_engine::vocabulary::{Outcome, RequestKind};
+use netsplit_model::internal::cause::{Delay, Harm, Mechanism, Part};
 
+use super::super::attribution::awaited;
 use super::super::critical::{Followed, Piece};
 use super::super::groups::stratified;
-use super::super::{Place, Spent};
+use super::super::{Place, words};
+use super::tally::Tally;
 use crate::experiment::again;
 
-/// The numbers of traced requests: of all, of the slowest 2 %, and of the failed ones.
-const SAMPLES: [usize; 3] = [300, 100, 400];
+/// The numbers of traced requests: of all, of the slowest 2 %, and of the slowest 2 % of successes.
+const SAMPLES: [usize; 3] = [300, 80, 40];
 
-/// Seconds by activity and by the name of a node or call.
-pub(super) type Parts = SortedMap<(Spent, String), f64>;
+/// The maximum number of traced witnesses of one harm.
+const MAX_WITNESSES: usize = 400;
 
 /// A traced request.
 #[derive(Debug)]
 pub(super) struct Trace {
-    /// The name of its type; empty if it has none.
-    pub(super) kind: String,
+    pub(super) request: u32,
     pub(super) latency: f64,
     pub(super) is_success: bool,
     /// True if it belongs to the uniform sample of all requests.
     pub(super) is_uniform: bool,
-    pub(super) parts: Parts,
+    pub(super) pieces: Vec<Piece>,
     /// The route of each of its calls.
     pub(super) calls: Vec<u16>,
 }
 
-/// The root cause of a failure.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(super) struct Cause {
-    /// `None` if the run ended first.
-    pub(super) outcome: Option<Outcome>,
-    /// For a timeout, the activity that took most of the time.
-    pub(super) mostly: Option<Spent>,
-    /// The node or call where the failure began; for a timeout, where the time was spent.
-    pub(super) at: String,
-}
-
-/// A traced request that failed.
-#[derive(Debug)]
-pub(super) struct Failure {
-    pub(super) kind: String,
-    pub(super) cause: Cause,
-    pub(super) place: Place,
-}
-
-/// What a run's requests spent their time on and failed of.
+/// What a run's requests spent their time on, and the causes of its harms.
 #[derive(Debug)]
 pub struct Profile {
     pub(super) plan: Arc<Plan>,
     pub(super) summary: Summary,
+    kinds: Vec<RequestKind>,
     pub(super) traces: Vec<Trace>,
-    pub(super) failures: Vec<Failure>,
-    /// The ratio of all requests that each traced failure stands for.
-    pub(super) failure_weight: f64,
-    /// For each node: the mean time for which a task holds a thread, by part.
-    pub(super) thread_times: Vec<Parts>,
+    /// The parts of each harm, each with the place where the harm shows.
+    pub(super) harms: SortedMap<Harm, Vec<(Part, Place)>>,
+    /// The harms whose parts are a weighted sample.
+    pub(super) sampled: Vec<Harm>,
+    /// By id of a failed verdict: the harm that a request of its counterexample suffers.
+    pub(super) violations: SortedMap<String, Harm>,
+    /// The extra attempts per original attempt, on the route with the highest retry amplification.
+    pub(super) retries: Tally,
+    /// For each node: the mean time for which a traced task holds a thread.
+    pub(super) thread_times: Vec<Tally>,
+    /// For each node: that time over all tasks, in nanoseconds.
+    pub(super) holding_times: Vec<f64>,
     /// For each route: the attempts per second that were sent, and the first attempts among them.
     pub(super) rates: Vec<(f64, f64)>,
+    /// For each route: the most attempts that were sent in one time bin, per second.
+    pub(super) peaks: Vec<f64>,
     /// For each node: the mean number of threads of its running replicas, if they are limited.
     pub(super) threads: Vec<Option<f64>>,
-    /// The route and instance of each traced attempt that failed, with the instance that then served its call.
-    pub(super) recoveries: Vec<(u16, Option<u32>, Option<u32>)>,
+    /// The route and outcome of each traced attempt that a retry made up for, and whether another replica served the retry.
+    pub(super) recoveries: Vec<(u16, Outcome, bool)>,
 }
 
 /// The traced rerun that produces a [`Profile`]. It can be advanced incrementally.
 pub struct Profiler {
     plan: Arc<Plan>,
     recording: Arc<Recording>,
+    summary: Summary,
     /// The requests of each of [`SAMPLES`].
     samples: [Vec<u32>; 3],
-    failure_weight: f64,
+    /// Each harm with all its parts, and with the sample to trace.
+    harms: Vec<(Harm, Vec<Part>, Vec<Part>)>,
     simulation: Simulation,
+    lineage: Lineage,
 }
 
 impl Profiler {
-    /// Selects requests from a finished run, and prepares its rerun. `seed` must be that run's seed.
-    pub fn new(plan: &Arc<Plan>, recording: &Arc<Recording>, seed: u32) -> Self {
-        let (from, to) = Facts::new(plan, recording).window();
-        let operations = &recording.operations;
-        let before = |moment| operations.partition_point(|one| one.arrived < moment) as u32;
+    /// Selects requests from a finished run, and prepares its rerun. `summary` and `seed` must be that run's.
+    pub fn new(plan: &Arc<Plan>, recording: &Arc<Recording>, summary: Summary, seed: u32) -> Self {
+        let facts = Facts::new(plan, recording);
+        let ((from, to), operations) = (facts.window(), &recording.operations);
+        let before = |moment| operations.partition_point(|request| request.arrived < moment) as u32;
         let mut all: Vec<u32> = (before(from)..before(to)).collect();
-        let mut failed = all.clone();
-        failed.retain(|number| !operations[*number as usize].is_success());
-        sort::by_key(&mut all, |number| {
-            operations[*number as usize].latency_until(recording.end)
+        sort::by_key(&mut all, |id| {
+            operations[*id as usize].latency_until(recording.end)
         });
-        let slowest = &all[all.len() - all.len().div_ceil(50)..];
-        let samples = [(&all[..], 0), (slowest, 1), (&failed[..], 2)]
-            .map(|(own, index)| stratified(own, SAMPLES[index]));
+        let mut successes = all.clone();
+        successes.retain(|id| operations[*id as usize].is_success());
+        let slowest =
+            |ids: &[u32], max| stratified(&ids[ids.len() - ids.len().div_ceil(50)..], max);
+        let samples = [
+            stratified(&all, SAMPLES[0]),
+            slowest(&all, SAMPLES[1]),
+            slowest(&successes, SAMPLES[2]),
+        ];
+        let (mut followed, mut harms) = (samples.concat(), Vec::new());
+        for (harm, id) in Harm::ALL {
+            if id.is_some_and(|id| summary.metric(id).is_none()) {
+                continue;
+            }
+            let parts = harm.parts(&facts);
+            let (unknown, mut known): (Vec<Part>, Vec<Part>) = parts
+                .iter()
+                .partition(|part| part.cause.mechanism == Mechanism::Unknown);
+            let sample = stratified(&unknown, MAX_WITNESSES);
+            followed.extend(sample.iter().filter_map(|part| part.witness.request));
+            let weight = unknown.len() as f64 / sample.len() as f64;
+            known.extend(sample.iter().map(|part| Part {
+                amount: part.amount * weight,
+                ..*part
+            }));
+            harms.push((harm, parts, known));
+        }
         Self {
-            failure_weight: failed.len() as f64 / (samples[2].len() * all.len()).max(1) as f64,
-            simulation: again(plan, recording, seed, &samples.concat()),
+            simulation: again(plan, recording, seed, &followed),
+            lineage: Lineage::default(),
             plan: Arc::clone(plan),
             recording: Arc::clone(recording),
+            summary,
             samples,
+            harms,
         }
     }
 
     /// Simulates at most `events` events.
     pub fn advance(&mut self, events: u32) -> Progress {
-        self.simulation.advance(events)
+        self.lineage.advance(&mut self.simulation, events)
     }
 
-    /// Completes the rerun. `summary` is that of the original run.
-    pub fn finish(self, summary: Summary) -> Profile {
-        let (plan, recording) = (&self.plan, &*self.recording);
-        let steps = self.simulation.run().steps;
-        let followed = Followed::new(plan, recording, &steps);
-        let [uniform, slowest, failed] = &self.samples;
-        let traced = uniform
-            .iter()
-            .map(|number| (number, true))
-            .chain(slowest.iter().map(|number| (number, false)));
-        let (from, to) = Facts::new(plan, recording).window();
-        let seconds = (to - from).as_secs().max(1e-9);
+    /// Joins each failed verdict to the first harm to data whose witness is in its counterexample.
+    fn violations(&self) -> SortedMap<String, Harm> {
+        let all = self.summary.verdicts.iter().filter_map(|verdict| {
+            let requests = &verdict.evidence.as_ref()?.requests;
+            let is_named = |part: &Part| {
+                part.witness
+                    .request
+                    .is_some_and(|id| requests.contains(&id))
+            };
+            let mut of_data = self
+                .harms
+                .iter()
+                .filter(|(harm, ..)| *harm < Harm::Failures);
+            Some((
+                verdict.id.clone(),
+                of_data.find(|(_, parts, _)| parts.iter().any(is_named))?.0,
+            ))
+        });
+        all.collect()
+    }
+
+    /// Completes the rerun.
+    pub fn finish(mut self) -> Profile {
+        while self.advance(u32::MAX) == Progress::Running {}
+        let violations = self.violations();
+        let (plan, recording, summary) = (&self.plan, &*self.recording, self.summary);
+        let followed =
+            Followed::new(plan, recording, &self.simulation.finish().steps).with(self.lineage);
+        let seconds = Facts::new(plan, recording).seconds().max(1e-9);
         let rates = recording.routes.iter().map(|route| {
-            let [refused, attempts] = [&route.refused, &route.attempts]
-                .map(|bins| bins.iter().map(|count| f64::from(*count)).sum::<f64>());
-            let sent = (1.0 - refused / attempts.max(1.0)) / seconds;
             (
-                route.window.attempts as f64 * sent,
-                route.window.originals as f64 * sent,
+                route.window.attempts as f64 / seconds,
+                route.window.originals as f64 / seconds,
             )
         });
         let threads = summary
@@ -140,184 +176,232 @@ impl Profiler {
             .iter()
             .zip(&recording.windows)
             .map(|(node, window)| {
-                Some(
-                    window.slot_area as f64
-                        / 1e9
-                        / seconds
-                        / node.utilisation.filter(|ratio| *ratio > 0.0)?,
-                )
+                let utilisation = node.utilisation.filter(|ratio| *ratio > 0.0)?;
+                Some(window.slot_area as f64 / 1e9 / seconds / utilisation)
             });
+
+        let [uniform, slowest @ ..] = &self.samples;
+        let traced = uniform
+            .iter()
+            .map(|id| (id, true))
+            .chain(slowest.iter().flatten().map(|id| (id, false)));
+        let sampled = self
+            .harms
+            .iter()
+            .filter(|(_, all, sample)| sample.len() < all.len());
         Profile {
             traces: traced
-                .map(|(number, is_uniform)| followed.trace(*number, is_uniform))
+                .map(|(id, is_uniform)| followed.trace(*id, is_uniform))
                 .collect(),
-            failures: failed
+            harms: self
+                .harms
                 .iter()
-                .map(|number| followed.failure(*number))
+                .map(|(harm, _, sample)| (*harm, followed.attribute(*harm, sample)))
                 .collect(),
-            failure_weight: self.failure_weight,
+            sampled: sampled.map(|(harm, ..)| *harm).collect(),
+            violations,
+            retries: followed.amplification(uniform, &summary),
             thread_times: followed.thread_times(uniform),
+            holding_times: recording
+                .windows
+                .iter()
+                .map(|window| window.slot_area as f64 / window.left as f64)
+                .collect(),
             rates: rates.collect(),
+            peaks: recording
+                .routes
+                .iter()
+                .map(|route| peak(route) / recording.bin.as_secs())
+                .collect(),
             threads: threads.collect(),
             recoveries: followed.recoveries(uniform),
+            kinds: recording.kinds.clone(),
             plan: Arc::clone(plan),
             summary,
         }
     }
 }
 
-/// The name of a process's node, or of a call.
-fn name(place: Place, shape: &Shape) -> String {
-    match place {
-        Place::Process(process) => shape.topology.nodes
-            [shape.processes[process as usize].node as usize]
-            .name
-            .clone(),
-        Place::Call(route) => shape.topology.routes[route as usize].name.clone(),
-    }
+fn peak(route: &RouteSeries) -> f64 {
+    let sent = route
+        .attempts
+        .iter()
+        .zip(&route.refused)
+        .map(|(all, refused)| all - refused);
+    f64::from(sent.max().unwrap_or(0))
 }
 
 impl Followed<'_> {
-    fn kind(&self, request: u32) -> String {
-        let kind = self.recording.kinds.get(request as usize);
-        let name = kind.and_then(|kind| {
-            self.plan
-                .request_types
-                .get(usize::from(kind.0).checked_sub(1)?)
-        });
-        name.cloned().unwrap_or_default()
-    }
-
-    fn add(&self, pieces: Vec<Piece>, parts: &mut Parts) {
-        for piece in pieces {
-            *parts
-                .entry((piece.spent, name(piece.place, &self.plan.shape)))
-                .or_default() += piece.time.as_secs();
-        }
-    }
-
     fn trace(&self, request: u32, is_uniform: bool) -> Trace {
-        let (own, mut parts) = (&self.recording.operations[request as usize], Parts::new());
-        self.add(self.pieces(request), &mut parts);
+        let operation = &self.recording.operations[request as usize];
         let calls = self
             .journey(request)
             .map_or(&[][..], |journey| &journey.calls);
         Trace {
-            kind: self.kind(request),
-            latency: own.latency_until(self.recording.end).as_secs(),
-            is_success: own.is_success(),
+            request,
+            latency: operation.latency_until(self.recording.end).as_secs(),
+            is_success: operation.is_success(),
             is_uniform,
-            parts,
+            pieces: self.pieces(request),
             calls: calls.iter().map(|call| call.route).collect(),
         }
     }
 
-    fn failure(&self, request: u32) -> Failure {
-        let root = self.root(request);
-        let place = root.mostly.map_or(root.place, |(_, place)| place);
-        let (outcome, mostly) = (root.outcome, root.mostly.map(|(spent, _)| spent));
-        let at = name(place, &self.plan.shape);
-        Failure {
-            kind: self.kind(request),
-            cause: Cause {
-                outcome,
-                mostly,
-                at,
-            },
-            place: root.place,
+    fn amplification(&self, requests: &[u32], summary: &Summary) -> Tally {
+        let (mut tally, mut causes) = (Tally::default(), Vec::new());
+        let Some(factor) = summary
+            .metric("amplification")
+            .and_then(|metric| metric.value)
+            .filter(|factor| *factor > 1.0)
+        else {
+            return tally;
+        };
+        let mut routes = self.recording.routes.iter();
+        let highest = routes
+            .position(|route| share(route.window.attempts, route.window.originals) == Some(factor));
+        for (request, journey) in requests
+            .iter()
+            .filter_map(|id| Some((*id, self.journey(*id)?)))
+        {
+            for call in journey.calls.iter().filter(|call| !call.is_awaited) {
+                self.retries((request, journey), call, None, &mut |route, cause| {
+                    causes.extend(cause.filter(|_| Some(usize::from(route)) == highest));
+                });
+            }
         }
+        for cause in &causes {
+            tally.add(
+                *cause,
+                (factor - 1.0) / causes.len() as f64,
+                &self.plan.shape,
+            );
+        }
+        tally
     }
 
-    fn thread_times(&self, requests: &[u32]) -> Vec<Parts> {
+    fn thread_times(&self, requests: &[u32]) -> Vec<Tally> {
         let shape = &self.plan.shape;
-        let mut nodes = vec![(Parts::new(), 0.0); shape.topology.nodes.len()];
+        let mut nodes = vec![(Vec::new(), 0); shape.topology.nodes.len()];
         for journey in requests.iter().filter_map(|request| self.journey(*request)) {
             for task in journey
                 .tasks
                 .iter()
                 .filter(|task| task.begun <= task.left && task.left != Instant::NEVER)
             {
-                let (parts, count) =
-                    &mut nodes[shape.processes[task.process as usize].node as usize];
-                self.add(self.thread_pieces(journey, task), parts);
-                *count += 1.0;
+                let (pieces, count) =
+                    &mut nodes[usize::from(shape.processes[task.process as usize].node)];
+                pieces.extend(self.thread_pieces(journey, task));
+                *count += 1;
             }
         }
-        let mean = |(mut parts, count): (Parts, f64)| {
-            parts.values_mut().for_each(|time| *time /= count);
-            parts
-        };
-        nodes.into_iter().map(mean).collect()
+        nodes
+            .iter()
+            .map(|(pieces, count)| Tally::of_time(pieces.iter(), *count, shape))
+            .collect()
     }
 
-    fn recoveries(&self, requests: &[u32]) -> Vec<(u16, Option<u32>, Option<u32>)> {
+    fn recoveries(&self, requests: &[u32]) -> Vec<(u16, Outcome, bool)> {
         let journeys = requests.iter().filter_map(|request| self.journey(*request));
-        let mut all = Vec::new();
-        for call in journeys.flat_map(|journey| &journey.calls) {
-            if let [first, .., last] = &call.attempts[..]
-                && last.outcome == Some(Outcome::Success)
-            {
-                all.push((call.route, first.to, last.to));
-            }
-        }
-        all
+        let recovered = journeys
+            .flat_map(awaited)
+            .filter_map(|call| match &call.attempts[..] {
+                [first, .., last] if last.outcome == Some(Outcome::Success) => {
+                    Some((call.route, first.outcome?, first.to != last.to))
+                }
+                _ => None,
+            });
+        recovered.collect()
     }
 }
 
 impl Profile {
-    pub(super) fn node(&self, name: &str) -> Option<usize> {
-        self.plan.shape.node(name).map(usize::from)
+    /// The parts of a harm. They add up to its metric.
+    pub fn parts(&self, harm: Harm) -> impl Iterator<Item = &Part> {
+        self.harms
+            .get(&harm)
+            .into_iter()
+            .flatten()
+            .map(|(part, _)| part)
     }
 
-    pub(super) fn route(&self, name: &str) -> Option<usize> {
-        self.plan
-            .shape
-            .topology
-            .routes
-            .iter()
-            .position(|route| route.name == name)
+    /// The main cause of a metric's harm or of a verdict's violation, in words.
+    pub fn main_cause(&self, id: &str) -> Option<String> {
+        let harm = Harm::of(id).or_else(|| self.violations.get(id).copied())?;
+        let main = self.tally(harm, None).growth_since(&Tally::default())?;
+        let ((victims, consequence), predicate) = (
+            words::victims(harm),
+            words::predicate(harm, main.cause.mechanism)?,
+        );
+        let at = Unit::Seconds.print(
+            self.parts(harm)
+                .find(|part| part.cause == main.cause)?
+                .witness
+                .at
+                .as_secs(),
+        );
+        Some(main.locate(
+            &format!("{victims} {consequence}{predicate}, for example at {at}"),
+            &self.plan.shape,
+        ))
     }
 
-    /// The label of a node, or of a call's callee.
-    pub(super) fn label<'a>(&'a self, name: &'a str) -> &'a str {
-        let name = name.rsplit("->").next().unwrap_or(name);
-        self.node(name)
-            .map_or(name, |node| &self.plan.shape.topology.nodes[node].label)
+    /// The largest part of the mean latency besides queueing, and its description.
+    pub(crate) fn main_delay(&self) -> Option<(Delay, String)> {
+        let traces = self.traces.iter().filter(|trace| trace.is_uniform);
+        let pieces = traces
+            .clone()
+            .flat_map(|trace| &trace.pieces)
+            .filter(|piece| piece.delay != Delay::Queue);
+        let main = Tally::of_time(pieces, traces.count(), &self.plan.shape)
+            .growth_since(&Tally::default())?;
+        let Mechanism::Spent(delay) = main.cause.mechanism else {
+            return None;
+        };
+        let phrase = format!(
+            "requests spend a mean of {} {}",
+            Unit::Seconds.print(main.high),
+            words::activity(delay)
+        );
+        Some((delay, main.locate(&phrase, &self.plan.shape)))
     }
 
-    /// The indices of a call, or of all calls to a node from other nodes.
+    /// The parts of a harm to requests of one type, or to all.
+    pub(super) fn tally(&self, harm: Harm, kind: Option<&str>) -> Tally {
+        let mut tally = Tally::default();
+        for part in self.parts(harm).filter(|part| {
+            part.witness
+                .request
+                .is_none_or(|request| self.is_of(request, kind))
+        }) {
+            tally.add(part.cause, part.amount, &self.plan.shape);
+        }
+        tally
+    }
+
+    /// True if a request has this type, or none is given.
+    pub(super) fn is_of(&self, request: u32, kind: Option<&str>) -> bool {
+        let index = self
+            .kinds
+            .get(request as usize)
+            .and_then(|kind| usize::from(kind.0).checked_sub(1));
+        kind.is_none()
+            || kind
+                == index
+                    .and_then(|index| self.plan.request_types.get(index))
+                    .map(String::as_str)
+    }
+
+    pub(super) fn value(&self, id: &str) -> Option<f64> {
+        self.summary.metric(id)?.value
+    }
+
+    /// The indices of a route, or of all routes to a node from other nodes.
     pub(super) fn routes_to(&self, name: &str) -> Vec<usize> {
-        let (routes, node) = (&self.plan.shape.topology.routes, self.node(name));
+        let (routes, node) = (&self.plan.shape.topology.routes, self.plan.shape.node(name));
         let is_wanted = |index: &usize| {
             let route = &routes[*index];
-            route.name == name || Some(route.to as usize) == node && !route.is_between_peers()
+            route.name == name || Some(route.to as u16) == node && !route.is_between_peers()
         };
         (0..routes.len()).filter(is_wanted).collect()
     }
-
-    /// Replaces `@` in a phrase by the label of a node or callee, and `^` by that of the caller.
-    pub(super) fn locate(&self, phrase: &str, name: &str) -> String {
-        let caller = self.label(name.split("->").next().unwrap_or(name));
-        let mut text = String::new();
-        for letter in phrase.chars() {
-            match letter {
-                '@' => text += self.label(name),
-                '^' => text += caller,
-                _ => text.push(letter),
-            }
-        }
-        text
-    }
-}
-
-/// The key whose value grows most from `low` to `high`, with both values.
-pub(super) fn largest_growth<'a, K: Ord>(
-    low: &SortedMap<K, f64>,
-    high: &'a SortedMap<K, f64>,
-) -> Option<(&'a K, f64, f64)> {
-    let all = high
-        .iter()
-        .map(|(key, value)| (key, low.get(key).copied().unwrap_or(0.0), *value));
-    all.filter(|(_, low, high)| high > low)
-        .max_by(|one, other| (one.2 - one.1).total_cmp(&(other.2 - other.1)))
 }

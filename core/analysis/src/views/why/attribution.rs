@@ -1,0 +1,491 @@
+//! Finds the mechanisms that only the trace of a witness shows.
+
+use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::time::{Instant, Span};
+use netsplit_engine::internal::Trigger;
+use netsplit_engine::recording::{Observation, Recording};
+use netsplit_engine::vocabulary::{CommitmentChange, Observed, Outcome, ReplicaRole, SagaChange};
+use netsplit_machines::events::SourceChange;
+use netsplit_machines::transactions::saga::{Effect, Phase};
+use netsplit_machines::transactions::two_phase::{Decision, Turn};
+use netsplit_model::internal::CoordinatorSettings;
+use netsplit_model::internal::cause::{Cause, Delay, Harm, Mechanism, Part};
+
+use super::Place;
+use super::circumstances::node_of;
+use super::critical::Followed;
+use super::journey::{Attempt, Call, Journey};
+
+/// The observations that attributions look up.
+#[derive(Default)]
+pub(super) struct Index<'a> {
+    /// The progress of sagas and distributed transactions, by request.
+    progress: SortedMap<u32, Vec<&'a Observation>>,
+    /// By process: its changes of role.
+    roles: SortedMap<u32, Vec<(Instant, ReplicaRole, u32)>>,
+    /// By request and participant: its period in doubt.
+    doubts: SortedMap<(u32, u32), (Instant, Instant)>,
+    projections: SortedSet<u32>,
+    databases: SortedSet<u32>,
+}
+
+impl<'a> Index<'a> {
+    pub(super) fn of(recording: &'a Recording) -> Self {
+        let mut index = Self::default();
+        for seen in &recording.observations {
+            if let Observed::Commitment {
+                transaction,
+                change: CommitmentChange::Part { turn, .. },
+            } = seen.what
+            {
+                let doubt = index
+                    .doubts
+                    .entry((transaction as u32, seen.process))
+                    .or_insert((seen.at, Instant::NEVER));
+                if matches!(turn, Turn::Committed | Turn::Aborted) {
+                    doubt.1 = doubt.1.min(seen.at);
+                }
+            }
+            match seen.what {
+                Observed::Saga { saga: id, .. }
+                | Observed::Commitment {
+                    transaction: id, ..
+                } => index.progress.entry(id as u32).or_default().push(seen),
+                Observed::Became { role, term } => index
+                    .roles
+                    .entry(seen.process)
+                    .or_default()
+                    .push((seen.at, role, term)),
+                Observed::Source(SourceChange::Shown { .. }) => {
+                    index.projections.extend([seen.process]);
+                }
+                Observed::Transaction { .. } => index.databases.extend([seen.process]),
+                _ => {}
+            }
+        }
+        index
+    }
+
+    /// The term in which a process considers itself the leader.
+    fn leads(&self, process: u32, at: Instant) -> Option<u32> {
+        let roles = self.roles.get(&process)?;
+        let (_, role, term) = roles[..roles.partition_point(|change| change.0 <= at)].last()?;
+        (*role == ReplicaRole::Leader).then_some(*term)
+    }
+}
+
+impl Followed<'_> {
+    pub(super) fn is_projection(&self, process: u32) -> bool {
+        self.index.projections.contains(&process)
+    }
+
+    pub(super) fn is_transactional(&self, process: u32) -> bool {
+        self.index.databases.contains(&process)
+    }
+
+    /// Replaces the unknown mechanisms of a harm's parts, and keeps their sum. Each result comes with its original place.
+    pub(super) fn attribute(&self, harm: Harm, parts: &[Part]) -> Vec<(Part, Place)> {
+        let (mut all, mut limits) = (Vec::new(), SortedMap::new());
+        let latest = parts
+            .iter()
+            .map(|part| part.witness.at)
+            .max()
+            .unwrap_or_default();
+        for part in parts {
+            let (origin, at) = (part.cause.place, part.witness.at);
+            let request = part
+                .witness
+                .request
+                .filter(|_| part.cause.mechanism == Mechanism::Unknown);
+            let Some((request, journey)) =
+                request.and_then(|request| Some((request, self.journey(request)?)))
+            else {
+                all.push((*part, origin));
+                continue;
+            };
+            let cause = match (harm, origin) {
+                (Harm::SagaDuration | Harm::InDoubt, Place::Process(process)) => {
+                    all.extend(
+                        self.split(harm, part, journey, process)
+                            .into_iter()
+                            .map(|part| (part, origin)),
+                    );
+                    continue;
+                }
+                (Harm::Failures, _) => Some(self.root(request).cause),
+                (Harm::Fallbacks, _) => self.hidden_failure(request, journey),
+                (Harm::Compensations | Harm::CommitAborts, Place::Process(process)) => {
+                    self.rollback(request, journey, process)
+                }
+                (Harm::StaleReads | Harm::StaleResponses, Place::Process(process)) => {
+                    self.stale_source(journey, process)
+                }
+                (Harm::Duplicates, Place::Process(process)) => {
+                    self.repetition(request, journey, process)
+                }
+                (Harm::Backlog, Place::Call(route)) => {
+                    let limit = *limits
+                        .entry(route)
+                        .or_insert_with(|| self.delivery_limit(route, at, latest));
+                    let broker = self.first_caller(route);
+                    let outage = self.circumstances.unreachable(
+                        route,
+                        broker,
+                        at + (latest - at).scaled(0.5),
+                    );
+                    outage.or(limit).map(|(delay, place)| Cause {
+                        mechanism: Mechanism::Spent(delay),
+                        place,
+                    })
+                }
+                _ => None,
+            };
+            all.push((
+                Part {
+                    cause: cause.unwrap_or(part.cause),
+                    ..*part
+                },
+                origin,
+            ));
+        }
+        all
+    }
+
+    /// The cause of the first failed call of a request that got a fallback.
+    fn hidden_failure(&self, request: u32, journey: &Journey) -> Option<Cause> {
+        let failed = awaited(journey).find(|call| call.has_failed())?;
+        Some(self.root_of_call(request, journey, failed).cause)
+    }
+
+    /// Splits a duration at a coordinator along its critical path.
+    fn split(&self, harm: Harm, part: &Part, journey: &Journey, coordinator: u32) -> Vec<Part> {
+        let (from, mut path) = (part.witness.at, self.path(journey));
+        let to = from + Span::from_secs(part.amount);
+        let progress = part
+            .witness
+            .request
+            .and_then(|request| self.index.progress.get(&request));
+        let last = progress.into_iter().flatten().find(|seen| seen.at == to);
+        let mut since = from;
+        for outage in self.circumstances.outages[coordinator as usize]
+            .iter()
+            .filter(|_| harm == Harm::InDoubt)
+        {
+            if outage.from < to && since < outage.to {
+                path.wait(
+                    coordinator,
+                    (Delay::Unknown, part.cause.place),
+                    since,
+                    outage.to.min(to),
+                );
+                since = outage.to.min(to);
+            }
+        }
+        path.inside(
+            last.map_or(coordinator, |seen| seen.process),
+            (since, to),
+            last.map_or(Instant::NEVER, |_| to),
+        );
+        let parts = path.pieces.iter().map(|piece| Part {
+            cause: Cause {
+                mechanism: Mechanism::Spent(piece.delay),
+                place: piece.place,
+            },
+            amount: piece.time.as_secs(),
+            witness: part.witness,
+        });
+        parts.collect()
+    }
+
+    /// The failure of the step that made a coordinator compensate or abort.
+    pub(super) fn rollback(
+        &self,
+        request: u32,
+        journey: &Journey,
+        coordinator: u32,
+    ) -> Option<Cause> {
+        let (plan, progress) = (self.plan, self.index.progress.get(&request)?);
+        let node = plan.shape.processes[coordinator as usize].node;
+        let mut awaited = None;
+        for seen in progress {
+            match seen.what {
+                Observed::Saga {
+                    change:
+                        SagaChange::Step {
+                            effect: Effect::Refused,
+                            ..
+                        },
+                    ..
+                } => return Some(Mechanism::Vetoed.at(seen.process)),
+                Observed::Saga {
+                    change: SagaChange::Phase(Phase::Acting { step }),
+                    ..
+                } => {
+                    let in_turn = plan.orchestrator(seen.process).filter(|saga| !saga.at_once);
+                    awaited = in_turn.and_then(|saga| Some(saga.steps.get(step as usize)?.route));
+                }
+                Observed::Saga {
+                    change: SagaChange::Phase(_),
+                    ..
+                }
+                | Observed::Commitment {
+                    change: CommitmentChange::Decided(Decision::Aborted),
+                    ..
+                } => {
+                    let steps = journey.background().filter(|call| {
+                        plan.shape.routes[usize::from(call.route)].from == node
+                            && call.from < seen.at
+                    });
+                    let failed = steps
+                        .filter(|call| call.has_failed() && call.to <= seen.at)
+                        .last();
+                    let cause = failed.map(|call| self.root_of_call(request, journey, call).cause);
+                    return cause.or_else(|| {
+                        self.decision(
+                            request,
+                            seen,
+                            awaited.or_else(|| self.missing_vote(progress, seen)),
+                        )
+                    });
+                }
+                _ => {}
+            }
+        }
+        None
+    }
+
+    /// The route to the first participant that had not voted when its coordinator decided.
+    fn missing_vote(&self, progress: &[&Observation], decided: &Observation) -> Option<u16> {
+        let node = usize::from(self.plan.shape.processes[decided.process as usize].node);
+        let coordinator: &CoordinatorSettings = self.plan.settings[0].nodes[node].machine_as()?;
+        let mut routes: Vec<_> = coordinator
+            .parts
+            .iter()
+            .map(|part| Some(part.route))
+            .collect();
+        for seen in progress.iter().filter(|seen| seen.at < decided.at) {
+            match seen.what {
+                Observed::Commitment {
+                    change: CommitmentChange::Routed { part, route },
+                    ..
+                } => *routes.get_mut(usize::from(part))? = Some(route),
+                Observed::Commitment {
+                    change: CommitmentChange::Part { part, .. },
+                    ..
+                } => *routes.get_mut(usize::from(part))? = None,
+                _ => {}
+            }
+        }
+        routes.into_iter().flatten().next()
+    }
+
+    /// True if another request for the same key was in doubt at the callee of a route throughout a time range.
+    fn is_locked(&self, request: u32, route: u16, from: Instant, to: Instant) -> bool {
+        let (shape, key) = (&self.plan.shape, |request: u32| {
+            self.recording
+                .operations
+                .get(request as usize)
+                .map(|operation| operation.key)
+        });
+        self.index
+            .doubts
+            .iter()
+            .any(|(&(holder, process), &(since, until))| {
+                since <= from
+                    && to <= until
+                    && key(holder) == key(request)
+                    && shape.processes[process as usize].node == shape.routes[usize::from(route)].to
+            })
+    }
+
+    /// The message or timer that triggered a decision to roll back. `awaited` is the route of the current step, if it is known.
+    fn decision(&self, request: u32, decided: &Observation, awaited: Option<u16>) -> Option<Cause> {
+        let (shape, circumstances) = (&self.plan.shape, &self.circumstances);
+        for activity in self.lineage.chain(decided.process, decided.at) {
+            match activity.trigger {
+                Trigger::Message(link) => {
+                    let link = &shape.topology.links[link as usize];
+                    if !shape.is_between_peers(link.route as u16) {
+                        return Some(Mechanism::Vetoed.at(link.from));
+                    }
+                }
+                Trigger::Timer => {
+                    let obstacle = |at| match awaited {
+                        Some(route) => circumstances.unreachable(route, decided.process, at),
+                        None => circumstances.obstacle(decided.process, at),
+                    };
+                    let silent =
+                        awaited.map_or((Delay::Timer, Place::Process(decided.process)), |route| {
+                            let is_locked =
+                                self.is_locked(request, route, activity.from, activity.to);
+                            (
+                                if is_locked {
+                                    Delay::Lock
+                                } else {
+                                    Delay::Unknown
+                                },
+                                Place::Call(route),
+                            )
+                        });
+                    let (delay, place) = obstacle(activity.from)
+                        .or_else(|| obstacle(activity.to))
+                        .unwrap_or(silent);
+                    return Some(Cause {
+                        mechanism: Mechanism::TimedOut(delay),
+                        place,
+                    });
+                }
+                Trigger::Sync | Trigger::Retransmission(_) => {}
+                Trigger::Work | Trigger::Other => return None,
+            }
+        }
+        None
+    }
+
+    /// The copy that answered a stale read. `reader` is the store, or the client if no store's read was stale.
+    fn stale_source(&self, journey: &Journey, reader: u32) -> Option<Cause> {
+        let shape = &self.plan.shape;
+        let node = |process: u32| usize::from(shape.processes[process as usize].node);
+        let answers = journey
+            .calls
+            .iter()
+            .filter_map(Call::decisive)
+            .filter(|attempt| attempt.outcome == Some(Outcome::Success));
+        let tasks = answers.filter_map(|attempt| Some(&journey.tasks[attempt.task?]));
+        let mut sources = tasks.filter(|task| {
+            task.calls.is_empty()
+                && (!shape.traits[node(reader)].is_store
+                    || shape.traits[node(reader)].is_router
+                    || node(task.process) == node(reader))
+        });
+        sources.find_map(|task| {
+            let (process, at) = (task.process, task.left);
+            let (term, mut peers) = (
+                self.index.leads(process, at),
+                node_of(self.plan, process).processes(),
+            );
+            let mechanism = if self.is_projection(process) {
+                Mechanism::LaggingProjection
+            } else if shape.traits[node(process)].is_cache {
+                Mechanism::CachedCopy
+            } else if shape.peer_routes[node(process)].is_none() {
+                return None;
+            } else if term.is_some() {
+                peers
+                    .any(|peer| self.index.leads(peer, at) > term)
+                    .then_some(Mechanism::DeposedLeader)?
+            } else if self.circumstances.is_isolated(process, at) {
+                Mechanism::IsolatedReplica
+            } else {
+                Mechanism::LaggingReplica
+            };
+            Some(mechanism.at(process))
+        })
+    }
+
+    /// The reason why a write that had reached a node was sent again.
+    fn repetition(&self, request: u32, journey: &Journey, executor: u32) -> Option<Cause> {
+        let (shape, processes) = (&self.plan.shape, node_of(self.plan, executor).processes());
+        journey.calls.iter().enumerate().find_map(|(index, call)| {
+            let mut arrived = call
+                .attempts
+                .iter()
+                .filter(|attempt| reaches(journey, attempt, &processes));
+            let first = arrived.next()?;
+            if let Some(second) = arrived.next() {
+                return Some(self.repeated(request, journey, call, [first, second]));
+            }
+            let is_delivery =
+                shape.traits[usize::from(shape.routes[usize::from(call.route)].from)].calls_later;
+            let is_repeated = journey.calls[index + 1..]
+                .iter()
+                .any(|later| later.route == call.route);
+            let is_unacknowledged = first.outcome != Some(Outcome::Success);
+            (is_delivery && is_repeated && is_unacknowledged)
+                .then(|| Mechanism::Redelivered.on(call.route))
+        })
+    }
+
+    /// The reason why an attempt was followed by another.
+    fn repeated(
+        &self,
+        request: u32,
+        journey: &Journey,
+        call: &Call,
+        [first, next]: [&Attempt; 2],
+    ) -> Cause {
+        if next.sent < first.over {
+            Mechanism::Hedged.on(call.route)
+        } else {
+            self.root_of_attempt(request, journey, call, first).cause
+        }
+    }
+
+    /// Visits each attempt below a call, with its route and the cause of the outermost retry that led to it.
+    pub(super) fn retries(
+        &self,
+        (request, journey): (u32, &Journey),
+        call: &Call,
+        outer: Option<Cause>,
+        visit: &mut dyn FnMut(u16, Option<Cause>),
+    ) {
+        let mut previous = None;
+        for attempt in &call.attempts {
+            let cause =
+                outer.or_else(|| Some(self.repeated(request, journey, call, [previous?, attempt])));
+            previous = Some(attempt);
+            if attempt.to.is_some() {
+                visit(call.route, cause);
+            }
+            for inner in attempt
+                .task
+                .iter()
+                .flat_map(|task| &journey.tasks[*task].calls)
+            {
+                self.retries((request, journey), &journey.calls[*inner], cause, visit);
+            }
+        }
+    }
+
+    /// The activity that takes most of the time of the traced deliveries to a subscriber in a time range.
+    fn delivery_limit(&self, route: u16, from: Instant, to: Instant) -> Option<(Delay, Place)> {
+        let mut pieces = Vec::new();
+        for journey in self.journeys.values() {
+            let mut path = self.path(journey);
+            for call in journey
+                .background()
+                .filter(|call| call.route == route && call.from <= to && from <= call.to)
+            {
+                path.call(
+                    call,
+                    self.first_caller(route),
+                    call.from,
+                    call.to.min(self.recording.end),
+                );
+            }
+            pieces.append(&mut path.pieces);
+        }
+        self.largest(&pieces)
+    }
+}
+
+/// True if an attempt, or a call below it, was admitted by one of these processes.
+fn reaches(journey: &Journey, attempt: &Attempt, processes: &std::ops::Range<u32>) -> bool {
+    attempt
+        .task
+        .map(|task| &journey.tasks[task])
+        .is_some_and(|task| {
+            let mut nested = task
+                .calls
+                .iter()
+                .flat_map(|call| &journey.calls[*call].attempts);
+            processes.contains(&task.process)
+                || nested.any(|attempt| reaches(journey, attempt, processes))
+        })
+}
+
+/// The client's call, and the calls that a handler waited for.
+pub(super) fn awaited(journey: &Journey) -> impl Iterator<Item = &Call> {
+    let nested = journey.calls.iter().filter(|call| call.is_awaited);
+    journey.calls.first().into_iter().chain(nested)
+}

@@ -1,0 +1,294 @@
+//! Ranks the differences between paired runs, and tells effects from chance.
+
+use netsplit_base::sort;
+use netsplit_base::summary::{Better, Holds, Metric};
+use netsplit_base::unit::Unit;
+use netsplit_model::evaluation;
+use netsplit_model::internal::cause::Harm;
+
+use crate::experiment::seeds::{Answers, Domain, Estimate};
+
+/// The number of paired seeds after which an unconfirmed difference counts as chance.
+pub(super) const MAX_SEEDS: usize = 8;
+
+/// A smaller relative change is not worth a sentence.
+const NOTICEABLE: f64 = 0.05;
+
+/// A harm that changes by this factor on every seed is beyond doubt.
+const OBVIOUS: f64 = 3.0;
+
+/// Widens the confidence interval before the last seed, because each look is another chance of a false positive.
+const EARLY_MARGIN: f64 = 1.5;
+
+/// The size from which an opposite effect is a trade-off.
+pub(super) const TRADE_OFF: f64 = 0.25;
+
+/// The metrics without parts that matter even if the reader does not see them.
+const GENERAL: [&str; 6] = [
+    "mean",
+    "mean_success",
+    "p50_success",
+    "p99_success",
+    "amplification",
+    "cost",
+];
+
+/// A result of a run.
+#[derive(Clone, Copy)]
+pub(super) enum Subject<'a> {
+    Metric(&'a Metric),
+    /// Its value is 1 if it fails, and 0 if it passes.
+    Verdict {
+        id: &'static str,
+        name: &'static str,
+    },
+}
+
+/// A noticeable difference.
+pub(super) struct Effect<'a> {
+    pub(super) subject: Subject<'a>,
+    /// Before and after, over the seeds that the reader sees.
+    pub(super) shown: [f64; 2],
+    /// Before and after on each seed, with the index of that seed.
+    pub(super) samples: Vec<(usize, [f64; 2])>,
+    /// A weighted logarithm of its factor, which is comparable between metrics.
+    pub(super) size: f64,
+    pub(super) is_confirmed: bool,
+    /// True if the reader sees its numbers.
+    pub(super) is_seen: bool,
+}
+
+/// Splits the id of a metric into its base and its request type.
+pub(super) fn split(id: &str) -> (&str, Option<&str>) {
+    id.split_once(" of ")
+        .map_or((id, None), |(base, kind)| (base, Some(kind)))
+}
+
+impl<'a> Subject<'a> {
+    pub(super) fn id(self) -> &'a str {
+        match self {
+            Self::Metric(metric) => &metric.id,
+            Self::Verdict { id, .. } => id,
+        }
+    }
+
+    pub(super) fn is_verdict(self) -> bool {
+        matches!(self, Self::Verdict { .. })
+    }
+
+    pub(super) fn value(self, run: &Answers) -> Option<f64> {
+        match self {
+            Self::Metric(metric) => run.value(&metric.id),
+            Self::Verdict { name, .. } => match run.outcome(name)? {
+                Holds::Yes => Some(0.0),
+                Holds::No => Some(1.0),
+                Holds::Undecided => None,
+            },
+        }
+    }
+
+    /// A failure is new even if the check was undecided before, but an undecided check is no cure.
+    pub(super) fn values(self, runs: [&Answers; 2]) -> Option<[f64; 2]> {
+        let [before, after] = runs.map(|run| self.value(run));
+        Some([before.or(self.is_verdict().then_some(0.0))?, after?])
+    }
+
+    /// The value as an amount of harm: an availability counts by its failures.
+    pub(super) fn harm(self, value: f64) -> f64 {
+        match self {
+            Self::Metric(Metric {
+                unit: Unit::Share,
+                better: Better::Higher,
+                ..
+            }) => 1.0 - value,
+            _ => value.abs(),
+        }
+    }
+
+    fn is_noticeable(self, [before, after]: [f64; 2]) -> bool {
+        let Self::Metric(metric) = self else {
+            return before != after;
+        };
+        let larger = self.harm(before).max(self.harm(after));
+        let (scale, floor) = match metric.unit {
+            Unit::Share if metric.better == Better::Higher => (larger.min(0.2), 2e-4),
+            Unit::Share => (larger, 1e-3),
+            // Small counts vary with any change of timing.
+            Unit::Count if before.min(after) > 0.0 => (larger, 1.5),
+            _ => (larger, 1e-6),
+        };
+        metric.unit.print(before) != metric.unit.print(after)
+            && (after - before).abs() > (scale * NOTICEABLE).max(floor)
+    }
+
+    /// The ratio of the larger harm to the smaller. An offset keeps a change from nothing to almost nothing small.
+    fn factor(self, values: [f64; 2]) -> f64 {
+        let offset = match self {
+            Self::Verdict { .. } => 1.0,
+            Self::Metric(metric) => match (metric.unit, Harm::of(&metric.id)) {
+                (_, Some(Harm::Leaderless)) => 0.5,
+                (_, Some(Harm::Backlog)) => 20.0,
+                (Unit::Share, _) => 0.01,
+                (Unit::Seconds, _) => 0.002,
+                (Unit::Count, _) => 3.0,
+                (Unit::PerSecond | Unit::Times | Unit::Dollars, _) => 0.1,
+            },
+        };
+        // Ratios compare by their odds, so that losing the last successes weighs as much as the first failures.
+        let is_ratio = matches!(self, Self::Metric(metric) if Domain::of(&metric.id, metric.unit) == Domain::Ratio);
+        let rest = |harm: f64| {
+            if is_ratio {
+                (1.0 - harm).max(0.0) + offset
+            } else {
+                1.0
+            }
+        };
+        let [before, after] = values
+            .map(|value| self.harm(value))
+            .map(|harm| (harm + offset) / rest(harm));
+        before.max(after) / before.min(after)
+    }
+
+    /// A verdict outweighs any metric, a wrong or failed request a slow one, and the typical request the slowest.
+    fn weight(self, is_seen: bool) -> f64 {
+        let id = self.id();
+        let weight = match (split(id).0, Harm::of(split(id).0)) {
+            _ if self.is_verdict() => return 1000.0,
+            ("offered", _) if !is_seen => return 0.05,
+            _ if !is_seen && !GENERAL.contains(&id) && Harm::of(id).is_none() => return 0.02,
+            ("p99" | "p99_success" | "p999", _) | (_, Some(Harm::SagaDuration | Harm::InDoubt)) => {
+                0.5
+            }
+            ("mean" | "cost", _) if !is_seen => 0.4,
+            ("mean_success", _) => 0.8,
+            (_, Some(Harm::Compensations | Harm::CommitAborts | Harm::StaleReads)) => 2.2,
+            (_, Some(Harm::Fallbacks) | None) => 1.0,
+            (_, Some(_)) => 2.0,
+        };
+        if is_seen { 3.0 * weight } else { weight }
+    }
+}
+
+impl Effect<'_> {
+    pub(super) fn has_risen(&self) -> bool {
+        self.shown[1] > self.shown[0]
+    }
+
+    pub(super) fn is_better(&self) -> Option<bool> {
+        match self.subject {
+            Subject::Metric(Metric {
+                better: Better::Neither,
+                ..
+            }) => None,
+            Subject::Metric(Metric {
+                better: Better::Higher,
+                ..
+            }) => Some(self.has_risen()),
+            Subject::Metric(_) | Subject::Verdict { .. } => Some(!self.has_risen()),
+        }
+    }
+
+    /// Of the first `shown` seeds, the index of the one whose difference has the effect's direction and is closest to the mean.
+    pub(super) fn typical_seed(&self, shown: usize) -> usize {
+        let ratio = |[before, after]: [f64; 2]| (after - before) / (self.shown[1] - self.shown[0]);
+        let seen = self
+            .samples
+            .iter()
+            .filter(|(index, values)| *index < shown && ratio(*values) > 0.0);
+        let closest = seen.min_by(|left, right| {
+            (ratio(left.1) - 1.0)
+                .abs()
+                .total_cmp(&(ratio(right.1) - 1.0).abs())
+        });
+        closest.map_or(0, |(index, _)| *index)
+    }
+
+    fn confirm(&self, is_last_look: bool) -> bool {
+        let (subject, count) = (self.subject, self.samples.len());
+        let values = || self.samples.iter().map(|(_, values)| *values);
+        let sign = if self.has_risen() { 1.0 } else { -1.0 };
+        let differences: Vec<_> = values()
+            .map(|[before, after]| sign * (after - before))
+            .collect();
+        let Some(Estimate {
+            mean,
+            margin: Some(margin),
+            ..
+        }) = Estimate::of(&differences)
+        else {
+            return false;
+        };
+        let is_unanimous = differences.iter().all(|difference| *difference > 0.0);
+        if subject.is_verdict() {
+            let is_lucky = !self.has_risen() && values().any(|[_, after]| after > 0.0);
+            return !is_lucky && (is_unanimous && count >= 3 || is_last_look && mean > margin);
+        }
+        let is_obvious = is_unanimous
+            && (count >= MAX_SEEDS || values().all(|values| subject.factor(values) >= OBVIOUS));
+        // There are dozens of minor metrics, so one of them is often significant by chance.
+        let is_strict = !is_last_look || self.size < TRADE_OFF;
+        let is_significant = mean > margin * if is_strict { EARLY_MARGIN } else { 1.0 }
+            && (count > 2 || self.size >= TRADE_OFF);
+        means(&self.samples).is_some_and(|means| subject.is_noticeable(means))
+            && (is_obvious || is_significant)
+    }
+}
+
+fn means(samples: &[(usize, [f64; 2])]) -> Option<[f64; 2]> {
+    let mean = |side: usize| {
+        samples.iter().map(|(_, values)| values[side]).sum::<f64>() / samples.len() as f64
+    };
+    (!samples.is_empty()).then(|| [mean(0), mean(1)])
+}
+
+/// The differences over the first `shown` pairs of runs, largest first. All pairs serve to confirm them.
+pub(super) fn effects<'a>(
+    pairs: &[[&'a Answers; 2]],
+    shown: usize,
+    focus: &[String],
+) -> Vec<Effect<'a>> {
+    let verdicts = evaluation::verdicts().map(|verdict| Subject::Verdict {
+        id: verdict.id,
+        name: verdict.name,
+    });
+    let subjects = verdicts.chain(pairs[0][1].metrics.iter().map(Subject::Metric));
+    let effect = |subject: Subject<'a>| {
+        let samples = pairs
+            .iter()
+            .enumerate()
+            .filter_map(|(index, runs)| Some((index, subject.values(*runs)?)));
+        let samples: Vec<_> = samples.collect();
+        let shown = means(&samples[..samples.partition_point(|(index, _)| *index < shown)])
+            .filter(|values| subject.is_noticeable(*values))?;
+        let is_seen = focus.iter().any(|id| id == subject.id());
+        // Four square roots approximate a logarithm, identically on every platform.
+        let size = subject.weight(is_seen)
+            * 16.0
+            * (subject.factor(shown).sqrt().sqrt().sqrt().sqrt() - 1.0);
+        let mut effect = Effect {
+            subject,
+            shown,
+            samples,
+            size,
+            is_confirmed: false,
+            is_seen,
+        };
+        effect.is_confirmed = effect.confirm(pairs.len() >= MAX_SEEDS);
+        Some(effect)
+    };
+    let mut all: Vec<_> = subjects.filter_map(effect).collect();
+    sort::by(&mut all, |left, right| right.size.total_cmp(&left.size));
+    all
+}
+
+/// True if more seeds could change the sentence: the largest effect, the largest metric or the largest trade-off is in doubt.
+pub(super) fn is_in_doubt(effects: &[Effect<'_>]) -> bool {
+    let metric = effects.iter().find(|effect| !effect.subject.is_verdict());
+    let opposite = effects
+        .iter()
+        .find(|effect| effect.size >= TRADE_OFF && effect.is_better() != effects[0].is_better());
+    [effects.first(), metric, opposite]
+        .into_iter()
+        .flatten()
+        .any(|effect| !effect.is_confirmed)
+}

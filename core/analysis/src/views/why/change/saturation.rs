@@ -1,0 +1,107 @@
+//! The reason why a queue grows: utilisation is the arrival rate, times the time per request, divided by the threads.
+
+use netsplit_base::unit::Unit;
+use netsplit_engine::vocabulary::Outcome;
+use netsplit_model::internal::cause::{Delay, Mechanism};
+
+use super::super::words;
+use super::Pair;
+use super::profile::Profile;
+use super::tally::Growth;
+
+/// The smallest factors of thread time, load and threads that count as a cause. The first is measured on a sample.
+const MIN_FACTORS: [f64; 3] = [1.2, 1.08, 1.08];
+
+/// The smallest factor of the peak attempt rate that counts as a cause.
+const BURST: f64 = 1.5;
+
+/// Completes a clause about a cause. If that is a queue, the factor of its utilisation that has changed most comes first.
+pub(super) fn with_reason(pair: Pair<'_>, growth: &Growth, phrase: &str) -> String {
+    let is_queue = matches!(
+        growth.cause.mechanism,
+        Mechanism::Spent(Delay::Queue)
+            | Mechanism::TimedOut(Delay::Queue)
+            | Mechanism::Unfinished(Delay::Queue)
+            | Mechanism::Failed(Outcome::Rejected)
+    );
+    let clause = growth.locate(phrase, &pair.bad.plan.shape);
+    match is_queue.then(|| reason(pair, growth)).flatten() {
+        Some(reason) => format!("{reason}, so {clause}"),
+        None => clause,
+    }
+}
+
+fn reason(pair: Pair<'_>, queue: &Growth) -> Option<String> {
+    let (good, bad, shape) = (pair.good, pair.bad, &pair.bad.plan.shape);
+    let (low, high) = (
+        usize::from(good.plan.shape.node(&queue.name)?),
+        usize::from(shape.node(&queue.name)?),
+    );
+    let arrivals = |run: &Profile| {
+        let rates = run
+            .routes_to(&queue.name)
+            .into_iter()
+            .map(|route| run.rates[route]);
+        rates.fold((0.0, 0.0), |sum, rate| (sum.0 + rate.0, sum.1 + rate.1))
+    };
+    let ((all_low, first_low), (all_high, first_high)) = (arrivals(good), arrivals(bad));
+    let (short, long) = (&good.thread_times[low], &bad.thread_times[high]);
+    let threads = good.threads[low]
+        .zip(bad.threads[high])
+        .map_or(1.0, |(more, fewer)| more / fewer);
+    // The traces name the activity, but only the totals rule out a sampling error.
+    let time = long.total() / short.total();
+    let is_real = bad.holding_times[high] > good.holding_times[low] * MIN_FACTORS[1];
+    let factors = [
+        if is_real { time } else { 1.0 },
+        first_high / first_low,
+        threads,
+    ];
+    let causes = (0..factors.len())
+        .filter(|index| factors[*index].is_finite() && factors[*index] > MIN_FACTORS[*index]);
+    let peak = |run: &Profile| -> f64 {
+        run.routes_to(&queue.name)
+            .iter()
+            .map(|route| run.peaks[*route])
+            .sum()
+    };
+    let phrase = match causes.max_by(|left, right| factors[*left].total_cmp(&factors[*right])) {
+        Some(0) => return held(pair, queue, &long.growth_since(short)?),
+        Some(1) => {
+            let (rate, _) = Unit::PerSecond.parts(pair.pick(first_high, first_low));
+            format!(
+                "the load on @ {} to {rate} requests per second",
+                pair.pick("rises", "falls")
+            )
+        }
+        Some(_) => format!("there are {} threads at @", pair.pick("fewer", "more")),
+        // Retries are also an effect of saturation, so any other cause comes first.
+        None if all_high / all_low > factors[1] * MIN_FACTORS[1] => {
+            format!("retries add {} load to @", pair.pick("more", "less"))
+        }
+        None if peak(bad) > peak(good) * BURST => format!(
+            "attempts reach @ in {} bursts",
+            pair.pick("larger", "smaller")
+        ),
+        None => return None,
+    };
+    Some(queue.locate(&phrase, shape))
+}
+
+/// The clause for the activity that holds a node's threads for longer.
+fn held(pair: Pair<'_>, queue: &Growth, holder: &Growth) -> Option<String> {
+    let shape = &pair.bad.plan.shape;
+    let longer = pair.pick("longer", "less time");
+    let activity = match holder.cause.mechanism {
+        Mechanism::Spent(Delay::Work) if holder.name == queue.name => "on each request".to_owned(),
+        Mechanism::Spent(Delay::Retransmission) => "waiting for lost packets".to_owned(),
+        Mechanism::Spent(Delay::Work | Delay::Queue) => "waiting for @".to_owned(),
+        Mechanism::Spent(delay) => words::activity(delay),
+        _ => return None,
+    };
+    Some(format!(
+        "{} spend {longer} {}",
+        queue.locate("the threads of @", shape),
+        holder.locate(&activity, shape)
+    ))
+}

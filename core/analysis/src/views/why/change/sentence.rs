@@ -1,0 +1,295 @@
+//! Selects the effects to report, and joins their clauses.
+
+use netsplit_base::params::capital;
+use netsplit_model::internal::cause::Harm;
+
+use super::evidence::{self, Effect, MAX_SEEDS, Subject, TRADE_OFF, split};
+use super::latency::{self, Band};
+use super::settings::Influence;
+use super::study::{ChangeStudy, DesignId, Need};
+use super::{Change, Pair, harms};
+
+const BEFORE: DesignId = DesignId(0);
+const AFTER: DesignId = DesignId(1);
+
+/// The explanation, or the next run that it needs.
+pub(super) fn explain(study: &ChangeStudy) -> Result<Change, Need> {
+    let mut pairs = Vec::new();
+    let effects = loop {
+        let runs = [
+            study.answers(BEFORE, pairs.len())?,
+            study.answers(AFTER, pairs.len())?,
+        ];
+        if runs.iter().any(|run| run.is_truncated()) {
+            return Ok(Change::neutral(
+                "A run was truncated, so the comparison is inconclusive.",
+            ));
+        }
+        pairs.push(runs);
+        if pairs.len() >= study.shown {
+            let effects = evidence::effects(&pairs, study.shown, &study.focus);
+            if pairs.len() >= MAX_SEEDS || !evidence::is_in_doubt(&effects) {
+                break effects;
+            }
+        }
+    };
+    let (confirmed, doubtful): (Vec<_>, Vec<_>) =
+        effects.iter().partition(|effect| effect.is_confirmed);
+    let luck = doubtful.iter().find_map(|effect| luck(study, effect));
+    let Some(lead) = confirmed.first() else {
+        let is_same = pairs
+            .iter()
+            .all(|[before, after]| before.metrics == after.metrics);
+        return Ok(Change::neutral(&luck.unwrap_or_else(
+            || match effects[..] {
+                [] if is_same => "Nothing changes: every result is the same as before.".to_owned(),
+                [] => "Nothing changes noticeably.".to_owned(),
+                _ => format!(
+                    "No clear effect: over {} seeds, the differences are small or within chance.",
+                    pairs.len()
+                ),
+            },
+        )));
+    };
+    let (settings, credit) = responsible(study, lead)?;
+    let first = side(study, lead, &confirmed, &credit)?;
+
+    let second = match (
+        luck.filter(|_| !lead.subject.is_verdict()),
+        confirmed
+            .iter()
+            .find(|effect| is_trade_off(lead, effect, &confirmed)),
+    ) {
+        (Some(luck), _) => format!(" {luck}"),
+        (None, Some(other)) => format!(
+            " But {}.",
+            cause(study, other)?.unwrap_or_else(|| statement(other))
+        ),
+        (None, None) => headline(study, &confirmed)?,
+    };
+    Ok(Change {
+        says: format!("{}.{second}", capital(&first)),
+        is_better: lead.is_better(),
+        subject: Some(lead.subject.id().to_owned()),
+        settings,
+    })
+}
+
+/// The sentence for the reader's first number, if the explanation of a larger effect has displaced it.
+fn headline(study: &ChangeStudy, confirmed: &[&Effect<'_>]) -> Result<String, Need> {
+    let (lead, is_latency) = (confirmed[0], |effect: &Effect<'_>| {
+        Band::of(split(effect.subject.id()).0, None).is_some()
+    });
+    let seen = confirmed
+        .iter()
+        .find(|effect| effect.is_seen && !(is_latency(effect) && is_latency(lead)));
+    let Some(effect) = seen.filter(|_| !lead.is_seen && !lead.subject.is_verdict()) else {
+        return Ok(String::new());
+    };
+    let clause = cause(study, lead)?.and(cause(study, effect)?);
+    Ok(clause
+        .map(|clause| format!(" {}.", capital(&clause)))
+        .unwrap_or_default())
+}
+
+/// True for a sizeable effect against the largest one that is more than its flip side.
+fn is_trade_off(lead: &Effect<'_>, effect: &Effect<'_>, confirmed: &[&Effect<'_>]) -> bool {
+    let base = split(effect.subject.id()).0;
+    let has_availability_moved = confirmed.iter().any(|other| {
+        Harm::of(other.subject.id()) == Some(Harm::Failures)
+            && other.is_better() == lead.is_better()
+    });
+    let is_flip_side = match Harm::of(base) {
+        Some(Harm::Fallbacks) => has_availability_moved,
+        // A saga that never ends is not compensated.
+        Some(Harm::Compensations) => lead.subject.is_verdict(),
+        // A fast failure is no gain.
+        _ => {
+            has_availability_moved
+                && !effect.has_risen()
+                && !effect.is_seen
+                && Band::of(base, None).is_some()
+        }
+    };
+    effect.size >= TRADE_OFF
+        && !is_flip_side
+        && effect
+            .is_better()
+            .is_some_and(|is_better| lead.is_better() == Some(!is_better))
+}
+
+/// The clause for the largest effect. If that has no measured cause, the next effect in its direction that has one joins it.
+fn side(
+    study: &ChangeStudy,
+    lead: &Effect<'_>,
+    confirmed: &[&Effect<'_>],
+    credit: &str,
+) -> Result<String, Need> {
+    if let Some(clause) = cause(study, lead)? {
+        return Ok(clause + credit);
+    }
+    let others = confirmed[1..].iter().filter(|effect| {
+        effect.is_better() == lead.is_better()
+            && effect.size >= TRADE_OFF.min(lead.size / 2.0)
+            && !effect.subject.is_verdict()
+    });
+    for effect in others {
+        if let Some(clause) = cause(study, effect)? {
+            return Ok(format!("{}{credit}, and {clause}", statement(lead)));
+        }
+    }
+    Ok(statement(lead) + credit)
+}
+
+/// States an effect without a cause.
+fn statement(effect: &Effect<'_>) -> String {
+    match effect.subject {
+        Subject::Verdict { name, .. } => {
+            let state = match effect.shown {
+                [_, 0.0] => "now passes",
+                [0.0, 1.0] => "now fails",
+                _ => "fails on more seeds",
+            };
+            format!("\u{201c}{name}\u{201d} {state}")
+        }
+        Subject::Metric(metric) => {
+            let [before, after] = effect.shown.map(|value| metric.unit.print(value));
+            format!(
+                "\u{201c}{}\u{201d} {} from {before} to {after}",
+                metric.name,
+                if effect.has_risen() { "rises" } else { "falls" }
+            )
+        }
+    }
+}
+
+/// The sentence for a verdict that differs without a confirmed effect.
+fn luck(study: &ChangeStudy, effect: &Effect<'_>) -> Option<String> {
+    let Subject::Verdict { name, .. } = effect.subject else {
+        return None;
+    };
+    let [before, after] = [0, 1].map(|side| {
+        effect
+            .samples
+            .iter()
+            .filter(|(_, values)| values[side] > 0.0)
+            .count()
+    });
+    let counts = format!(
+        "fails on {after} of {} seeds, against {before} before",
+        effect.samples.len()
+    );
+    Some(match (study.shown, effect.has_risen()) {
+        (1, true) => {
+            format!("\u{201c}{name}\u{201d} fails in this run, which may be chance: it {counts}.")
+        }
+        (1, false) => {
+            format!("\u{201c}{name}\u{201d} passes in this run, which may be chance: it {counts}.")
+        }
+        _ => format!("\u{201c}{name}\u{201d} {counts}."),
+    })
+}
+
+/// The clause that names the measured cause of an effect, if it has one.
+fn cause(study: &ChangeStudy, effect: &Effect<'_>) -> Result<Option<String>, Need> {
+    let (id, is_worse) = (effect.subject.id(), effect.is_better() == Some(false));
+    let pair = || {
+        let seed = effect.typical_seed(study.shown);
+        let (before, after) = (study.profile(BEFORE, seed)?, study.profile(AFTER, seed)?);
+        let (good, bad) = if is_worse {
+            (before, after)
+        } else {
+            (after, before)
+        };
+        Ok(Pair {
+            good,
+            bad,
+            is_worse,
+        })
+    };
+    let may_vanish =
+        study.shown == 1 || effect.subject.harm(effect.shown[usize::from(!is_worse)]) == 0.0;
+    let Subject::Metric(metric) = effect.subject else {
+        let pair = pair()?;
+        let clause = pair
+            .bad
+            .violations
+            .get(id)
+            .and_then(|harm| harms::clause(pair, *harm, None, may_vanish));
+        return Ok(clause.map(|clause| format!("{clause}, and {}", statement(effect))));
+    };
+    let (base, kind) = split(id);
+    let clause = match (base, Harm::of(base), Band::of(base, kind)) {
+        (_, Some(harm), _) => harms::clause(pair()?, harm, kind, may_vanish),
+        (.., Some(band)) => latency::clause(pair()?, band, id),
+        ("error_budget", ..) => harms::clause(pair()?, Harm::Failures, kind, may_vanish),
+        ("amplification", ..) => harms::retries(pair()?),
+        _ => None,
+    };
+    if effect.is_seen {
+        return Ok(clause);
+    }
+    let [before, after] = effect.shown.map(|value| metric.unit.print(value));
+    let name = Band::of(base, kind).map_or(&*metric.name, |band| band.statistic);
+    Ok(clause.map(|clause| format!("{clause} ({name}: {before} \u{2192} {after})")))
+}
+
+/// The influence of each differing setting, on this many seeds.
+fn influences(
+    study: &ChangeStudy,
+    subject: Subject<'_>,
+    seeds: usize,
+) -> Result<Vec<Influence>, Need> {
+    let influence = |design: Option<DesignId>| {
+        let mut samples = Vec::new();
+        for (design, index) in (0..seeds).filter_map(|index| Some((design?, index))) {
+            let values =
+                subject.values([study.answers(BEFORE, index)?, study.answers(AFTER, index)?]);
+            let undone = subject.value(study.answers(design, index)?);
+            samples.extend(
+                values
+                    .zip(undone)
+                    .map(|([before, after], undone)| [before, after, undone]),
+            );
+        }
+        Ok(Influence::of(&samples))
+    };
+    study
+        .undone
+        .iter()
+        .map(|(_, design)| influence(*design))
+        .collect()
+}
+
+/// Undoes each of several settings. Returns the paths of those that produce an effect, and the words that name them.
+fn responsible(study: &ChangeStudy, effect: &Effect<'_>) -> Result<(Vec<String>, String), Need> {
+    use Influence::{Dispensable, Needed, Unknown};
+    let mut found = influences(study, effect.subject, effect.samples.len().min(MAX_SEEDS))?;
+    // A harmless setting reshuffles events, and so may seem needed on a few seeds.
+    if found
+        .iter()
+        .filter(|influence| **influence != Dispensable)
+        .count()
+        != 1
+    {
+        found = influences(study, effect.subject, MAX_SEEDS)?;
+    }
+    // Undoing one of two settings leaves the other alone.
+    let named = match found[..] {
+        [Dispensable, Dispensable] => Dispensable,
+        [Dispensable, Unknown] | [Unknown, Dispensable] => Unknown,
+        _ => Needed,
+    };
+    let paths = study
+        .undone
+        .iter()
+        .zip(&found)
+        .filter(|(_, influence)| **influence == named);
+    let paths: Vec<_> = paths.map(|((path, _), _)| path.clone()).collect();
+    let words = match paths.len() {
+        _ if named == Dispensable => ", with either of the two changes".to_owned(),
+        1 | 2 => format!(", due to {}", paths.join(" and ")),
+        _ => String::new(),
+    };
+    Ok((paths, words))
+}

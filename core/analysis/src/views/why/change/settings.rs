@@ -1,0 +1,141 @@
+//! The settings in which two designs differ, and which of them produce an effect.
+
+use netsplit_base::params::Field;
+use netsplit_model::internal::standard_path;
+use netsplit_model::scenario::{Document, POSITIONS, apply, controls};
+use serde_json::Value;
+
+use crate::experiment::seeds::Estimate;
+
+/// With more differences, none is undone or named.
+const MAX_SETTINGS: usize = 4;
+
+/// A setting matters if undoing it removes more than this ratio of an effect.
+const MIN_RATIO: f64 = 0.3;
+
+/// The top-level keys that cannot change a metric.
+const PRESENTATION: [&str; 7] = [
+    "id",
+    "title",
+    "story",
+    "controls",
+    "objectives",
+    "challenge",
+    POSITIONS,
+];
+
+/// An object with another value for one of these keys has other settings, so it differs as a whole.
+const TAGS: [&str; 4] = ["kind", "mode", "fault", "loop"];
+
+/// Each differing setting's path, with the later design in which it is undone. It is empty unless 2 to [`MAX_SETTINGS`] differ.
+pub(super) fn undone(before: &Document, after: &Document) -> Vec<(String, Option<Document>)> {
+    let (Ok(old), Ok(new)) = (before.scenario(), after.scenario()) else {
+        return Vec::new();
+    };
+    let mut all = Vec::new();
+    differences(&mut Vec::new(), &old.write(), &new.write(), &mut all);
+    let undo = |(path, value): (String, Value)| {
+        let mut document = after.clone();
+        let is_set = document
+            .set(&path, before.get(&path).cloned().unwrap_or(value))
+            .is_ok();
+        (standard_path(&path), is_set.then_some(document))
+    };
+    // A group that only one design has lists its defaults too.
+    all.retain(|(path, _)| before.get(path) != after.get(path));
+    if !(2..=MAX_SETTINGS).contains(&all.len()) || is_one_control(before, after) {
+        return Vec::new();
+    }
+    all.into_iter().map(undo).collect()
+}
+
+/// True if one control makes the whole change. To its reader, that is one setting.
+fn is_one_control(before: &Document, after: &Document) -> bool {
+    let mut moved = controls(after, before)
+        .into_iter()
+        .filter(|control| control.text != control.original);
+    moved.any(|control| {
+        let mut document = before.clone();
+        apply(&mut document, &control.name, &control.text).is_ok()
+            && document.scenario().ok() == after.scenario().ok()
+    })
+}
+
+/// Collects the path and the old value of each difference.
+fn differences(path: &mut Vec<String>, old: &Value, new: &Value, all: &mut Vec<(String, Value)>) {
+    let keys: Vec<_> = path.iter().map(String::as_str).collect();
+    if old == new
+        || matches!(keys[..], [key] if PRESENTATION.contains(&key))
+        || matches!(keys[..], ["nodes", _, "label"])
+    {
+        return;
+    }
+    let is_container = matches!(
+        keys[..],
+        ["global" | "calls"] | ["calls", _,] | ["calls", _, "retry"]
+    );
+    let mut children = Vec::new();
+    if let (Value::Array(old), Value::Array(new)) = (old, new)
+        && old.len() == new.len()
+        && new.iter().all(Value::is_object)
+    {
+        let is_faults = keys == ["faults"];
+        for (index, (old, new)) in old.iter().zip(new).enumerate() {
+            let name = new["name"]
+                .as_str()
+                .filter(|name| is_faults && !name.is_empty() && old["name"] == *name);
+            children.push((name.map_or(index.to_string(), str::to_owned), old, new));
+        }
+    } else if is_container
+        || old.is_object() && new.is_object() && TAGS.iter().all(|tag| old[tag] == new[tag])
+    {
+        let [old_keys, new_keys] = [old, new].map(|value| {
+            value
+                .as_object()
+                .into_iter()
+                .flat_map(serde_json::Map::keys)
+        });
+        let keys = old_keys.chain(new_keys.filter(|key| old.get(key).is_none()));
+        children.extend(keys.map(|key| (key.clone(), &old[key], &new[key])));
+    } else {
+        all.push((path.join("."), old.clone()));
+    }
+    for (key, old, new) in children {
+        path.push(key);
+        differences(path, old, new, all);
+        path.pop();
+    }
+}
+
+/// What undoing a setting does to an effect.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Influence {
+    /// It removes a part of the effect, beyond chance.
+    Needed,
+    /// Most of the effect remains.
+    Dispensable,
+    /// The design is invalid, or its runs disagree.
+    Unknown,
+}
+
+impl Influence {
+    /// Each sample has the values before, after, and with the setting undone.
+    pub(super) fn of(samples: &[[f64; 3]]) -> Self {
+        let effect = samples
+            .iter()
+            .map(|[before, after, _]| after - before)
+            .sum::<f64>()
+            / samples.len() as f64;
+        let removed: Vec<_> = samples
+            .iter()
+            .map(|[_, after, undone]| (after - undone) / effect)
+            .collect();
+        match Estimate::of(&removed).filter(|_| effect != 0.0) {
+            Some(ratio) if ratio.mean <= MIN_RATIO => Self::Dispensable,
+            Some(ratio) if ratio.is_clear() || removed.iter().all(|ratio| *ratio > MIN_RATIO) => {
+                Self::Needed
+            }
+            _ => Self::Unknown,
+        }
+    }
+}

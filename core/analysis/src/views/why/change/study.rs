@@ -1,0 +1,261 @@
+//! Runs the simulations that an explanation needs, in slices.
+//!
+//! The explanation is a pure function of the runs so far, which either concludes or names the next run. Runs outlast their question,
+//! because a drag compares with the same design again and again.
+
+use std::sync::Arc;
+
+use netsplit_base::internal::SortedMap;
+use netsplit_base::luck::Seed;
+use netsplit_base::params::Issues;
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::{Level, Recording};
+use netsplit_engine::simulation::{Progress, Simulation};
+use netsplit_model::scenario::Document;
+
+use super::{Change, Profile, Profiler, sentence, settings};
+use crate::experiment::{
+    self,
+    seeds::{Answers, Design},
+};
+
+/// The number of designs of earlier questions whose runs are kept.
+const KEPT_DESIGNS: usize = 2;
+
+/// The results that the reader sees.
+pub enum Scope {
+    /// One run of each design, with these seeds.
+    Runs([u32; 2]),
+    /// The means of these runs of each design, on the seeds from 1.
+    Means([Vec<Answers>; 2]),
+}
+
+/// The index of a design in a study: 0 before the change, 1 after it, and then those with one setting undone.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) struct DesignId(pub(super) usize);
+
+/// A run that the explanation needs.
+#[derive(Clone, Copy)]
+pub(super) struct Need {
+    design: DesignId,
+    seed: u32,
+    is_traced: bool,
+}
+
+/// A design and its runs, by seed.
+struct Runs {
+    document: Document,
+    plan: Arc<Plan>,
+    answers: SortedMap<u32, Answers>,
+    profiles: SortedMap<u32, Profile>,
+    task: Option<(Need, Task)>,
+}
+
+enum Task {
+    Simulate(Box<Simulation>),
+    Evaluate(Arc<Recording>),
+    Trace(Box<Profiler>),
+}
+
+/// Finds out why two designs differ.
+#[derive(Default)]
+pub struct ChangeStudy {
+    designs: Vec<Runs>,
+    /// The first seed of both designs.
+    seeds: [u32; 2],
+    /// The number of seeds that the reader sees.
+    pub(super) shown: usize,
+    /// The ids of the metrics that the reader sees.
+    pub(super) focus: Vec<String>,
+    /// The path of each differing setting, and the design without it if that is valid.
+    pub(super) undone: Vec<(String, Option<DesignId>)>,
+    /// The design whose run is in progress.
+    busy: Option<DesignId>,
+}
+
+impl ChangeStudy {
+    /// Replaces the question.
+    ///
+    /// # Errors
+    /// If a design is invalid. The study then has no question.
+    pub fn ask(
+        &mut self,
+        documents: [&Document; 2],
+        scope: Scope,
+        focus: &[String],
+    ) -> Result<(), Issues> {
+        let mut earlier = std::mem::take(self).designs;
+        let mut runs = |document: &Document| match earlier
+            .iter()
+            .position(|runs| runs.document == *document)
+        {
+            Some(index) => Ok(earlier.remove(index)),
+            None => experiment::plan(document).map(|plan| Runs {
+                document: document.clone(),
+                plan: Arc::new(plan),
+                answers: SortedMap::new(),
+                profiles: SortedMap::new(),
+                task: None,
+            }),
+        };
+        self.designs = vec![runs(documents[0])?, runs(documents[1])?];
+        for (path, document) in settings::undone(documents[0], documents[1]) {
+            let design = document.and_then(|document| runs(&document).ok());
+            self.undone.push((
+                path,
+                design.is_some().then_some(DesignId(self.designs.len())),
+            ));
+            self.designs.extend(design);
+        }
+        self.designs.extend(
+            earlier
+                .into_iter()
+                .take(KEPT_DESIGNS)
+                .map(|runs| Runs { task: None, ..runs }),
+        );
+        self.focus = focus.to_vec();
+        match scope {
+            Scope::Runs(seeds) => (self.seeds, self.shown) = (seeds, 1),
+            Scope::Means(answers) => {
+                (self.seeds, self.shown) = ([1, 1], answers[0].len().max(1));
+                for (runs, answers) in self.designs.iter_mut().zip(answers) {
+                    runs.answers.extend((1..).zip(answers));
+                }
+            }
+        }
+        for runs in &mut self.designs {
+            runs.profiles.retain(|seed, _| self.seeds.contains(seed));
+        }
+        Ok(())
+    }
+
+    /// Simulates up to `events` events, and returns the explanation once it is complete.
+    ///
+    /// `recorded` may supply the full recording of the run that the reader sees before (0) or after (1) the change.
+    ///
+    /// # Panics
+    /// If the study has no question.
+    pub fn advance(
+        &mut self,
+        events: u32,
+        recorded: &dyn Fn(usize) -> Option<Arc<Recording>>,
+    ) -> Option<Change> {
+        if let Some(DesignId(index)) = self.busy
+            && self.designs[index].task.is_some()
+        {
+            self.designs[index].advance(events);
+            return None;
+        }
+        let need = match sentence::explain(self) {
+            Ok(change) => return Some(change),
+            Err(need) => need,
+        };
+        let (DesignId(index), seed) = (need.design, need.seed);
+        let is_shown = self.seeds.get(index) == Some(&seed);
+        let (runs, is_traced) = (&mut self.designs[index], need.is_traced || is_shown);
+        runs.task.get_or_insert_with(|| {
+            let level = if is_traced {
+                Level::Full
+            } else {
+                Level::Totals
+            };
+            let simulate = || {
+                Task::Simulate(Box::new(Simulation::at_level(
+                    Arc::clone(&runs.plan),
+                    Seed(u64::from(seed)),
+                    level,
+                )))
+            };
+            let recording = is_shown.then(|| recorded(index)).flatten();
+            (
+                Need { is_traced, ..need },
+                recording.map_or_else(simulate, Task::Evaluate),
+            )
+        });
+        self.busy = Some(need.design);
+        None
+    }
+
+    /// Explains a change in one call.
+    ///
+    /// # Errors
+    /// If a design is invalid.
+    pub fn explain(
+        documents: [&Document; 2],
+        scope: Scope,
+        focus: &[String],
+    ) -> Result<Change, Issues> {
+        let mut study = Self::default();
+        study.ask(documents, scope, focus)?;
+        loop {
+            if let Some(change) = study.advance(u32::MAX, &|_| None) {
+                return Ok(change);
+            }
+        }
+    }
+
+    /// All but the first pair of runs share their seed.
+    fn seed(&self, design: DesignId, index: usize) -> u32 {
+        self.seeds[usize::from(design.0 > 0 || index > 0)].wrapping_add(index as u32)
+    }
+
+    pub(super) fn answers(&self, design: DesignId, index: usize) -> Result<&Answers, Need> {
+        let seed = self.seed(design, index);
+        self.designs[design.0].answers.get(&seed).ok_or(Need {
+            design,
+            seed,
+            is_traced: false,
+        })
+    }
+
+    pub(super) fn profile(&self, design: DesignId, index: usize) -> Result<&Profile, Need> {
+        let seed = self.seed(design, index);
+        self.designs[design.0].profiles.get(&seed).ok_or(Need {
+            design,
+            seed,
+            is_traced: true,
+        })
+    }
+}
+
+impl Runs {
+    fn advance(&mut self, events: u32) {
+        let Some((need, task)) = self.task.take() else {
+            return;
+        };
+        let next = match task {
+            Task::Simulate(mut simulation) => match simulation.advance(events) {
+                Progress::Running => Task::Simulate(simulation),
+                Progress::Ended => Task::Evaluate(Arc::new(simulation.finish())),
+            },
+            Task::Evaluate(recording) if need.is_traced && recording.truncated.is_none() => {
+                let summary = experiment::judge(&self.plan, &recording);
+                let holds = summary
+                    .verdicts
+                    .iter()
+                    .map(|verdict| (verdict.name.clone(), verdict.holds))
+                    .collect();
+                self.answers.entry(need.seed).or_insert_with(|| Answers {
+                    metrics: summary.metrics.clone(),
+                    holds,
+                });
+                Task::Trace(Box::new(Profiler::new(
+                    &self.plan, &recording, summary, need.seed,
+                )))
+            }
+            Task::Evaluate(recording) => {
+                self.answers
+                    .insert(need.seed, Design::of(&self.plan).evaluate(&recording, None));
+                return;
+            }
+            Task::Trace(mut profiler) => {
+                if profiler.advance(events) == Progress::Ended {
+                    self.profiles.insert(need.seed, profiler.finish());
+                    return;
+                }
+                Task::Trace(profiler)
+            }
+        };
+        self.task = Some((need, next));
+    }
+}

@@ -1,0 +1,106 @@
+//! Sums of parts by cause. Places are named, because the other run of a comparison may have another topology.
+
+use netsplit_base::internal::SortedMap;
+use netsplit_engine::plan::Shape;
+use netsplit_model::internal::cause::{Cause, Mechanism};
+
+use super::super::critical::Piece;
+use super::super::{Place, words};
+
+/// A process is named if it has this ratio of its node's amount.
+const EXACT: f64 = 0.95;
+
+/// By mechanism and the name of a node or route: the amount at each of its places.
+#[derive(Clone, Default, Debug)]
+pub(super) struct Tally(SortedMap<(Mechanism, String), SortedMap<Place, f64>>);
+
+/// A cause with its amounts in two runs. Its place belongs to the run with the higher amount.
+pub(super) struct Growth {
+    pub(super) cause: Cause,
+    /// The name of its node or route.
+    pub(super) name: String,
+    is_exact: bool,
+    pub(super) low: f64,
+    pub(super) high: f64,
+}
+
+impl Growth {
+    pub(super) fn locate(&self, phrase: &str, shape: &Shape) -> String {
+        words::locate(phrase, self.cause.place, self.is_exact, shape)
+    }
+}
+
+impl Tally {
+    pub(super) fn add(&mut self, Cause { mechanism, place }: Cause, amount: f64, shape: &Shape) {
+        let name = match place {
+            Place::Process(process) => {
+                &shape.topology.nodes[usize::from(shape.processes[process as usize].node)].name
+            }
+            Place::Call(route) => &shape.topology.routes[usize::from(route)].name,
+        };
+        *self
+            .0
+            .entry((mechanism, name.clone()))
+            .or_default()
+            .entry(place)
+            .or_default() += amount;
+    }
+
+    /// The mean time of `count` critical paths.
+    pub(super) fn of_time<'a>(
+        pieces: impl Iterator<Item = &'a Piece>,
+        count: usize,
+        shape: &Shape,
+    ) -> Self {
+        let mut tally = Self::default();
+        for piece in pieces {
+            let cause = Cause {
+                mechanism: Mechanism::Spent(piece.delay),
+                place: piece.place,
+            };
+            tally.add(cause, piece.time.as_secs() / count as f64, shape);
+        }
+        tally
+    }
+
+    pub(super) fn total(&self) -> f64 {
+        self.0.values().flat_map(SortedMap::values).sum()
+    }
+
+    /// The amount of a mechanism at all places.
+    pub(super) fn sum(&self, mechanism: Mechanism) -> f64 {
+        self.0
+            .iter()
+            .filter(|(key, _)| key.0 == mechanism)
+            .flat_map(|(_, places)| places.values())
+            .sum()
+    }
+
+    /// The mechanism that has grown most since `low`, at the place where it has grown most.
+    pub(super) fn growth_since(&self, low: &Self) -> Option<Growth> {
+        let all = self.0.iter().filter_map(|(key, places)| {
+            let (place, most) = places
+                .iter()
+                .max_by(|left, right| left.1.total_cmp(right.1))?;
+            let high = places.values().sum::<f64>();
+            let low = low.0.get(key).map_or(0.0, |places| places.values().sum());
+            (high > low).then(|| Growth {
+                cause: Cause {
+                    mechanism: key.0,
+                    place: *place,
+                },
+                name: key.1.clone(),
+                is_exact: *most >= EXACT * high,
+                low,
+                high,
+            })
+        });
+        let overall =
+            |growth: &Growth| self.sum(growth.cause.mechanism) - low.sum(growth.cause.mechanism);
+        all.max_by(|left, right| {
+            overall(left)
+                .total_cmp(&overall(right))
+                .then((left.high - left.low).total_cmp(&(right.high - right.low)))
+        })
+    }
+}

@@ -1,0 +1,289 @@
+//! The state of links, processes and stores at any time of a run.
+
+use std::cell::OnceCell;
+
+use netsplit_base::internal::SortedMap;
+use netsplit_base::luck::{DrawKey, Entity, Luck, Purpose, Seed};
+use netsplit_base::time::{Instant, Span};
+use netsplit_base::topology::NodeShape;
+use netsplit_engine::internal::settings_at;
+use netsplit_engine::kernel::Effect;
+use netsplit_engine::observer::Facts;
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Recording;
+use netsplit_engine::vocabulary::{DecreeChange, Observed, Status};
+use netsplit_model::internal::CoordinatorSettings;
+use netsplit_model::internal::cause::{Delay, vacancies};
+
+use super::Place;
+use super::journey::{Outage, outages};
+
+/// The number of samples that bound the latency of a link.
+const LATENCY_SAMPLES: u64 = 2000;
+
+/// A time range, and the activity that fills it.
+pub(super) type Period = (Instant, Instant, Delay);
+
+pub(super) struct Circumstances<'a> {
+    plan: &'a Plan,
+    pub(super) outages: Vec<Vec<Outage>>,
+    /// The faults of each link.
+    faults: SortedMap<u32, Vec<(Instant, Instant, Effect)>>,
+    /// By process: the periods in which its store has no leader or its ballot is preempted, in time order.
+    stalls: Vec<Vec<Period>>,
+    /// By version of the settings and link profile.
+    max_latencies: Vec<Vec<OnceCell<Span>>>,
+}
+
+impl<'a> Circumstances<'a> {
+    pub(super) fn of(plan: &'a Plan, recording: &Recording) -> Self {
+        let mut faults = SortedMap::<_, Vec<_>>::new();
+        let fixed = plan.faults.iter().map(|fault| (fault, &fault.links));
+        let resolved = recording
+            .resolved_targets
+            .iter()
+            .map(|hit| (&plan.faults[hit.fault as usize], &hit.links));
+        for (fault, links) in fixed.chain(resolved) {
+            for link in links {
+                faults
+                    .entry(*link)
+                    .or_default()
+                    .extend(fault.effect.map(|effect| (fault.from, fault.to, effect)));
+            }
+        }
+        let mut stalls = preemptions(plan, recording);
+        for (store, periods) in vacancies(&Facts::new(plan, recording)) {
+            for process in node_of(plan, store).processes() {
+                let periods = periods
+                    .iter()
+                    .map(|period| (period.from, period.to, Delay::Leaderless(period.reason)));
+                stalls[process as usize] = periods.collect();
+            }
+        }
+        let max_latencies =
+            vec![vec![OnceCell::new(); plan.settings[0].profiles.len()]; plan.settings.len()];
+        Self {
+            plan,
+            outages: outages(plan, recording),
+            faults,
+            stalls,
+            max_latencies,
+        }
+    }
+
+    fn effects(&self, link: u32, from: Instant, to: Instant) -> impl Iterator<Item = Effect> {
+        let all = self.faults.get(&link).into_iter().flatten();
+        all.filter(move |fault| fault.0 <= to && from < fault.1)
+            .map(|fault| fault.2)
+    }
+
+    pub(super) fn is_cut(&self, link: u32, from: Instant, to: Instant) -> bool {
+        self.effects(link, from, to)
+            .any(|effect| effect == Effect::Cut)
+    }
+
+    /// The link that carries requests between two processes.
+    pub(super) fn link(&self, route: u16, caller: u32, callee: u32) -> u32 {
+        let [from, to] =
+            [caller, callee].map(|process| self.plan.shape.processes[process as usize].replica);
+        self.plan.shape.routes[usize::from(route)].link(from, to)
+    }
+
+    /// Classifies the time of a message on a link. A stream records a lost packet only as a delay beyond the link's latency.
+    pub(super) fn transit(&self, link: u32, from: Instant, to: Instant) -> Delay {
+        let (settings, index) = (
+            settings_at(self.plan, from),
+            usize::from(self.plan.shape.link_profiles[link as usize]),
+        );
+        let profile = &settings.profiles[index];
+        let (mut loss, mut allowed) = (
+            profile.loss + profile.added_loss,
+            profile.retransmit.scaled(0.25),
+        );
+        for effect in self.effects(link, from, to) {
+            match effect {
+                Effect::Cut => return Delay::Partition,
+                Effect::Loss { share, .. } => loss += share,
+                Effect::Latency(extra) => allowed = allowed + extra,
+                _ => {}
+            }
+        }
+        if loss == 0.0 || profile.bandwidth.is_some() || to - from <= allowed {
+            return Delay::Network;
+        }
+        let version = self
+            .plan
+            .settings
+            .iter()
+            .position(|other| std::ptr::eq(&raw const **other, settings));
+        let max = self.max_latencies[version.unwrap_or(0)][index].get_or_init(|| {
+            let draw = |index| {
+                Luck::new(Seed(0)).draw(
+                    Entity::named(""),
+                    Purpose::Latency,
+                    DrawKey::ordinal(index),
+                )
+            };
+            (0..LATENCY_SAMPLES)
+                .map(|index| profile.latency.sample(draw(index)))
+                .max()
+                .unwrap_or_default()
+        });
+        if to - from > allowed + *max {
+            Delay::Retransmission
+        } else {
+            Delay::Network
+        }
+    }
+
+    /// The parts of a time range in which a process's store has no leader, or its ballot is preempted.
+    pub(super) fn stalls(
+        &self,
+        process: u32,
+        from: Instant,
+        to: Instant,
+    ) -> impl Iterator<Item = Period> {
+        let all = &self.stalls[process as usize];
+        let later = all[all.partition_point(|period| period.1 <= from)..].iter();
+        later
+            .take_while(move |period| period.0 < to)
+            .map(move |period| (period.0.max(from), period.1.min(to), period.2))
+    }
+
+    /// The reason why a process does not run at an instant.
+    pub(super) fn outage(&self, process: u32, at: Instant) -> Option<Delay> {
+        let mut all = self.outages[process as usize].iter();
+        all.find(|outage| (outage.from..outage.to).contains(&at) && outage.status != Status::Absent)
+            .map(standstill)
+    }
+
+    /// The number of a process's fellow replicas that a partition separates from it, and the number that are otherwise unreachable.
+    fn missing_peers(&self, process: u32, at: Instant) -> (u32, u32) {
+        let shape = &self.plan.shape;
+        let Some(route) = shape.peer_routes[usize::from(shape.processes[process as usize].node)]
+        else {
+            return (0, 0);
+        };
+        let (mut cut, mut down) = (0, 0);
+        for peer in node_of(self.plan, process)
+            .member_processes()
+            .filter(|peer| *peer != process)
+        {
+            let links = [
+                self.link(route, process, peer),
+                self.link(route, peer, process),
+            ];
+            if links.iter().any(|link| self.is_cut(*link, at, at)) {
+                cut += 1;
+            } else if self.outage(peer, at).is_some() {
+                down += 1;
+            }
+        }
+        (cut, down)
+    }
+
+    /// True if a partition leaves a replica without a majority.
+    pub(super) fn is_isolated(&self, process: u32, at: Instant) -> bool {
+        let (cut, down) = self.missing_peers(process, at);
+        cut > 0 && 2 * (cut + down) >= node_of(self.plan, process).members()
+    }
+
+    /// The unreachable peer or participant of a process whose protocol makes no progress at an instant.
+    pub(super) fn obstacle(&self, process: u32, at: Instant) -> Option<(Delay, Place)> {
+        let shape = &self.plan.shape;
+        let node = usize::from(shape.processes[process as usize].node);
+        let coordinates = self.plan.orchestrator(process).is_some()
+            || self.plan.settings[0].nodes[node]
+                .machine_as::<CoordinatorSettings>()
+                .is_some();
+        let routes = shape.routes_of[node]
+            .iter()
+            .filter(|route| coordinates && !shape.is_between_peers(**route));
+        let participant = routes
+            .copied()
+            .find_map(|route| self.unreachable(route, process, at));
+        participant.or_else(|| match self.missing_peers(process, at) {
+            (0, 0) => None,
+            (0, _) => Some((Delay::NoQuorum, Place::Process(process))),
+            _ => Some((Delay::Partition, Place::Call(shape.peer_routes[node]?))),
+        })
+    }
+
+    /// The first callee of a route that is down or partitioned from a caller.
+    pub(super) fn unreachable(
+        &self,
+        route: u16,
+        caller: u32,
+        at: Instant,
+    ) -> Option<(Delay, Place)> {
+        let shape = &self.plan.shape;
+        let mut callees = shape.topology.nodes[usize::from(shape.routes[usize::from(route)].to)]
+            .member_processes();
+        callees.find_map(|callee| {
+            let link = self.link(route, caller, callee);
+            let is_cut = self.is_cut(link, at, at) || self.is_cut(link ^ 1, at, at);
+            let outage = self
+                .outage(callee, at)
+                .map(|delay| (delay, Place::Process(callee)));
+            outage.or(is_cut.then_some((Delay::Partition, Place::Call(route))))
+        })
+    }
+}
+
+pub(super) fn node_of(plan: &Plan, process: u32) -> &NodeShape {
+    &plan.shape.topology.nodes[usize::from(plan.shape.processes[process as usize].node)]
+}
+
+pub(super) fn standstill(outage: &Outage) -> Delay {
+    if outage.status == Status::Paused {
+        Delay::Pause
+    } else {
+        Delay::Downtime
+    }
+}
+
+/// By process: from each of its ballots that lost to another proposer's, until its next ballot.
+fn preemptions(plan: &Plan, recording: &Recording) -> Vec<Vec<Period>> {
+    let processes = &plan.shape.processes;
+    let (mut all, mut open) = (
+        vec![Vec::new(); processes.len()],
+        vec![None; processes.len()],
+    );
+    // By node and decree.
+    let (mut promised, mut chosen) = (SortedMap::new(), SortedMap::new());
+    for seen in &recording.observations {
+        let Observed::Decree {
+            decree,
+            ballot,
+            change,
+        } = seen.what
+        else {
+            continue;
+        };
+        let process = seen.process as usize;
+        let slot = (processes[process].node, decree);
+        match change {
+            DecreeChange::Promised | DecreeChange::Accepted(_) => {
+                let highest = promised.entry(slot).or_insert(ballot.0);
+                *highest = ballot.0.max(*highest);
+            }
+            DecreeChange::Learned(value) => chosen.extend([(slot, value.proposed.proposer())]),
+            DecreeChange::Begun => {
+                let Some((since, earlier_slot, earlier)) =
+                    open[process].replace((seen.at, slot, ballot))
+                else {
+                    continue;
+                };
+                let is_outbid = earlier_slot == slot && promised.get(&slot) > Some(&earlier.0);
+                if is_outbid
+                    || chosen
+                        .get(&earlier_slot)
+                        .is_some_and(|winner| *winner != earlier.proposer())
+                {
+                    all[process].push((since, seen.at, Delay::Preempted));
+                }
+            }
+        }
+    }
+    all
+}

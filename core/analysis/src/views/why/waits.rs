@@ -1,0 +1,175 @@
+//! Splits a wait inside a store, a broker or a coordinator, by following the event that ended it back through its lineage.
+
+use netsplit_base::time::Instant;
+use netsplit_engine::internal::{Activity, Trigger};
+use netsplit_model::internal::cause::Delay;
+
+use super::Place;
+use super::circumstances::{node_of, standstill};
+use super::critical::Path;
+
+impl Path<'_> {
+    /// Adds the part from `from` to `to` of a wait that ends at `end`.
+    pub(super) fn inside(
+        &mut self,
+        process: u32,
+        (from, mut to): (Instant, Instant),
+        mut end: Instant,
+    ) {
+        let (plan, journey) = (self.run.plan, self.journey);
+        let node = plan.shape.processes[process as usize].node;
+        // No task waits for the calls of a saga's steps.
+        while plan.orchestrator(process).is_some()
+            && let Some(step) = journey
+                .background()
+                .filter(|call| {
+                    plan.shape.routes[usize::from(call.route)].from == node
+                        && (from..to).contains(&call.from)
+                })
+                .max_by_key(|call| call.to.min(to))
+        {
+            self.follow(process, (step.to.min(to), to), end);
+            self.call(step, process, step.from, step.to.min(to));
+            (to, end) = (step.from, step.from);
+        }
+        self.follow(process, (from, to), end);
+    }
+
+    fn follow(&mut self, process: u32, (from, mut to): (Instant, Instant), end: Instant) {
+        if from >= to {
+            return;
+        }
+        let (run, here) = (self.run, Place::Process(process));
+        let shape = &run.plan.shape;
+        let traits = &shape.traits[usize::from(shape.processes[process as usize].node)];
+        if traits.grants_locks {
+            return self.wait(process, (Delay::Lock, here), from, to);
+        }
+        let is_replicated = traits.keeps_writes && node_of(run.plan, process).members() > 1;
+        let mut next = Delay::Unknown;
+        for activity in run.lineage.chain(process, end) {
+            let mut cause = self.classify(process, &activity, activity.from.max(from));
+            // A transaction resumes when the holder of its lock finishes a statement.
+            let is_lock = cause == (Delay::Timer, here)
+                && run.is_transactional(process)
+                && activity.to < end
+                && next != Delay::Replication;
+            let since = if is_lock {
+                from
+            } else {
+                activity.from.clamp(from, to)
+            };
+            if is_lock {
+                cause.0 = Delay::Lock;
+            } else if cause.0 == Delay::Timer && is_replicated {
+                if traits.is_led && (next == Delay::Replication || cause.1 != here) {
+                    cause.0 = Delay::FollowerLag;
+                } else if !traits.is_led && activity.to == end {
+                    // A coordinator has given up on its quorum.
+                    cause.0 = Delay::Replica;
+                }
+            }
+            next = cause.0;
+            self.wait(process, cause, since, to);
+            to = since;
+            if to == from {
+                return;
+            }
+        }
+        let obstacle = run
+            .circumstances
+            .obstacle(process, from + (to - from).scaled(0.5))
+            .filter(|_| end >= run.recording.end);
+        self.wait(
+            process,
+            obstacle.unwrap_or((Delay::Unknown, here)),
+            from,
+            to,
+        );
+    }
+
+    fn classify(&self, waiter: u32, activity: &Activity, since: Instant) -> (Delay, Place) {
+        let (plan, circumstances) = (self.run.plan, &self.run.circumstances);
+        let process = activity.process.unwrap_or(waiter);
+        let (there, middle) = (
+            Place::Process(process),
+            since + (activity.to - since).scaled(0.5),
+        );
+        match activity.trigger {
+            Trigger::Message(link) | Trigger::Retransmission(link) => {
+                let route = plan.shape.topology.links[link as usize].route as u16;
+                // A held message is rescheduled at the instant at which its partition heals.
+                let delay = match circumstances.transit(
+                    link,
+                    Instant(activity.from.0.saturating_sub(1)),
+                    activity.to,
+                ) {
+                    Delay::Network if activity.trigger == Trigger::Retransmission(link) => {
+                        Delay::Retransmission
+                    }
+                    Delay::Network if plan.shape.is_between_peers(route) => Delay::Replication,
+                    delay => delay,
+                };
+                (delay, Place::Call(route))
+            }
+            Trigger::Sync => (Delay::Disk, there),
+            Trigger::Work
+                if node_of(plan, waiter).members() > 1
+                    && node_of(plan, waiter).processes().contains(&process) =>
+            {
+                (Delay::Replica, there)
+            }
+            Trigger::Work => (Delay::Work, there),
+            Trigger::Timer if self.run.is_projection(waiter) => {
+                (Delay::ProjectionLag, Place::Process(waiter))
+            }
+            Trigger::Timer
+                if process != waiter && !node_of(plan, waiter).processes().contains(&process) =>
+            {
+                (Delay::Unknown, there)
+            }
+            Trigger::Timer => circumstances
+                .obstacle(process, middle)
+                .unwrap_or((Delay::Timer, there)),
+            Trigger::Other => circumstances
+                .obstacle(waiter, middle)
+                .unwrap_or((Delay::Unknown, Place::Process(waiter))),
+        }
+    }
+
+    /// Adds a wait at a process. Its downtime takes precedence, and then the stalls of its store.
+    pub(super) fn wait(
+        &mut self,
+        process: u32,
+        cause: (Delay, Place),
+        mut from: Instant,
+        to: Instant,
+    ) {
+        for outage in &self.run.circumstances.outages[process as usize] {
+            let (begins, ends) = (outage.from.max(from), outage.to.min(to));
+            if begins < ends {
+                self.unless_stalled(process, cause, from, begins);
+                self.add(standstill(outage), Place::Process(process), begins, ends);
+                from = ends;
+            }
+        }
+        self.unless_stalled(process, cause, from, to);
+    }
+
+    /// Adds an activity, except while the store of `process` is stalled.
+    pub(super) fn unless_stalled(
+        &mut self,
+        process: u32,
+        (delay, place): (Delay, Place),
+        mut from: Instant,
+        to: Instant,
+    ) {
+        let run = self.run;
+        for (begins, ends, stall) in run.circumstances.stalls(process, from, to) {
+            self.add(delay, place, from, begins);
+            self.add(stall, Place::Process(process), begins, ends);
+            from = ends;
+        }
+        self.add(delay, place, from, to);
+    }
+}
