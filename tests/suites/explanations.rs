@@ -1,6 +1,8 @@
 //! `search`, `inevitable` and `why` on designs whose answers are known.
 
 mod change;
+mod parts;
+mod planted;
 mod search;
 mod why;
 

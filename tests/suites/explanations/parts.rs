@@ -1,0 +1,156 @@
+//! The parts of a harm add up to its metric, and depend only on what has happened by then.
+
+use netsplit_core::experiment::{self, Run};
+use netsplit_core::internal::cause::{Harm, Part};
+use netsplit_core::internal::{Profile, Profiler};
+use netsplit_core::presets;
+use netsplit_core::replay::Replay;
+use netsplit_core::time::Instant;
+use netsplit_tests::architecture::architecture;
+use netsplit_tests::labs;
+use serde_json::{Value, json};
+
+use super::planted::plants;
+use super::{design, document, service};
+
+fn profile(run: &Run) -> Profile {
+    Profiler::new(&run.plan, &run.recording, run.summary.clone(), 1).finish()
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn parts_add_up_to_their_metric() {
+    let sample = [
+        "serializable-transfer",
+        "idempotency-keys",
+        "saga-choreography",
+        "graceful-degradation",
+        "cqrs",
+        "leader-follower",
+    ];
+    let labs = presets::all()
+        .iter()
+        .filter(|lab| netsplit_tests::is_full() || sample.contains(&lab.id))
+        .map(presets::Preset::document);
+    let random = (1..=40 * u64::from(netsplit_tests::seeds(1))).map(architecture);
+    let planted = plants()
+        .into_iter()
+        .map(|plant| plant.documents()[1].clone());
+    let mut unseen: Vec<_> = Harm::ALL.iter().filter_map(|(_, id)| *id).collect();
+    for document in planted.chain(labs).chain(random) {
+        let run = labs::run(&document, 1);
+        let profile = profile(&run);
+        for metric in run
+            .summary
+            .metrics
+            .iter()
+            .filter(|_| run.recording.truncated.is_none())
+        {
+            let (Some(harm), Some(value)) = (Harm::of(&metric.id), metric.value) else {
+                continue;
+            };
+            let expected = if harm == Harm::Failures {
+                1.0 - value
+            } else {
+                value
+            };
+            let sum: f64 = profile.parts(harm).map(|part| part.amount).sum();
+            assert!(
+                (sum - expected).abs() < 1e-6,
+                "{harm:?} is {expected}, its parts {sum}: {}",
+                document.text()
+            );
+            unseen.retain(|id| *id != metric.id || sum == 0.0);
+        }
+    }
+    assert!(unseen.is_empty(), "no design has {unseen:?}");
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn a_later_fault_changes_no_earlier_cause() {
+    // The other harms are an extreme or a percentile of the whole run.
+    let harms = [
+        Harm::Failures,
+        Harm::Leaderless,
+        Harm::StaleReads,
+        Harm::LostWrites,
+        Harm::Compensations,
+        Harm::CommitAborts,
+    ];
+    let mut compared = 0;
+    for plant in plants() {
+        let [_, plain] = plant.documents();
+        let mut faulty = plain.clone();
+        faulty.intervene(
+            json!({ "fault": "crash", "at": "5.5s", "duration": "1s", "target": "weak" }),
+        );
+        let [without, with] = [plain, faulty].map(|document| {
+            let profile = profile(&labs::run(&document, 1));
+            // These requests have ended or timed out by the fault.
+            let is_early = |part: &&Part| part.witness.at < Instant::from_secs(3.9);
+            let parts = harms
+                .iter()
+                .flat_map(|harm| profile.parts(*harm))
+                .filter(is_early);
+            parts
+                .map(|part| (part.cause, part.witness))
+                .collect::<Vec<_>>()
+        });
+        assert_eq!(without, with, "{:?}", plant.setting);
+        compared += with.len();
+    }
+    assert!(compared > 500, "only {compared} causes were compared");
+}
+
+#[test]
+fn a_quorum_write_takes_one_sync_and_one_round_trip() {
+    let store = json!({ "kind": "store", "fsync": "7ms", "replication": { "mode": "quorum" } });
+    let mut scenario = design(&json!([{ "call": "target" }]), &store);
+    scenario["network"]["links"] = json!({ "target->target": { "latency": "4ms" } });
+    let parts = experiment::why(&labs::run(&document(&scenario), 1), 1).parts;
+    for (words, seconds) in [("disk", 0.007), ("round trips", 0.008)] {
+        let part = parts.iter().find(|part| part.says.contains(words));
+        assert!(
+            part.is_some_and(|part| (part.usual - seconds).abs() < 1e-9),
+            "{words}: {parts:#?}"
+        );
+    }
+}
+
+/// All that a figure shows at several instants of the third to fifth second.
+fn drawn(scenario: &Value, figure: &str) -> String {
+    let run = labs::run(&document(scenario), 1);
+    let replay = Replay::new(run.plan, run.recording);
+    let frames =
+        (8..20).map(|quarter| replay.figure(figure, Instant::from_secs(f64::from(quarter) / 4.0)));
+    format!("{:?}", frames.collect::<Vec<_>>())
+}
+
+#[test]
+fn a_figure_blames_the_policy_that_rejects_at_that_instant() {
+    let mut scenario = design(
+        &json!([{ "call": "target" }]),
+        &service(&json!([{ "work": "500ms" }])),
+    );
+    scenario["calls"] = json!({ "app->target": { "bulkhead": { "permits": 2 }, "breaker": {} } });
+    scenario["faults"] = json!([{ "fault": "crash", "target": "target", "at": "8s" }]);
+    let shown = drawn(&scenario, "system");
+    assert!(shown.contains("The bulkhead rejects") && shown.contains("bulkhead full"));
+    assert!(!shown.contains("breaker"));
+}
+
+#[test]
+fn the_name_of_a_request_type_changes_no_drawing() {
+    let [plain, odd] = ["plain-order", "hedge-crashed"].map(|name| {
+        let mut scenario = design(
+            &json!([{ "work": "20ms" }, { "call": "target" }]),
+            &json!({ "kind": "store" }),
+        );
+        scenario["requests"] = json!({ name: {} });
+        scenario["workload"]["users"]["mix"] = json!({ "requests": [name] });
+        drawn(&scenario, "request")
+    });
+    assert!(plain.contains("plain-order"));
+    assert_eq!(plain.replace("plain-order", "hedge-crashed"), odd);
+}

@@ -1,0 +1,350 @@
+//! A comparison names the place, mechanism and setting of a weakness that is planted in one of two similar nodes.
+
+use netsplit_core::experiment::seeds::{self, Design};
+use netsplit_core::internal::{Change, ChangeStudy, Scope};
+use netsplit_core::presets;
+use netsplit_core::scenario::{self, Document};
+use netsplit_tests::dice::Dice;
+use rayon::prelude::*;
+use serde_json::{Value, json};
+
+/// A design in which one setting exposes a weakness of the node `weak`.
+pub(super) struct Plant {
+    pub(super) scenario: Value,
+    pub(super) setting: (&'static str, String),
+    /// Words that only the planted mechanism has.
+    words: &'static str,
+}
+
+fn design(front: &Value, node: &Value, reads: &str, dice: &mut Dice) -> Value {
+    json!({
+        "v": 1, "duration": "8s", "warm_up": "2s", "cool_down": "2s", "faults": [],
+        "nodes": { "users": { "kind": "client" }, "front": front, "weak": node, "sound": node },
+        "calls": { "users->front": { "timeout": "1500ms" } },
+        "workload": { "users": { "loop": "open", "to": "front", "rate": format!("{}/s", dice.between(40, 60)), "mix": { "reads": reads, "keys": 2 } } }
+    })
+}
+
+fn stores(replication: &Value, reads: &str, dice: &mut Dice) -> Value {
+    let front = super::service(&json!([{ "parallel": ["sound", "weak"] }]));
+    design(
+        &front,
+        &json!({ "kind": "store", "replication": replication }),
+        reads,
+        dice,
+    )
+}
+
+/// Adds a fault to the same replica of both nodes.
+fn with_fault(mut scenario: Value, mut fault: Value, replica: u32) -> Value {
+    for node in ["weak", "sound"] {
+        fault["target"] = json!(format!("{node}/{replica}"));
+        scenario["faults"]
+            .as_array_mut()
+            .expect("it is a list")
+            .push(fault.clone());
+    }
+    scenario
+}
+
+fn plant(scenario: Value, path: &'static str, value: &str, words: &'static str) -> Plant {
+    Plant {
+        scenario,
+        setting: (path, value.to_owned()),
+        words,
+    }
+}
+
+fn crash() -> Value {
+    json!({ "fault": "crash", "at": "3s", "duration": "2s" })
+}
+
+fn in_consensus(dice: &mut Dice) -> Vec<Plant> {
+    let five = json!({ "mode": dice.pick(&["raft", "multi-paxos"]), "replicas": 5 });
+    let degraded = with_fault(
+        with_fault(stores(&five, "0%", dice), crash(), 1),
+        crash(),
+        2,
+    );
+    let patient = json!({ "mode": "raft", "election_timeout": "500ms", "election_spread": "500ms", "heartbeat": "20ms" });
+    let mut hasty = stores(&patient, "0%", dice);
+    hasty["nodes"]["weak"]["replication"]["election_timeout"] = json!("60ms");
+    hasty["nodes"]["weak"]["replication"]["election_spread"] = json!("20ms");
+    let mut duel = stores(
+        &json!({ "mode": "paxos", "proposers": 1, "backoff": "0s" }),
+        "0%",
+        dice,
+    );
+    duel["nodes"]["weak"]["fsync"] = json!("5ms");
+    let fsync = format!("{}ms", dice.between(15, 30));
+    vec![
+        plant(
+            degraded,
+            "nodes.weak.replication.replicas",
+            "3",
+            "too few replicas are up",
+        ),
+        plant(hasty, "global.latency", "55ms", "votes take longer"),
+        plant(
+            stores(&patient, "0%", dice),
+            "nodes.weak.replication.election_spread",
+            "0s",
+            "split votes",
+        ),
+        plant(
+            stores(&five, "0%", dice),
+            "nodes.weak.fsync",
+            &fsync,
+            "disk",
+        ),
+        plant(duel, "nodes.weak.replication.proposers", "5", "preempt"),
+    ]
+}
+
+fn in_replication(dice: &mut Dice) -> Vec<Plant> {
+    let quorum = json!({ "mode": "quorum", "timeout": "200ms" });
+    let mut wide = stores(
+        &json!({ "mode": "quorum", "replicas": 5, "write": 1, "read": 5 }),
+        "60%",
+        dice,
+    );
+    wide["network"] = json!({ "links": { "weak->weak": { "latency": "exp(40ms)" }, "sound->sound": { "latency": "exp(40ms)" } } });
+    let clock = json!({ "fault": "clock", "at": "1s", "offset": "0ms", "behind": true });
+    let slow = json!({ "fault": "slow", "at": "0s", "factor": dice.between(30, 60) });
+    let lagging = json!({ "mode": "leader-follower", "reads": "leader", "lag": "300ms" });
+    vec![
+        plant(wide, "nodes.weak.replication.read", "1", "does not overlap"),
+        plant(
+            with_fault(stores(&quorum, "60%", dice), clock, 2),
+            "faults.0.offset",
+            "900ms",
+            "clock skew",
+        ),
+        plant(
+            with_fault(stores(&quorum, "100%", dice), slow, 3),
+            "nodes.weak.replication.read",
+            "3",
+            "slowest replica",
+        ),
+        plant(
+            with_fault(stores(&quorum, "0%", dice), crash(), 1),
+            "nodes.weak.replication.write",
+            "3",
+            "reach a quorum",
+        ),
+        plant(
+            stores(&lagging, "60%", dice),
+            "nodes.weak.replication.reads",
+            "any",
+            "has not applied",
+        ),
+    ]
+}
+
+fn in_workflows(dice: &mut Dice) -> Vec<Plant> {
+    let (service, participant) = (
+        super::service(&json!([{ "work": "30ms" }])),
+        json!({ "kind": "participant", "refuse": "3%" }),
+    );
+    let calls = json!({ "kind": "orchestrator", "steps": [{ "call": "sound", "compensate": "sound" }, { "call": "weak" }] });
+    let mut transfer =
+        json!({ "kind": "orchestrator", "steps": [{ "debit": "sound" }, { "credit": "weak" }] });
+    let mut saga = design(&transfer, &participant, "0%", dice);
+    saga["workload"]["users"]["mix"]["keys"] = json!(1000);
+    let mut commit = saga.clone();
+    transfer["protocol"] = json!("two-phase");
+    commit["nodes"]["front"] = transfer;
+    let mut events = design(
+        &super::service(&json!([{ "publish": "orders", "to": "bus" }])),
+        &super::service(&json!([{ "work": "2ms" }])),
+        "0%",
+        dice,
+    );
+    events["nodes"]["bus"] = json!({ "kind": "broker", "topics": { "orders": { "to": ["sound", "weak"], "partitions": 2 } } });
+    let mut guarded = design(
+        &super::service(&json!([{ "call": "sound" }, { "call": "weak" }])),
+        &service,
+        "0%",
+        dice,
+    );
+    guarded["calls"]["front->weak"] = json!({ "bulkhead": { "permits": 50 }, "breaker": {} });
+    vec![
+        plant(
+            design(&calls, &service, "0%", dice),
+            "calls.front->weak.timeout",
+            "20ms",
+            "compensated after steps time out",
+        ),
+        plant(saga, "nodes.weak.refuse", "50%", "rejected by"),
+        plant(commit, "nodes.weak.refuse", "50%", "rejected by"),
+        plant(events, "nodes.weak.handlers.any.0.work", "90ms", "back up"),
+        plant(
+            guarded,
+            "calls.front->weak.bulkhead.permits",
+            "1",
+            "full bulkhead",
+        ),
+    ]
+}
+
+/// One design for each kind of weakness and seed.
+pub(super) fn plants() -> Vec<Plant> {
+    let of_seed = |seed: u32| {
+        let dice = &mut Dice::new(seed.into());
+        [in_consensus(dice), in_replication(dice), in_workflows(dice)]
+    };
+    (1..=netsplit_tests::seeds(1))
+        .flat_map(of_seed)
+        .flatten()
+        .collect()
+}
+
+fn with(document: &Document, path: &str, value: &str) -> Document {
+    let mut changed = document.clone();
+    scenario::apply(&mut changed, path, value).expect("the setting is valid");
+    changed
+}
+
+impl Plant {
+    /// The design without and with its weakness exposed.
+    pub(super) fn documents(&self) -> [Document; 2] {
+        let good = super::document(&self.scenario);
+        let bad = with(&good, self.setting.0, &self.setting.1);
+        [good, bad]
+    }
+}
+
+fn explain(before: &Document, after: &Document) -> Change {
+    ChangeStudy::explain([before, after], Scope::Runs([1, 1]), &[]).expect("both are valid")
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn a_planted_cause_is_named_and_a_harmless_second_change_is_not() {
+    for (index, plant) in plants().iter().enumerate() {
+        let [good, bad] = plant.documents();
+        let (path, value) = [
+            ("global.loss", "0.0001%"),
+            ("global.load", "1.01"),
+            ("calls.users->front.timeout", "1490ms"),
+        ][index % 3];
+        let bad = with(&bad, path, value);
+        for (change, is_better) in [(explain(&good, &bad), false), (explain(&bad, &good), true)] {
+            let first = change.says.split(". But").next().unwrap();
+            assert!(
+                first.contains(plant.words) && first.contains(" weak") && !first.contains("sound"),
+                "{}: {change:?}",
+                plant.words
+            );
+            assert_eq!(change.settings, [plant.setting.0], "{change:?}");
+            assert_eq!(change.is_better, Some(is_better), "{change:?}");
+        }
+    }
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn relabelling_changes_only_the_labels() {
+    const LABEL: &str = "Hedge {retry|@} #1: ^crashed";
+    for mut plant in plants() {
+        let [plain, odd] = ["Plain", LABEL].map(|label| {
+            plant.scenario["nodes"]["weak"]["label"] = json!(label);
+            let [good, bad] = plant.documents();
+            explain(&good, &bad).says
+        });
+        assert!(plain.contains("Plain"), "{plain}");
+        assert_eq!(plain.replace("Plain", LABEL), odd);
+    }
+}
+
+#[test]
+fn a_trade_off_gives_both_sides() {
+    let mut plant = in_replication(&mut Dice::new(1)).remove(0);
+    plant.scenario["network"]["links"]["sound->sound"]["latency"] = json!("1ms");
+    let [fresh, stale] = plant.documents();
+    let says = explain(&stale, &fresh).says;
+    let (gain, cost) = says.split_once(". But ").expect(&says);
+    assert!(gain.contains("no longer return stale data"), "{says}");
+    assert!(
+        cost.contains("longer waiting for round trips between the replicas of weak"),
+        "{says}"
+    );
+}
+
+#[test]
+fn two_settings_that_harm_only_together_are_both_named() {
+    let good = super::document(&super::design(
+        &json!([{ "call": "target" }]),
+        &super::service(&json!([{ "work": "10ms" }])),
+    ));
+    let paths = [
+        "calls.app->target.timeout",
+        "nodes.target.handlers.any.0.work",
+    ];
+    let mut change = explain(
+        &good,
+        &with(&with(&good, paths[0], "15ms"), paths[1], "20ms"),
+    );
+    change.settings.sort();
+    assert_eq!(change.settings, paths, "{change:?}");
+}
+
+#[test]
+fn a_truncated_run_is_not_explained() {
+    let [good, bad] = plants()[0].documents();
+    let mut limits = bad.limits();
+    limits.events = 500;
+    assert_eq!(
+        explain(&good, &bad.with_limits(limits)),
+        Change::neutral("A run was truncated, so the comparison is inconclusive.")
+    );
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn one_percent_more_load_claims_no_effect_that_thirty_seeds_do_not_confirm() {
+    let sample = [
+        "raft-election",
+        "raft-partition",
+        "saga-orchestration",
+        "circuit-breaker",
+        "multi-paxos",
+    ];
+    let labs: Vec<_> = presets::all()
+        .iter()
+        .filter(|lab| netsplit_tests::is_full() || sample.contains(&lab.id))
+        .collect();
+    let unconfirmed = labs.par_iter().filter_map(|lab| {
+        let before = lab.document();
+        let (after, tiles) = (
+            with(&before, "global.load", "1.01"),
+            &before.scenario().unwrap().story.tiles,
+        );
+        let change = ChangeStudy::explain(
+            [&before, &after],
+            Scope::Runs([1, 1]),
+            &tiles[..tiles.len().min(2)],
+        )
+        .unwrap();
+        let subject = change.subject.as_deref()?;
+        let [old, new] = [&before, &after].map(|document| {
+            let design = Design::new(document).unwrap();
+            (101..=130).map(|seed| design.run(seed)).collect::<Vec<_>>()
+        });
+        let word = change.is_better.map_or(
+            "differs",
+            |is_better| if is_better { "better" } else { "worse" },
+        );
+        let is_confirmed = seeds::compare(&old, &new)
+            .iter()
+            .any(|row| row.id == subject && row.word() == word);
+        (!is_confirmed).then(|| format!("{}: {}", lab.id, change.says))
+    });
+    let unconfirmed: Vec<_> = unconfirmed.collect();
+    println!(
+        "{} of {} labs: {unconfirmed:#?}",
+        unconfirmed.len(),
+        labs.len()
+    );
+    assert!(unconfirmed.len() <= labs.len() * 3 / 71);
+}
