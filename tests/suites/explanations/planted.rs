@@ -111,7 +111,7 @@ fn in_replication(dice: &mut Dice) -> Vec<Plant> {
     wide["network"] = json!({ "links": { "weak->weak": { "latency": "exp(40ms)" }, "sound->sound": { "latency": "exp(40ms)" } } });
     let clock = json!({ "fault": "clock", "at": "1s", "offset": "0ms", "behind": true });
     let slow = json!({ "fault": "slow", "at": "0s", "factor": dice.between(30, 60) });
-    let lagging = json!({ "mode": "leader-follower", "reads": "leader", "lag": "300ms" });
+    let lagging = json!({ "mode": "leader-follower", "acknowledge": "async", "reads": "leader", "lag": "300ms" });
     vec![
         plant(wide, "nodes.weak.replication.read", "1", "does not overlap"),
         plant(
@@ -137,6 +137,12 @@ fn in_replication(dice: &mut Dice) -> Vec<Plant> {
             "nodes.weak.replication.reads",
             "any",
             "has not applied",
+        ),
+        plant(
+            stores(&lagging, "0%", dice),
+            "nodes.weak.replication.acknowledge",
+            "semi-sync",
+            "to catch up",
         ),
     ]
 }

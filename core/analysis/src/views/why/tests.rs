@@ -139,7 +139,7 @@ fn a_replica_that_stands_still_is_named() {
     });
     assert!(
         why.says
-            .ends_with("downtime or pauses of db, most of it at db/3."),
+            .ends_with("waiting for db while it is paused, most of it at db/3."),
         "{}",
         why.says
     );

@@ -46,14 +46,19 @@ impl Path<'_> {
             return self.wait(process, (Delay::Lock, here), from, to);
         }
         let is_replicated = traits.keeps_writes && node_of(run.plan, process).members() > 1;
+        let is_led = run
+            .plan
+            .led_stores()
+            .any(|(store, _)| store.processes().contains(&process));
         let mut next = Delay::Unknown;
         for activity in run.lineage.chain(process, end) {
             let mut cause = self.classify(process, &activity, activity.from.max(from));
+            let is_shipped = matches!(next, Delay::Replication | Delay::FollowerLag);
             // A transaction resumes when the holder of its lock finishes a statement.
             let is_lock = cause == (Delay::Timer, here)
                 && run.is_transactional(process)
                 && activity.to < end
-                && next != Delay::Replication;
+                && !is_shipped;
             let since = if is_lock {
                 from
             } else {
@@ -62,9 +67,9 @@ impl Path<'_> {
             if is_lock {
                 cause.0 = Delay::Lock;
             } else if cause.0 == Delay::Timer && is_replicated {
-                if traits.is_led && (next == Delay::Replication || cause.1 != here) {
+                if is_led && (is_shipped || cause.1 != here) {
                     cause.0 = Delay::FollowerLag;
-                } else if !traits.is_led && activity.to == end {
+                } else if !is_led && activity.to == end {
                     // A coordinator has given up on its quorum.
                     cause.0 = Delay::Replica;
                 }

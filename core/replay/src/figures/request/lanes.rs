@@ -379,6 +379,9 @@ impl<'a> Builder<'a> {
         if let Some(Outage { from, to, status }) = own.outage(process, own.served(attempt)) {
             lane.segments.push(seconds((from, to, Spent::Standstill)));
             *is_down = status != Status::Paused;
+            if matches!(status, Status::Starting | Status::Absent) {
+                status.word().clone_into(brief);
+            }
             lane.text = match status {
                 Status::Paused if attempt.outcome == Some(Outcome::Success) => {
                     *brief = format!("paused {} of {}", duration(to - from), lane.text);

@@ -24,7 +24,7 @@ const SPREAD: f64 = 1.9;
 pub(super) struct Band<'a> {
     /// `p50`, `p99` or the like, or `mean`.
     pub(super) statistic: &'a str,
-    only_successes: bool,
+    pub(super) only_successes: bool,
     kind: Option<&'a str>,
 }
 

@@ -35,7 +35,14 @@ pub(super) fn explain(study: &ChangeStudy) -> Result<Change, Need> {
     };
     let (confirmed, doubtful): (Vec<_>, Vec<_>) =
         effects.iter().partition(|effect| effect.is_confirmed);
-    let luck = doubtful.iter().find_map(|effect| luck(study, effect));
+    let violation = doubtful
+        .iter()
+        .find(|effect| effect.subject.is_verdict() && effect.has_risen());
+    let has_new_violation = violation.is_some();
+    let luck = violation
+        .into_iter()
+        .chain(&doubtful)
+        .find_map(|effect| luck(study, effect));
     let Some(lead) = confirmed.first() else {
         let is_same = pairs
             .iter()
@@ -55,17 +62,17 @@ pub(super) fn explain(study: &ChangeStudy) -> Result<Change, Need> {
     let first = side(study, lead, &confirmed, &credit)?;
 
     let second = match (
-        luck.filter(|_| !lead.subject.is_verdict()),
+        luck.filter(|_| has_new_violation || !lead.subject.is_verdict()),
         confirmed
             .iter()
             .find(|effect| is_trade_off(lead, effect, &confirmed)),
     ) {
-        (Some(luck), _) => format!(" {luck}"),
-        (None, Some(other)) => format!(
+        (Some(luck), other) if has_new_violation || other.is_none() => format!(" {luck}"),
+        (_, Some(other)) => format!(
             " But {}.",
             cause(study, other)?.unwrap_or_else(|| statement(other))
         ),
-        (None, None) => headline(study, &confirmed)?,
+        (_, None) => headline(study, &confirmed)?,
     };
     Ok(Change {
         says: format!("{}.{second}", capital(&first)),
@@ -99,6 +106,10 @@ fn is_trade_off(lead: &Effect<'_>, effect: &Effect<'_>, confirmed: &[&Effect<'_>
         Harm::of(other.subject.id()) == Some(Harm::Failures)
             && other.is_better() == lead.is_better()
     });
+    let are_successes_faster = confirmed.iter().any(|other| {
+        !other.has_risen()
+            && Band::of(other.subject.id(), None).is_some_and(|band| band.only_successes)
+    });
     let is_flip_side = match Harm::of(base) {
         Some(Harm::Fallbacks) => has_availability_moved,
         // A saga that never ends is not compensated.
@@ -107,7 +118,7 @@ fn is_trade_off(lead: &Effect<'_>, effect: &Effect<'_>, confirmed: &[&Effect<'_>
         _ => {
             has_availability_moved
                 && !effect.has_risen()
-                && !effect.is_seen
+                && !(effect.is_seen && are_successes_faster)
                 && Band::of(base, None).is_some()
         }
     };
