@@ -102,6 +102,28 @@ async function fastDrag(slider, moves) {
   return [pictures.size, numbers, results.size].map((drawn) => ((1000 * (drawn - 1)) / (performance.now() - start)).toFixed(0)).join(", ");
 }
 
+/**
+ * Jumps to five positions of a slider, and times each sentence that reports a clear effect.
+ * @param {HTMLInputElement} slider
+ * @returns {Promise<number[]>} Milliseconds from the move to the sentence.
+ */
+async function sentenceDelays(slider) {
+  const write = Object.getOwnPropertyDescriptor(HTMLInputElement.prototype, "value").set;
+  const { dataset } = document.documentElement;
+  const times = [];
+  for (const ratio of [0.5, 0.1, 0.7, 0.3, 0.9]) {
+    const position = Math.round(ratio * Number(slider.max));
+    if (position === Number(slider.value)) continue;
+    const [start, run] = [performance.now(), dataset.run];
+    write.call(slider, position);
+    for (const type of ["input", "change"]) slider.dispatchEvent(new Event(type, { bubbles: true }));
+    const isPending = () => dataset.run === run || document.querySelector(".because.is-pending");
+    while (isPending() && performance.now() - start < 60_000) await new Promise(requestAnimationFrame);
+    if (isPending() || document.querySelector(".because:is(.is-better, .is-worse)")) times.push(performance.now() - start);
+  }
+  return times;
+}
+
 const percentiles = (times) => [0.5, 0.95].map((share) => milliseconds(quantile(times, share))).join(", ");
 
 /** The median and the 95th percentile of something that is done on a page. */
@@ -131,7 +153,10 @@ async function measureLab(world, lab) {
   const cold = await world.open(`?lab=${lab}`);
   const rates = await slider(cold, name).evaluate(fastDrag, FAST_MOVES);
   await cold.context().close();
-  return `| ${[lab, name, ...cells, rates].join(" | ")} |`;
+  const explaining = await world.open(`?lab=${lab}`);
+  const delays = await slider(explaining, name).evaluate(sentenceDelays);
+  await explaining.context().close();
+  return `| ${[lab, name, ...cells, rates, delays.length ? percentiles(delays) : "none"].join(" | ")} |`;
 }
 
 async function main() {
@@ -149,7 +174,7 @@ async function main() {
   console.log(`| slider to complete result with A pinned, p50 and p95 | ${await timed(await world.open("?lab=start&baseline=attempts%3D2"), async (page) => (await drag(page, "rate", MOVES, 0.1)).map((move) => move.complete))} |`);
   console.log(`| first page, raw | ${(raw / 1024).toFixed(0)} KB |\n| first page, gzip | ${(gzip / 1024).toFixed(0)} KB |`);
   const stages = ["adjacent moves", "jumps"].flatMap((moves) => [`${moves}: first picture, p50 and p95`, `${moves}: numbers`, `${moves}: complete result`]);
-  const columns = ["lab", "slider", ...stages, "fast drag: pictures, numbers and results per second"];
+  const columns = ["lab", "slider", ...stages, "fast drag: pictures, numbers and results per second", "sentence of a clear effect"];
   console.log(`\n| ${columns.join(" | ")} |\n|${"---|".repeat(columns.length)}`);
   const named = process.argv.slice(2);
   for (const lab of named.length ? named : await labs(await world.open())) console.log(await measureLab(world, lab));
