@@ -17,8 +17,11 @@ const NOTICEABLE: f64 = 0.05;
 /// A harm that changes by this factor on every seed is beyond doubt.
 const OBVIOUS: f64 = 3.0;
 
-/// Widens the confidence interval before the last seed, because each look is another chance of a false positive.
-const EARLY_MARGIN: f64 = 1.5;
+/// A change by less than this factor is small: reordered events often produce as much.
+const LARGE: f64 = 1.5;
+
+/// With this many seeds, a major effect needs only the plain confidence interval.
+const MANY_SEEDS: usize = 20;
 
 /// The size from which an opposite effect is a trade-off.
 pub(super) const TRADE_OFF: f64 = 0.25;
@@ -223,14 +226,21 @@ impl Effect<'_> {
             let is_lucky = !self.has_risen() && values().any(|[_, after]| after > 0.0);
             return !is_lucky && (is_unanimous && count >= 3 || is_last_look && mean > margin);
         }
+        let Some(means) = means(&self.samples).filter(|means| subject.is_noticeable(*means)) else {
+            return false;
+        };
+        let is_large = subject.factor(means) >= LARGE && self.size >= TRADE_OFF;
         let is_obvious = is_unanimous
-            && (count >= MAX_SEEDS || values().all(|values| subject.factor(values) >= OBVIOUS));
-        // There are dozens of minor metrics, so one of them is often significant by chance.
-        let is_strict = !is_last_look || self.size < TRADE_OFF;
-        let is_significant = mean > margin * if is_strict { EARLY_MARGIN } else { 1.0 }
-            && (count > 2 || self.size >= TRADE_OFF);
-        means(&self.samples).is_some_and(|means| subject.is_noticeable(means))
-            && (is_obvious || is_significant)
+            && (is_large && count >= MAX_SEEDS
+                || values().all(|values| subject.factor(values) >= OBVIOUS));
+        // Each of dozens of metrics, at each look, is another chance of a false positive.
+        let widening = match (is_large, is_last_look) {
+            _ if count >= MANY_SEEDS && self.size >= TRADE_OFF => 1.0,
+            (true, true) => 1.25,
+            (true, false) | (false, true) => 1.75,
+            (false, false) => 3.0,
+        };
+        is_obvious || mean > margin * widening && (is_large || count > 2)
     }
 }
 
