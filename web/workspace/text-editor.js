@@ -54,7 +54,9 @@ class TextEditor extends HTMLElement {
   async connectedCallback() {
     this.replaceChildren(element("p", { className: "nothing" }, "Loading the text editor…"));
     const tools = await loadTools().catch(() => undefined);
-    const failure = "The text editor could not be downloaded. Check your network connection, then open it again.";
+    const failure = document.documentElement.hasAttribute("data-building")
+      ? "The text editor cannot load yet, because the tools are still building. Reload the page when the terminal says that they are ready."
+      : "The text editor could not be downloaded. Check your network connection, then open it again.";
     if (!tools) return this.replaceChildren(element("p", { className: "refused", role: "alert" }, failure));
     if (!this.isConnected) return;
     const extensions = [

@@ -326,8 +326,8 @@ fn use_product_defaults(props: &InspectorProps) -> (Shared<Vec<ProductDefault>>,
                 if let Some(loaded) = loaded {
                     setter.set(Some(Shared::new(loaded)));
                 } else {
-                    let message = "Product defaults could not be downloaded. Check your network connection and try again.";
-                    dispatch.dispatch(Action::Problem(message.to_owned()));
+                    let message = scripts::missing_tools("Product defaults") + ".";
+                    dispatch.dispatch(Action::Problem(message));
                 }
             });
         },

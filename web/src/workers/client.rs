@@ -46,13 +46,11 @@ pub(crate) enum Failure {
 }
 
 impl Failure {
-    /// A clause for an error message. `code` names what the worker runs.
-    pub(crate) fn describe(&self, code: &str) -> String {
+    /// A clause for an error message. `not_loaded` is the clause for missing code.
+    pub(crate) fn describe(&self, not_loaded: String) -> String {
         match self {
             Self::Blocked => "the browser blocked its Web Worker".to_owned(),
-            Self::NotLoaded => format!(
-                "{code} could not be downloaded. Check your network connection and try again"
-            ),
+            Self::NotLoaded => not_loaded,
             Self::Crashed => "its worker crashed".to_owned(),
             Self::TimedOut => format!("its worker did not respond for {TIMEOUT} seconds"),
             Self::Reported(message) => message.clone(),

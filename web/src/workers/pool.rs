@@ -9,7 +9,7 @@ use yew::Callback;
 use super::client::{Client, Event, Service};
 use super::sampler::{Sampler, SamplerRequest, SamplerResponse};
 use super::{program, protocol};
-use crate::browser;
+use crate::browser::{self, scripts};
 
 impl Service for Sampler {
     type Request = SamplerRequest;
@@ -117,7 +117,7 @@ impl Workers {
             Event::Response(result) => task.take(result),
             Event::Failed(failure) => {
                 self.clients.clear();
-                return task.fail(&failure.describe("the analysis tools"));
+                return task.fail(&failure.describe(scripts::missing_tools("the analysis tools")));
             }
         }
         self.idle.push(index);

@@ -5,10 +5,12 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 
 use js_sys::{Function, Promise};
+use netsplit_base::params::capital;
 use wasm_bindgen::JsValue;
 
 use super::client::{Client, Event, Failure, Service};
 use super::program;
+use crate::browser::scripts;
 
 struct Tools;
 
@@ -101,9 +103,11 @@ fn receive(requests: &RefCell<Requests>, name: &str, event: Event<JsValue>) {
             oldest.inspect(|oldest| call(&oldest.resolve, &value));
         }
         Event::Failed(failure) => {
+            let not_loaded = scripts::missing_tools(name);
             let message = JsValue::from(match failure {
                 Failure::Reported(message) => message,
-                other => format!("The analysis was stopped: {}.", other.describe(name)),
+                Failure::NotLoaded => format!("{}.", capital(&not_loaded)),
+                other => format!("The analysis was stopped: {}.", other.describe(not_loaded)),
             });
             for pending in requests.take().open {
                 call(&pending.reject, &message);

@@ -14,6 +14,7 @@ use web_sys::Worker;
 use yew::Callback;
 
 use super::client::{Client, Event, Failure};
+use crate::browser::scripts;
 use codec::{Input, Simulator};
 use lane::{Lane, Traffic};
 
@@ -102,7 +103,7 @@ impl SessionClient {
         if had_started {
             self.connect(None);
         }
-        let failure = failure.describe("its code");
+        let failure = failure.describe(scripts::failed_download("its code"));
         on_report.emit(Report::Failed(format!(
             "The simulation was stopped: {failure}. Change a setting or run it again."
         )));
