@@ -10,10 +10,10 @@ pub(crate) fn install(packages: &[&str], what: &str) -> Outcome {
     // A fresh machine has no package lists.
     static REFRESHED: OnceLock<Outcome> = OnceLock::new();
     let names = packages.join(" ");
-    let missing =
-        format!("{what} is missing; install it, on Debian with `apt-get install {names}`");
     if !has("apt-get") {
-        return Err(missing);
+        return Err(format!(
+            "{what} is missing: install it, then run this command again"
+        ));
     }
     let commands = [
         "apt-get update".to_owned(),
@@ -36,5 +36,5 @@ pub(crate) fn install(packages: &[&str], what: &str) -> Outcome {
     let mut apt = apt_get("install");
     apt.args(["--yes", "--no-install-recommends"])
         .args(packages);
-    run(&mut apt, &format!("{missing}."))
+    run(&mut apt, &format!("Install {what} another way."))
 }

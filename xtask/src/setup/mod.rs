@@ -6,6 +6,7 @@ mod cargo_tools;
 mod conda;
 mod generators;
 mod npm;
+mod prerequisites;
 mod published;
 mod root;
 mod venv;
@@ -20,6 +21,7 @@ use std::path::PathBuf;
 
 /// Requirements of `serve` and of `.ci/run`.
 pub(crate) fn everything() -> Outcome {
+    prerequisites::for_page()?;
     for_end_to_end()?;
     for_browser_tests()?;
     for_page()?;
@@ -31,6 +33,7 @@ pub(crate) fn everything() -> Outcome {
 
 /// Requirements of building the page.
 pub(crate) fn for_page() -> Outcome {
+    prerequisites::for_page()?;
     wasm_std::install()?;
     npm::install_page()?;
     cargo_tools::install_bindgen()?;
@@ -45,6 +48,7 @@ pub(crate) fn for_release() -> Outcome {
 
 /// Requirements of the tests in WebAssembly: a browser, and the runner of wasm-bindgen.
 pub(crate) fn for_browser_tests() -> Outcome<Browser> {
+    prerequisites::for_page()?;
     wasm_std::install()?;
     cargo_tools::WASM_BINDGEN.install()?;
     browser::install()

@@ -1,6 +1,6 @@
 //! Packages from npm: the editor and the optimiser of the page, and the driver of the end-to-end tests.
 
-use super::has;
+use super::prerequisites;
 use crate::run::{command, run};
 use crate::{Outcome, places};
 use std::fs;
@@ -67,9 +67,8 @@ pub(crate) fn install_locked(folder: PathBuf, purpose: &str) -> Outcome {
 }
 
 fn npm(arguments: &[&str], folder: PathBuf) -> Outcome {
-    let Some(program) = places::on_path("npm").filter(|_| has("node")) else {
-        return Err("Node 20 or newer and npm are needed: install them (Debian: `apt-get install nodejs npm`)".into());
-    };
+    prerequisites::for_npm()?;
+    let program = places::on_path("npm").unwrap_or_default();
     let mut npm = command(&program.to_string_lossy(), []);
     npm.args(arguments).args(QUIET).current_dir(folder);
     run(&mut npm, "Is the npm registry reachable?")

@@ -22,6 +22,11 @@ pub(crate) fn install() -> Outcome {
     if present().is_some() || added_by_rustup() {
         return Ok(());
     }
+    if !has("apt-get") {
+        return Err(format!(
+            "`rustup target add {WASM}` failed: check the network connection, then run this command again"
+        ));
+    }
     println!(
         "rustup cannot add {WASM} here: taking Debian's Rust and compiling its library, about 3 minutes, once"
     );
@@ -33,9 +38,6 @@ pub(crate) fn install() -> Outcome {
 }
 
 fn added_by_rustup() -> bool {
-    if !has("rustup") {
-        return false;
-    }
     println!("adding {WASM} to the Rust toolchain, once");
     succeeds_within(&mut command("rustup", ["target", "add", WASM]), DOWNLOAD)
         && present().is_some()
@@ -45,9 +47,6 @@ fn install_debian_rust() -> Outcome {
     let what = format!("the Rust standard library for {WASM}");
     apt::install(&DEBIAN_RUST, &what)?;
     apt::install(&[&linker()?], "the linker for WebAssembly")?;
-    if !has("rustup") {
-        return Ok(());
-    }
     run(
         &mut command("rustup", ["toolchain", "link", "debian", "/usr"]),
         "See `rustup toolchain list`.",

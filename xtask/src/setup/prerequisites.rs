@@ -1,0 +1,82 @@
+//! The programs that set-up cannot install. They are checked together, before any long build.
+
+use super::has;
+use crate::Outcome;
+use crate::run::{command, printed};
+use crate::toolchain::{self, WASM};
+
+/// The oldest supported major version of Node.
+const NODE: u32 = 20;
+
+/// Checks what building the page needs. The error names everything that is missing.
+pub(super) fn for_page() -> Outcome {
+    let has_wasm = has("rustup") || toolchain::present().is_some();
+    report(&missing(has_wasm, node_version().as_deref(), has("npm")))
+}
+
+/// Checks what installing npm packages needs.
+pub(super) fn for_npm() -> Outcome {
+    report(&missing(true, node_version().as_deref(), has("npm")))
+}
+
+fn node_version() -> Option<String> {
+    printed(&mut command("node", ["--version"]))
+}
+
+fn missing(has_wasm: bool, node: Option<&str>, has_npm: bool) -> Vec<String> {
+    let mut missing = Vec::new();
+    if !has_wasm {
+        missing.push(format!(
+            "rustup, because this Rust lacks the target {WASM}. Install it from https://rustup.rs"
+        ));
+    }
+    let major = node.and_then(|version| version.strip_prefix('v')?.split('.').next()?.parse().ok());
+    if major < Some(NODE) {
+        missing.push(format!(
+            "Node {NODE} or newer; found {}. Install it from https://nodejs.org/en/download",
+            node.unwrap_or("none")
+        ));
+    }
+    if !has_npm {
+        missing.push("npm. It comes with Node from https://nodejs.org/en/download".to_owned());
+    }
+    missing
+}
+
+fn report(missing: &[String]) -> Outcome {
+    if missing.is_empty() {
+        return Ok(());
+    }
+    Err(format!(
+        "this command needs:\n\n  - {}\n\nThen run it again. `cargo run -- run start` and `cargo test` need only Rust.",
+        missing.join("\n  - ")
+    ))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn one_error_names_every_missing_program() {
+        let error = report(&missing(false, None, false)).unwrap_err();
+        for expected in [
+            "https://rustup.rs",
+            "Node 20 or newer; found none",
+            "- npm.",
+        ] {
+            assert!(error.contains(expected), "{error}");
+        }
+    }
+
+    #[test]
+    fn node_versions_are_compared_as_numbers() {
+        for version in ["v20.0.0", "v24.1.0", "v100.0.0"] {
+            assert_eq!(report(&missing(true, Some(version), true)), Ok(()));
+        }
+        for version in ["v18.19.0", "v8.17.0", "unknown"] {
+            let error = report(&missing(true, Some(version), true)).unwrap_err();
+            assert!(error.contains(&format!("found {version}.")), "{error}");
+        }
+    }
+}
