@@ -33,7 +33,12 @@ impl Optimised {
 /// Builds the release site into `dist/` and prints its size.
 pub(crate) fn build() -> Outcome {
     site(Optimised::Everything, &places::dist(), false)?;
-    print!("\n{}", size::table(&places::dist())?);
+    println!(
+        "\nBuilt dist/: {}\n\
+         To preview it, run `python3 -m http.server --bind 127.0.0.1 --directory dist`.\n\
+         To publish it, copy dist/ to any static host; see \"Host the site\" in docs/embedding.md.",
+        size::summary(&places::dist())?
+    );
     Ok(())
 }
 

@@ -1,7 +1,6 @@
 //! Size of the site, uncompressed and compressed.
 
 use crate::Outcome;
-use std::fmt::Write as _;
 use std::fs;
 use std::path::Path;
 
@@ -18,11 +17,9 @@ struct File {
 /// Most bytes of the first painting as they travel: the page of a lab, its style sheets and `boot.js`.
 const PAINT: usize = 45_000;
 
-/// A table of every file of the site, and the sum of those that opening the page loads.
-pub(crate) fn table(site: &Path) -> Outcome<String> {
-    let mut files = all(site)?;
-    files.sort_by(|a, b| (b.first, b.gzip, &a.name).cmp(&(a.first, a.gzip, &b.name)));
-    Ok(render(&files))
+/// The size of the site, of the files that the home page names, and of the heaviest first paint.
+pub(crate) fn summary(site: &Path) -> Outcome<String> {
+    Ok(render(&all(site)?))
 }
 
 /// Fails if the first paint of any lab exceeds its budget. `tests/e2e/suites/visit.mjs` checks the download of a whole visit.
@@ -40,7 +37,7 @@ fn allowed(what: &str, weight: usize, budget: usize) -> Outcome {
         return Ok(());
     }
     Err(format!(
-        "{what} weighs {weight} bytes, allowed are {budget}: see the table of `cargo xtask build`, make it lighter, or raise \
+        "{what} weighs {weight} bytes, allowed are {budget}: make it lighter, or raise \
          the budget in xtask/src/size.rs"
     ))
 }
@@ -65,11 +62,6 @@ impl File {
             .is_some_and(|extension| extension == "css")
             || self.name == "boot.js"
     }
-}
-
-/// Sum over the files that opening the page loads.
-fn first_page(files: &[File], size: fn(&File) -> usize) -> usize {
-    files.iter().filter(|file| file.first).map(size).sum()
 }
 
 fn all(site: &Path) -> Outcome<Vec<File>> {
@@ -120,35 +112,21 @@ fn read(path: &Path) -> Outcome<Vec<u8>> {
 }
 
 fn render(files: &[File]) -> String {
-    let mut text = format!(
-        "{:>12} {:>12}  file (* loaded by the first page)\n",
-        "bytes", "gzip"
-    );
-    for File {
-        name,
-        raw,
-        gzip,
-        first,
-    } in files
-    {
-        let mark = if *first { " *" } else { "" };
-        let _ = writeln!(text, "{raw:>12} {gzip:>12}  {name}{mark}");
-    }
-    let _ = writeln!(
-        text,
-        "{:>12} {:>12}  the first page in all",
-        first_page(files, |file| file.raw),
-        first_page(files, |file| file.gzip)
-    );
+    let total: usize = files.iter().map(|file| file.raw).sum();
+    let home: usize = files
+        .iter()
+        .filter(|file| file.first)
+        .map(|file| file.gzip)
+        .sum();
     let pages = files.iter().filter(|file| file.is_lab());
-    let heaviest = pages.map(|page| painted(files, page)).max();
-    let _ = writeln!(
-        text,
-        "{:>12} {:>12}  what the heaviest page of a lab paints first",
-        "",
-        heaviest.unwrap_or_default()
-    );
-    text
+    let paint = pages.map(|page| painted(files, page)).max();
+    format!(
+        "{} files, {:.1} MB. With gzip, the page and its engine are {:.2} MB, and a first paint needs at most {} kB.",
+        files.len(),
+        total as f64 / 1e6,
+        home as f64 / 1e6,
+        paint.unwrap_or_default().div_ceil(1000)
+    )
 }
 
 #[cfg(test)]
@@ -177,23 +155,19 @@ mod tests {
     fn the_sum_counts_the_first_page_only() {
         let file = |name: &str, first| File {
             name: name.into(),
-            raw: 100,
-            gzip: 40,
+            raw: 100_000,
+            gzip: 40_000,
             first,
         };
         let text = render(&[
             file("index.html", true),
             file("boot.js", true),
+            file("engine.wasm", true),
             file("labs/one/one.js", false),
         ]);
-        assert!(
-            text.contains("         200           80  the first page in all\n"),
-            "{text}"
-        );
-        // The page, and beside it the script that the painting waits for.
-        assert!(
-            text.ends_with("           80  what the heaviest page of a lab paints first\n"),
-            "{text}"
+        assert_eq!(
+            text,
+            "4 files, 0.4 MB. With gzip, the page and its engine are 0.12 MB, and a first paint needs at most 80 kB."
         );
     }
 }
