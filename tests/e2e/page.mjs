@@ -106,6 +106,18 @@ export const control = (page, name) => page.locator(`[data-control="${name}"]`);
 export const slider = (page, name) => control(page, name).locator("input[type=range]");
 export const typed = (page, name) => control(page, name).locator("input:not([type=range])").first();
 
+/** Drags a slider from its middle to its end with the mouse, and waits for the run. */
+export async function dragToEnd(page, range) {
+  await range.scrollIntoViewIfNeeded();
+  const { x, y, width, height } = await range.boundingBox();
+  await afterRun(page, async () => {
+    await page.mouse.move(x + width / 2, y + height / 2);
+    await page.mouse.down();
+    await page.mouse.move(x + width, y + height / 2, { steps: 10 });
+    await page.mouse.up();
+  });
+}
+
 /**
  * Moves a control's slider up and down again, each time when the run before is seen, over a part of its range around its own value.
  * Returns the milliseconds from each move to its first `picture`, its `numbers` and its `complete` result, measured in the page.

@@ -1,7 +1,7 @@
 // The four uses in one visit, on the page as shipped: with motion, prefetching and the service worker.
 
 import assert from "node:assert/strict";
-import { afterRun, metrics, settled, shared, slider } from "../page.mjs";
+import { dragToEnd, metrics, settled, shared, slider } from "../page.mjs";
 
 export const tests = {
   "open a lab, drag a slider, share the link and embed it": async (world) => {
@@ -9,15 +9,7 @@ export const tests = {
     assert.equal(await page.evaluate(() => matchMedia("(prefers-reduced-motion: reduce)").matches), false);
     const before = await metrics(page);
 
-    const rate = slider(page, "latency");
-    await rate.scrollIntoViewIfNeeded();
-    const { x, y, width, height } = await rate.boundingBox();
-    await afterRun(page, async () => {
-      await page.mouse.move(x + width / 2, y + height / 2);
-      await page.mouse.down();
-      await page.mouse.move(x + width, y + height / 2, { steps: 10 });
-      await page.mouse.up();
-    });
+    await dragToEnd(page, slider(page, "latency"));
     const link = await shared(page);
     await settled(page);
     const dragged = await metrics(page);
