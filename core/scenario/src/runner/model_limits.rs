@@ -2,6 +2,7 @@
 //!
 //! Each limit is reported once, with the first node or call at which the run meets it.
 
+use netsplit_base::internal::SortedSet;
 use netsplit_base::time::Span;
 use netsplit_engine::driver::Leadership;
 use netsplit_engine::internal::PlanOptions;
@@ -230,9 +231,9 @@ impl<'a> Call<'a> {
             .get(index + 1)
             .map_or(shape.link_profiles.len() as u32, |next| next.first_link);
         let links = route.first_link..end;
-        let mut profiles = Vec::new();
+        let (mut profiles, mut seen) = (Vec::new(), SortedSet::new());
         for profile in &shape.link_profiles[links.start as usize..end as usize] {
-            if !profiles.contains(&(*profile as usize)) {
+            if seen.insert(*profile) {
                 profiles.push(*profile as usize);
             }
         }
