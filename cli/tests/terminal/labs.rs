@@ -1,5 +1,7 @@
 //! `labs`, `schema`, `digest` and the help.
 
+use netsplit_core::{presets, products};
+
 use crate::said::{netsplit, scenario, with_input};
 
 #[test]
@@ -23,9 +25,11 @@ fn labs_are_listed_with_all_that_a_script_needs() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn what_labs_says_is_allowed_can_be_set() {
     for lab in netsplit(&["labs", "--json"]).json().as_array().unwrap() {
         let id = lab["id"].as_str().unwrap();
+        let document = presets::find(id).unwrap().document();
         for control in lab["controls"].as_array().unwrap() {
             let ends = [&control["min"], &control["max"], &control["value"]];
             let options = control["options"].as_array().into_iter().flatten();
@@ -35,11 +39,14 @@ fn what_labs_says_is_allowed_can_be_set() {
                 .chain(options)
             {
                 let name = control["name"].as_str().unwrap();
-                let setting = format!("{name}={}", value.as_str().unwrap());
-                let said = netsplit(&["link", id, "--set", &setting]);
-                // A value may contradict other controls, but the control itself accepts it.
-                let is_taken = !said.err.starts_with(&format!("{name}: "));
-                assert!(said.code == 0 || is_taken, "{id} {setting}: {}", said.err);
+                let setting = [(name.to_owned(), value.as_str().unwrap().to_owned())];
+                // This is how `--set` applies a value. It may contradict other controls, but the control itself accepts it.
+                if let Err(issues) = products::apply_settings(&mut document.clone(), &setting) {
+                    assert!(
+                        issues.0.iter().all(|issue| issue.path != name),
+                        "{id} {setting:?}: {issues}"
+                    );
+                }
             }
         }
     }
@@ -90,6 +97,7 @@ fn digests_stand_one_a_line_and_are_those_of_the_runs() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn without_a_lab_the_digests_of_all_are_printed() {
     let labs = netsplit(&["labs", "--json"]).json();
     let lines = netsplit(&["digest"]).out.lines().count();
