@@ -109,6 +109,7 @@ mod tests {
     use netsplit_core::presets;
 
     #[test]
+    #[ignore = "slow: cargo xtask test"]
     fn every_lab_has_a_card_and_every_path_its_steps() {
         let labs: Vec<Lab> = presets::all()
             .iter()

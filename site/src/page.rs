@@ -200,6 +200,7 @@ mod tests {
         <!-- lab:intro --><!-- /lab --><!-- lab:notes --><!-- /lab --><!-- lab:diagram --><!-- /lab -->";
 
     #[test]
+    #[ignore = "slow: cargo xtask test"]
     fn every_lab_is_told_and_drawn() {
         for preset in presets::all() {
             let lab = Lab::of(preset).unwrap();

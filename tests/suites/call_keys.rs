@@ -142,6 +142,7 @@ fn the_cases_cover_the_schema() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn every_key_is_exported_or_reported() {
     let mut lost = Vec::new();
     for (key, before, after) in cases() {
@@ -165,6 +166,7 @@ fn every_key_is_exported_or_reported() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn every_key_is_merged_or_listed() {
     let files = [
         "route: { cluster: shop, timeout: 5s, retry_policy: { retry_on: 5xx, num_retries: 2 } }",

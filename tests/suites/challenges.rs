@@ -107,6 +107,7 @@ fn each_path_has_three_challenges_and_ends_in_the_workspace() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn only_solutions_pass_when_their_links_are_graded() {
     let cases: Value = serde_json::from_str(include_str!("challenges.json"))
         .expect("the challenge and its solution are valid");
@@ -192,6 +193,7 @@ fn easier_settings(start: &Document) -> Vec<(String, Value)> {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn shortcuts_are_refused_even_in_a_link_that_carries_the_whole_challenge() {
     for preset in presets::challenges() {
         let start = preset.document();

@@ -70,6 +70,7 @@ fn every_lab_claims_what_its_cure_improves() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn every_claim_of_every_preset_holds_over_its_seeds() {
     let (labs, most) = (labs(), netsplit_tests::seeds(FEW));
     let first = if most > FEW { most } else { FIRST };

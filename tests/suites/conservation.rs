@@ -16,6 +16,8 @@ use netsplit_tests::architecture::architecture;
 use netsplit_tests::labs;
 use serde_json::Value;
 
+use crate::sample::{Sample, property_test};
+
 const ARCHITECTURES: u64 = 300;
 
 /// Some architectures multiply their load; they are truncated here, and must be accounted for too.
@@ -38,9 +40,8 @@ fn record(document: &Document, slice: u32) -> Recording {
     simulation.finish()
 }
 
-#[test]
-fn requests_are_conserved_in_random_architectures() {
-    for seed in 0..ARCHITECTURES {
+fn requests_are_conserved_in_random_architectures(sample: Sample) {
+    for seed in sample.of(0..ARCHITECTURES) {
         let document = architecture(seed);
         let plan = labs::plan(&document)
             .unwrap_or_else(|issues| panic!("{seed}: {issues}\n{}", document.pretty()));
@@ -71,6 +72,7 @@ fn requests_are_conserved_in_random_architectures() {
         check_events(seed, &document, &plan, recording);
     }
 }
+property_test!(requests_are_conserved_in_random_architectures);
 
 /// Every event that was published is acknowledged, given up for a reason that was observed, or still at its broker, for each subscriber.
 fn check_events(seed: u64, document: &Document, plan: &Arc<Plan>, recording: Recording) {
@@ -123,9 +125,8 @@ fn check_events(seed: u64, document: &Document, plan: &Arc<Plan>, recording: Rec
     );
 }
 
-#[test]
-fn the_same_seed_gives_the_same_recording_in_whatever_slices() {
-    for seed in 0..ARCHITECTURES {
+fn the_same_seed_gives_the_same_recording_in_whatever_slices(sample: Sample) {
+    for seed in sample.of(0..ARCHITECTURES) {
         let document = architecture(seed);
         let digest = record(&document, u32::MAX).digest();
         for slice in [1, 977] {
@@ -137,6 +138,7 @@ fn the_same_seed_gives_the_same_recording_in_whatever_slices() {
         }
     }
 }
+property_test!(the_same_seed_gives_the_same_recording_in_whatever_slices);
 
 /// Parts that must be found in some of them.
 const PARTS: &[&str] = &[
@@ -213,6 +215,7 @@ const PARTS: &[&str] = &[
 
 /// The architectures must be mixed, or the tests above would prove little.
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn random_architectures_have_something_of_everything() {
     let texts: Vec<_> = (0..ARCHITECTURES)
         .map(|seed| architecture(seed).text())

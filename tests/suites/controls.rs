@@ -8,6 +8,8 @@ use netsplit_tests::dice::Dice;
 use netsplit_tests::intervention::{places, slider};
 use netsplit_tests::labs;
 
+use crate::sample::{Sample, property_test};
+
 /// Settings of a control: both ends and a value between them.
 fn settings(control: &ControlState) -> Vec<String> {
     match &control.editor {
@@ -30,6 +32,7 @@ fn changed(document: &Document, name: &str, text: &str) -> Document {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn every_control_changes_a_metric_or_a_verdict() {
     for preset in crate::claims::labs() {
         let document = preset.document();
@@ -58,6 +61,7 @@ fn every_control_changes_a_metric_or_a_verdict() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn the_present_value_of_a_control_changes_nothing() {
     for preset in presets::all() {
         let document = preset.document();
@@ -84,6 +88,7 @@ fn the_present_value_of_a_control_changes_nothing() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn the_printed_value_of_a_parameter_changes_nothing() {
     for preset in presets::all() {
         let document = preset.document();
@@ -132,10 +137,9 @@ fn chosen(control: &ControlState, dice: &mut Dice) -> String {
     }
 }
 
-#[test]
-fn links_carry_sampled_settings_of_the_controls() {
+fn links_carry_sampled_settings_of_the_controls(sample: Sample) {
     let settings = if netsplit_tests::is_full() { 15 } else { 3 };
-    for preset in presets::all() {
+    for preset in sample.of(presets::all()) {
         for number in 0..settings {
             let mut dice = Dice::new(number);
             let mut link = Link::open(&format!("lab={}", preset.id), "");
@@ -150,6 +154,7 @@ fn links_carry_sampled_settings_of_the_controls() {
         }
     }
 }
+property_test!(links_carry_sampled_settings_of_the_controls);
 
 fn check_journey(preset: &Preset, link: &Link) {
     let address = link.address();
@@ -171,6 +176,7 @@ fn check_journey(preset: &Preset, link: &Link) {
 
 /// Parts that may be left out, and would run with their defaults where they are added.
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn every_part_that_is_left_out_can_be_added_and_taken_away_again() {
     for preset in presets::all() {
         let document = preset.document();
@@ -203,6 +209,7 @@ fn every_part_that_is_left_out_can_be_added_and_taken_away_again() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn a_choice_shows_the_option_that_was_chosen() {
     let mut wrong = Vec::new();
     for preset in presets::all() {

@@ -17,14 +17,10 @@ const ARCHITECTURES: u64 = 100;
 /// Some architectures multiply their load; they are cut off here.
 const BUDGET: u64 = 20_000;
 
-/// The lines of one preset.
-fn lines(preset: &Preset) -> Vec<String> {
-    let document = preset.document();
-    let line = |seed| {
-        let digest = labs::record(&document, seed).digest();
-        format!("{} {seed} {digest}", preset.id)
-    };
-    (1..=SEEDS).map(line).collect()
+/// The line of a lab.
+fn lab_line(preset: &Preset, seed: u32) -> String {
+    let digest = labs::record(&preset.document(), seed).digest();
+    format!("{} {seed} {digest}", preset.id)
 }
 
 /// The line of a random architecture.
@@ -53,12 +49,29 @@ fn update(found: &[String]) {
 fn update(_: &[String]) {}
 
 #[test]
-fn each_run_gives_its_frozen_recording() {
-    let labs = presets::all().iter().flat_map(lines);
-    let found: Vec<_> = labs.chain((0..ARCHITECTURES).map(line)).collect();
+fn every_lab_gives_its_frozen_recording_on_the_first_seed() {
     if is_update() {
-        return update(&found);
+        return update(&all_lines());
     }
+    let labs = presets::all().iter().map(|preset| lab_line(preset, 1));
+    for found in labs.chain((0..5).map(line)) {
+        assert!(
+            FROZEN.lines().any(|frozen| frozen == found),
+            "digests.txt lacks `{found}`"
+        );
+    }
+}
+
+fn all_lines() -> Vec<String> {
+    let seeds = |preset| (1..=SEEDS).map(move |seed| lab_line(preset, seed));
+    let labs = presets::all().iter().flat_map(seeds);
+    labs.chain((0..ARCHITECTURES).map(line)).collect()
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn each_run_gives_its_frozen_recording() {
+    let found = all_lines();
     let frozen: Vec<_> = FROZEN.lines().collect();
     for (found, frozen) in found.iter().zip(&frozen) {
         assert_eq!(found, frozen, "found, then frozen in digests.txt");

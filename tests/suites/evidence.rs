@@ -9,6 +9,8 @@ use netsplit_tests::labs;
 use rayon::prelude::*;
 use serde_json::{Value, json};
 
+use crate::sample::{Sample, property_test};
+
 /// One service under an open loop of 100 requests per second, measured for 20 s.
 fn service(steps: &Value, slo: &str) -> Value {
     json!({
@@ -129,8 +131,7 @@ fn healthy_design(seed: u32) -> Value {
     })
 }
 
-#[test]
-fn at_most_two_percent_of_healthy_designs_get_a_warning() {
+fn at_most_two_percent_of_healthy_designs_get_a_warning(sample: Sample) {
     let doubt = |seed| {
         let run = summary(&healthy_design(seed), seed);
         let passes = run.objectives.iter().all(|slo| slo.holds == Holds::Yes);
@@ -138,10 +139,15 @@ fn at_most_two_percent_of_healthy_designs_get_a_warning() {
         (!passes || !warnings.is_empty())
             .then(|| format!("{seed}: {warnings:?} {:?}", run.objectives))
     };
-    let doubted: Vec<_> = (1..=200_u32).into_par_iter().filter_map(doubt).collect();
+    let doubted: Vec<_> = sample
+        .of(1..=200_u32)
+        .into_par_iter()
+        .filter_map(doubt)
+        .collect();
     println!("{} of 200 designs: {doubted:#?}", doubted.len());
     assert!(doubted.len() <= 4);
 }
+property_test!(at_most_two_percent_of_healthy_designs_get_a_warning);
 
 #[test]
 fn a_sampled_run_counts_every_request() {

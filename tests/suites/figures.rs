@@ -156,6 +156,7 @@ fn lab_problems(document: &Document) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn every_lab_has_its_figures_tiles_and_answers() {
     let check = |preset: &presets::Preset| {
         let problems = lab_problems(&preset.document()).into_iter();

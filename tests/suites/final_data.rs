@@ -16,6 +16,8 @@ use rayon::prelude::*;
 use audit::Findings;
 use design::Design;
 
+use crate::sample::{Sample, property_test};
+
 const DESIGNS_PER_SEED: u32 = 20;
 
 /// The verdicts that a safe design never fails.
@@ -148,10 +150,13 @@ fn check_seed(seed: u32) -> Report {
     report
 }
 
-#[test]
-fn verdicts_agree_with_the_final_data() {
+fn verdicts_agree_with_the_final_data(sample: Sample) {
     let designs = netsplit_tests::seeds(7).max(7) * DESIGNS_PER_SEED;
-    let reports: Vec<_> = (1..=designs).into_par_iter().map(check_seed).collect();
+    let reports: Vec<_> = sample
+        .of(1..=designs)
+        .into_par_iter()
+        .map(check_seed)
+        .collect();
     let mut counts = BTreeMap::<_, BTreeMap<_, u32>>::new();
     for (id, agreement) in reports.iter().flat_map(|report| &report.agreements) {
         *counts
@@ -165,6 +170,9 @@ fn verdicts_agree_with_the_final_data() {
     }
     let failed = reports.iter().filter(|report| !report.failures.is_empty());
     assert_eq!(failed.count(), 0, "failures among {designs} designs");
+    if !sample.is_whole {
+        return;
+    }
 
     let total: u32 = counts.values().flat_map(BTreeMap::values).sum();
     let percent = |agreement| {
@@ -201,6 +209,7 @@ fn verdicts_agree_with_the_final_data() {
         );
     }
 }
+property_test!(verdicts_agree_with_the_final_data);
 
 /// An asynchronous failover loses a branch's commit, and the next failover brings it back.
 #[test]

@@ -16,6 +16,8 @@ use netsplit_tests::dice::Dice;
 use netsplit_tests::intervention::{Intervention, faults, live, set};
 use netsplit_tests::labs;
 
+use crate::sample::{Sample, property_test};
+
 const CURSORS: u32 = 10;
 
 /// Number of interventions tried at each cursor; over all cursors every kind has its turn.
@@ -151,9 +153,8 @@ fn turn<T>(all: Vec<T>, cursor: usize) -> impl Iterator<Item = T> {
         .filter_map(move |index| all[index].take())
 }
 
-#[test]
-fn faults_at_sampled_times_leave_the_past_alone_and_change_the_future() {
-    for preset in presets::all() {
+fn faults_at_sampled_times_leave_the_past_alone_and_change_the_future(sample: Sample) {
+    for preset in sample.of(presets::all()) {
         let untouched = Untouched::new(preset);
         let servers = untouched.servers();
         for (cursor, at) in untouched.cursors() {
@@ -167,10 +168,10 @@ fn faults_at_sampled_times_leave_the_past_alone_and_change_the_future() {
         }
     }
 }
+property_test!(faults_at_sampled_times_leave_the_past_alone_and_change_the_future);
 
-#[test]
-fn settings_at_sampled_times_leave_the_past_alone() {
-    for preset in presets::all() {
+fn settings_at_sampled_times_leave_the_past_alone(sample: Sample) {
+    for preset in sample.of(presets::all()) {
         let untouched = Untouched::new(preset);
         let live = live(&untouched.document);
         for (cursor, at) in untouched.cursors() {
@@ -181,12 +182,12 @@ fn settings_at_sampled_times_leave_the_past_alone() {
         }
     }
 }
+property_test!(settings_at_sampled_times_leave_the_past_alone);
 
 /// The same in architectures that mix all features, with stores of several processes.
-#[test]
-fn interventions_leave_the_past_of_random_architectures_alone() {
+fn interventions_leave_the_past_of_random_architectures_alone(sample: Sample) {
     let share = if netsplit_tests::is_full() { 1 } else { 4 };
-    for seed in 0..ARCHITECTURES / share {
+    for seed in sample.of(0..ARCHITECTURES / share) {
         let document = architecture(seed);
         let mut dice = Dice::new(seed);
         let untouched = record(&document);
@@ -214,6 +215,7 @@ fn interventions_leave_the_past_of_random_architectures_alone() {
         }
     }
 }
+property_test!(interventions_leave_the_past_of_random_architectures_alone);
 
 /// A run with a limited number of events: some architectures multiply their load.
 fn record(document: &Document) -> Recording {
@@ -240,10 +242,9 @@ fn a_digest_of_the_past_sees_what_came_before_and_only_that() {
 }
 
 /// Other luck from a moment on leaves the past alone too: what was drawn stays drawn.
-#[test]
-fn other_luck_leaves_the_past_alone_and_changes_the_future() {
+fn other_luck_leaves_the_past_alone_and_changes_the_future(sample: Sample) {
     const OTHER: Seed = Seed(1 << 32);
-    for preset in presets::all() {
+    for preset in sample.of(presets::all()) {
         let document = preset.document();
         let untouched = labs::record(&document, SEED);
         // A lab may have nothing left to draw near its end, but not near its beginning.
@@ -262,3 +263,4 @@ fn other_luck_leaves_the_past_alone_and_changes_the_future() {
         }
     }
 }
+property_test!(other_luck_leaves_the_past_alone_and_changes_the_future);

@@ -211,6 +211,7 @@ fn a_standard_slider_with_its_own_range_keeps_its_name() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn every_lab_serves_requests_at_the_end_of_its_latency_slider() {
     for preset in crate::claims::labs() {
         let document = preset.document();
@@ -241,6 +242,7 @@ fn every_lab_has_an_availability_slo() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn each_setting_changes_every_lab() {
     for preset in presets::all() {
         let mut document = preset.document();

@@ -8,6 +8,10 @@ mod hostile;
 mod validation;
 
 #[cfg(not(target_arch = "wasm32"))]
+#[path = "../sample.rs"]
+mod sample;
+
+#[cfg(not(target_arch = "wasm32"))]
 mod advice;
 #[cfg(not(target_arch = "wasm32"))]
 mod behaviour;

@@ -161,6 +161,7 @@ fn each_mistake_is_told_at_its_place() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn events_that_explode_end_the_run_which_says_how_they_came_about() {
     let mut document = scenario();
     let twice =

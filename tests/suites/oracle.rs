@@ -22,11 +22,13 @@ use isolation::{LEVELS, Level};
 use tally::{Tally, histories};
 use transactions::Model;
 
+use crate::sample::{Sample, property_test};
+
 /// Checks the same random histories at each level.
-fn compare(model: Model, values: Values, levels: &[(&str, Level)]) -> Vec<Tally> {
+fn compare(sample: Sample, model: Model, values: Values, levels: &[(&str, Level)]) -> Vec<Tally> {
     let tally = |(name, _): &(&str, Level)| Tally::new(model.name(), Some(name), model.initial());
     let mut tallies: Vec<Tally> = levels.iter().map(tally).collect();
-    for seed in 0..histories() {
+    for seed in sample.of(0..histories()) {
         let history = generator::any(&mut Dice::new(seed), model, values);
         let text = history.to_edn();
         for ((_, level), tally) in levels.iter().zip(&mut tallies) {
@@ -37,32 +39,37 @@ fn compare(model: Model, values: Values, levels: &[(&str, Level)]) -> Vec<Tally>
     tallies
 }
 
-#[test]
-fn list_append_agrees_at_every_level() {
-    tally::assert_agreement(&compare(Model::ListAppend, Values::Unique, &LEVELS));
+fn list_append_agrees_at_every_level(sample: Sample) {
+    tally::assert_agreement(&compare(sample, Model::ListAppend, Values::Unique, &LEVELS));
 }
+property_test!(list_append_agrees_at_every_level);
 
-#[test]
-fn rw_register_agrees_at_every_level() {
+fn rw_register_agrees_at_every_level(sample: Sample) {
     let model = Model::RwRegister { initial: None };
-    tally::assert_agreement(&compare(model, Values::Unique, &LEVELS));
+    tally::assert_agreement(&compare(sample, model, Values::Unique, &LEVELS));
 }
+property_test!(rw_register_agrees_at_every_level);
 
-#[test]
-fn rw_register_with_an_initial_value_agrees_at_every_level() {
+fn rw_register_with_an_initial_value_agrees_at_every_level(sample: Sample) {
     let model = Model::RwRegister { initial: Some(0) };
-    tally::assert_agreement(&compare(model, Values::Unique, &LEVELS));
+    tally::assert_agreement(&compare(sample, model, Values::Unique, &LEVELS));
 }
+property_test!(rw_register_with_an_initial_value_agrees_at_every_level);
 
 /// The workload requires unique writes, so the checker may refuse or give up. It may not be wrong.
-#[test]
-fn rw_register_with_repeated_values_gets_no_wrong_verdict() {
+fn rw_register_with_repeated_values_gets_no_wrong_verdict(sample: Sample) {
     let model = Model::RwRegister { initial: Some(1) };
-    tally::assert_soundness(&compare(model, Values::Repeated, &LEVELS));
+    tally::assert_soundness(&compare(sample, model, Values::Repeated, &LEVELS));
 }
+property_test!(rw_register_with_repeated_values_gets_no_wrong_verdict);
 
-#[test]
-fn multi_register_agrees_with_strict_serializability() {
+fn multi_register_agrees_with_strict_serializability(sample: Sample) {
     let levels = [("linearizable", isolation::level("strict-serializable"))];
-    tally::assert_agreement(&compare(Model::MultiRegister, Values::Repeated, &levels));
+    tally::assert_agreement(&compare(
+        sample,
+        Model::MultiRegister,
+        Values::Repeated,
+        &levels,
+    ));
 }
+property_test!(multi_register_agrees_with_strict_serializability);

@@ -67,6 +67,7 @@ fn audit(name: &str, document: &Document) -> (Vec<String>, Vec<String>) {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn no_verdict_decides_on_empty_truncated_or_unfinished_input() {
     let audits = presets::all().par_iter();
     let audits: Vec<_> = audits.map(|lab| audit(lab.id, &lab.document())).collect();
@@ -121,6 +122,7 @@ fn verdict(document: &Document, id: &str) -> (Holds, String) {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn a_backlog_is_no_violation() {
     for (lab, id) in [
         ("saga-choreography", "orders-whole"),
@@ -287,6 +289,7 @@ fn both_verdicts(document: &Document) -> Option<[Holds; 2]> {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn an_exported_history_gets_the_verdict_of_its_run() {
     let store = |store: Value, calls: Value, network: Value| {
         labs::document(json!({

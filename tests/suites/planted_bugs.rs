@@ -125,6 +125,7 @@ fn check(document: &Document, recording: &Recording, verdict: &str) -> Holds {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn a_planted_bug_fails_its_verdict() {
     let mut missed = Vec::new();
     for (verdict, lab, model, plant) in BUGS {

@@ -34,6 +34,8 @@ enum Promise {
 
 use Promise::{Broken, Keeps, Linearizable, Unsaid};
 
+use crate::sample::{Sample, property_test};
+
 /// No user sees an effect without its cause, and one log explains what all of them see.
 const CAUSAL: Promise = Keeps(&[
     "sequential",
@@ -374,19 +376,22 @@ fn is_wanted(mode: Mode) -> bool {
     std::env::var("NETSPLIT_MODE").map_or(true, |wanted| wanted == mode.0)
 }
 
-#[test]
-fn every_store_keeps_what_its_mode_promises() {
+fn every_store_keeps_what_its_mode_promises(sample: Sample) {
     assert!(MODES.into_iter().any(is_wanted), "there is no such mode");
     let cells = TABLE.into_iter().flat_map(|(faults, promises)| {
-        let cell = move |(mode, promise)| wrong(mode, faults, promise);
         let cells = MODES.into_iter().zip(promises);
-        cells.filter(|(mode, _)| is_wanted(*mode)).filter_map(cell)
+        cells
+            .filter(|(mode, _)| is_wanted(*mode))
+            .map(move |(mode, promise)| (mode, faults, promise))
     });
-    let wrong: Vec<_> = cells.collect();
+    let check = |(mode, faults, promise)| wrong(mode, faults, promise);
+    let wrong: Vec<_> = sample.of(cells).into_iter().filter_map(check).collect();
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
+property_test!(every_store_keeps_what_its_mode_promises);
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn what_sessions_do_not_promise_is_seen_broken() {
     let across_keys = ["monotonic-writes", "writes-follow-reads", "sequential"];
     for (kind, ids) in [

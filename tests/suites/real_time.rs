@@ -93,6 +93,7 @@ fn real_time_orders_the_versions_of_a_register() {
 
 /// Two crowds, one after the other, are 25 million pairs.
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn a_circle_leaves_out_all_that_ran_meanwhile() {
     let mut all = vec![(0, 30_000, "[:append 7 1]"), (1, 2, "[:r 7 [1]]")];
     let crowds = (10..5010).chain(10_010..15_010);

@@ -21,6 +21,7 @@ fn assert_valid(validator: &Validator, value: &Value, name: &str) {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn the_schema_conforms_to_its_meta_schema() {
     let schema = scenario::schema();
     // Validators ignore unknown keywords; this extension of the meta-schema rejects them, to catch misspellings.

@@ -9,6 +9,8 @@ use stateright::semantics::{
     ConsistencyTester, LinearizabilityTester, SequentialConsistencyTester, SequentialSpec,
 };
 
+use crate::sample::{Sample, property_test};
+
 const HISTORIES: u64 = 2_000;
 
 /// A key, and the value to write; `None` reads it.
@@ -97,6 +99,7 @@ fn history(
 }
 
 fn agree<T: ConsistencyTester<usize, Registers>>(
+    sample: Sample,
     consistency: &str,
     notation: Notation,
     tester: fn(Registers) -> T,
@@ -106,7 +109,7 @@ fn agree<T: ConsistencyTester<usize, Registers>>(
         ..Question::default()
     };
     let mut answers = [0, 0];
-    for seed in 0..HISTORIES {
+    for seed in sample.of(0..HISTORIES) {
         let mut tester = tester(Registers::default());
         let text = history(seed, notation, &mut tester);
         let theirs = tester.is_consistent();
@@ -120,20 +123,28 @@ fn agree<T: ConsistencyTester<usize, Registers>>(
         assert_eq!(ours.holds(), expected, "seed {seed}:\n{text}");
         answers[usize::from(theirs)] += 1;
     }
+    if !sample.is_whole {
+        return;
+    }
     assert!(answers.iter().all(|count| *count > 100), "{answers:?}");
 }
 
-#[test]
-fn keys_are_linearizable_for_both_or_neither() {
-    agree("linearizable", KEYS, LinearizabilityTester::new);
+fn keys_are_linearizable_for_both_or_neither(sample: Sample) {
+    agree(sample, "linearizable", KEYS, LinearizabilityTester::new);
 }
+property_test!(keys_are_linearizable_for_both_or_neither);
 
-#[test]
-fn keys_are_sequentially_consistent_for_both_or_neither() {
-    agree("sequential", KEYS, SequentialConsistencyTester::new);
+fn keys_are_sequentially_consistent_for_both_or_neither(sample: Sample) {
+    agree(sample, "sequential", KEYS, SequentialConsistencyTester::new);
 }
+property_test!(keys_are_sequentially_consistent_for_both_or_neither);
 
-#[test]
-fn transactions_are_linearizable_for_both_or_neither() {
-    agree("linearizable", TRANSACTIONS, LinearizabilityTester::new);
+fn transactions_are_linearizable_for_both_or_neither(sample: Sample) {
+    agree(
+        sample,
+        "linearizable",
+        TRANSACTIONS,
+        LinearizabilityTester::new,
+    );
 }
+property_test!(transactions_are_linearizable_for_both_or_neither);

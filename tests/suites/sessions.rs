@@ -11,6 +11,8 @@ use netsplit_tests::labs;
 use rayon::prelude::*;
 use serde_json::{Value, json};
 
+use crate::sample::{Sample, property_test};
+
 fn verdict_id(guarantee: &str) -> &str {
     if guarantee == "causal" {
         "causal-reads"
@@ -65,8 +67,7 @@ fn flaky_service() -> Value {
     } })
 }
 
-#[test]
-fn an_exported_history_gets_every_consistency_verdict_of_its_run() {
+fn an_exported_history_gets_every_consistency_verdict_of_its_run(sample: Sample) {
     let compare = |number: usize| {
         let run = labs::run(&labs::document(design(number)), number as u32);
         let format = [Format::Edn, Format::Jsonl][number / 120];
@@ -84,9 +85,17 @@ fn an_exported_history_gets_every_consistency_verdict_of_its_run() {
             (name, checked == Holds::Yes)
         })
     };
-    let results: BTreeSet<_> = (0..240).into_par_iter().flat_map_iter(compare).collect();
+    let results: BTreeSet<_> = sample
+        .of(0..240)
+        .into_par_iter()
+        .flat_map_iter(compare)
+        .collect();
+    if !sample.is_whole {
+        return;
+    }
     assert_eq!(results.len(), 2 * GUARANTEES.len(), "each passes and fails");
 }
+property_test!(an_exported_history_gets_every_consistency_verdict_of_its_run);
 
 fn retried(db: &Value) -> Value {
     json!({

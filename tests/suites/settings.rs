@@ -60,6 +60,7 @@ fn assert_notices(cases: &[(Value, &str)]) {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn a_setting_without_effect_has_a_notice() {
     assert_notices(&[
         (
@@ -102,6 +103,7 @@ fn a_setting_without_effect_has_a_notice() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn traffic_without_effect_has_a_notice() {
     let types = json!({ "view": {}, "post": { "operation": "write" } });
     let both = json!({ "requests": ["view", "post"] });
@@ -209,6 +211,7 @@ fn request_types_take_the_keys_of_the_mix() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn a_cache_has_its_stated_hit_ratio_whatever_the_keys() {
     for (keys, percent) in [(10, 30), (1_000_000, 95), (1000, 100), (1000, 0)] {
         let summary = run(
@@ -402,6 +405,7 @@ fn a_hint_is_right_or_absent() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn text_and_labels_use_standard_terms_unless_the_file_does_not() {
     let fault = json!([{ "fault": "crash", "at": "1s", "lasts": "2s", "target": "app" }]);
     let changed = with(&json!({ "faults": fault, "slos": ["p99 < 1s", "converges"] }));

@@ -225,6 +225,7 @@ const SEARCHES: &str = "2PC=two-phase-commit; two phase commit=two-phase-commit;
     chaos engineering=chaos; fan-out=timeline-fanout hedged-requests; multi-region=multi-region; fallback=graceful-degradation";
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn search_finds_labs_by_the_terms_of_engineers() {
     let listed = |preset: &presets::Preset| {
         let scenario = preset.document().scenario().expect("a lab");
@@ -255,6 +256,7 @@ fn search_finds_labs_by_the_terms_of_engineers() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn every_tile_of_a_lab_has_a_value() {
     for preset in crate::claims::labs() {
         let document = preset.document();

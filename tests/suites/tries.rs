@@ -94,6 +94,7 @@ fn check_warnings(name: &str, summary: &Summary, tries: &[Try]) {
 
 /// Takes the two labs whose cures meet their SLOs with the least margin, or all labs under `--full`.
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn a_cure_passes_on_19_of_20_seeds() {
     let mut all = crate::claims::labs();
     let closest = ["multi-region", "service-discovery"];
@@ -114,6 +115,7 @@ fn a_cure_passes_on_19_of_20_seeds() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn tries_have_their_effects_and_one_meets_every_slo() {
     for preset in crate::claims::labs() {
         let document = preset.document();
@@ -137,6 +139,7 @@ fn tries_have_their_effects_and_one_meets_every_slo() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn nothing_in_a_preset_means_nothing() {
     for preset in presets::all() {
         let (_, notices) = lint(&preset.document()).unwrap_or_else(|issues| panic!("{issues}"));
@@ -169,6 +172,7 @@ fn a_step_has_at_most_two_sentences() {
 
 /// The figures that a lab shows beside what its source says are those of the default seed.
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn tables_of_sources_show_what_is_measured() {
     for preset in presets::all() {
         let document = preset.document();

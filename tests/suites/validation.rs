@@ -1,7 +1,7 @@
 //! Table of references: every row passes and is measured precisely enough, or is marked as a known miss.
 //!
 //! `figures.txt` holds the results of the topic "calls", to the last bit: here, compiled for the browser, and in the page
-//! itself. After an intended change of the engine, `UPDATE_FIGURES=1 cargo test -p netsplit-tests calls_give` writes it
+//! itself. After an intended change of the engine, `UPDATE_FIGURES=1 cargo test -p netsplit-tests calls_give -- --ignored` writes it
 //! anew.
 
 use netsplit_core::validation::{Figure, Reference, Row, TOPICS, Tolerance, Topic};
@@ -75,6 +75,7 @@ macro_rules! topics {
     ($($name:ident,)+) => {
         $(mod $name {
             #[test]
+            #[ignore = "slow: cargo xtask test"]
             fn short_references() {
                 super::check(stringify!($name), false);
             }
@@ -127,6 +128,7 @@ fn short_references_of_calls() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn calls_give_the_same_figures_everywhere() {
     let topic = topic("calls");
     let references = topic.references.iter();

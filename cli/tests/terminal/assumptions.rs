@@ -274,6 +274,7 @@ fn a_new_model_uses_the_standard_terms() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn the_layouts_of_kubectl_top_are_read_or_refused() {
     let containers = "NAMESPACE POD NAME CPU(cores) MEMORY(bytes)\r\nshop app-0 app 100m 9Mi\r\nshop app-0 istio-proxy 70m 9Mi\r\n";
     let read = "app uses 100m of CPU, which is 5.00 ms per request";
@@ -353,6 +354,7 @@ fn workers_just_short_of_the_load_are_not_confirmed() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn a_declared_retry_of_a_traced_insert_may_write_twice() {
     for (verb, is_found) in [("INSERT", true), ("SELECT", false)] {
         let trace = |index: u64| {

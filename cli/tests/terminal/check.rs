@@ -440,6 +440,7 @@ fn gzip(text: &str) -> Vec<u8> {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn gzip_is_unpacked() {
     let [json, ..] = formats("2");
     let (head, tail) = json.split_at(100);
@@ -576,6 +577,7 @@ fn shared_data_knossos_verdicts_match() {
 
 /// Forty concurrent compare-and-sets without a legal order, and with far too many orders to try: 8 is written four times and never replaced.
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn what_is_too_hard_is_undecided() {
     let calls: Vec<_> = (0..40)
         .map(|client| format!("{client} {{}} :cas [{} {}]\n", client % 8, client * 5 % 9))

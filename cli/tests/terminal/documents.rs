@@ -77,6 +77,7 @@ fn an_inconclusive_result_never_passes() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn blocks_are_found_in_every_container() {
     for (post, line) in [
         ("\u{feff}```netsplit\r\n\r\nSRC\r\n```\r\n", 3),
@@ -297,6 +298,7 @@ fn an_expectation_addresses_one_design_or_all() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn render_writes_a_poster_whose_name_changes_with_the_run() {
     let design = file("post-poster.json", scenario().to_string().as_bytes());
     let folder = std::path::Path::new(&design).with_file_name("post-poster");

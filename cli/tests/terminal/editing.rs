@@ -21,6 +21,7 @@ fn parsed(text: &str) -> Value {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn fixes_and_imports_only_add_to_the_text() {
     let nginx = file(
         "editing.conf",

@@ -35,6 +35,7 @@ fn shell(script: &str) -> String {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn the_input_is_refused_as_an_output_under_any_name() {
     for writer in WRITERS {
         let commands =

@@ -41,6 +41,7 @@ fn a_need_leads_to_its_patterns_and_labs() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn a_place_to_begin_is_a_scenario_without_advice() {
     let places = netsplit(&["new"]).out;
     assert!(
@@ -75,6 +76,7 @@ fn new_prints_the_stable_keys_for_scripts() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn lint_says_what_a_change_is_worth() {
     let busy = changed("/workload/users/rate", json!("3000/s"));
     let said = with_input(&["lint", "-", "--seeds", "3"], busy.as_bytes()).out;

@@ -107,6 +107,7 @@ const COMMANDS: [&str; 15] = [
 ];
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn every_command_runs_a_link_from_an_older_engine_with_a_notice() {
     let own = file("older.json", scenario().to_string().as_bytes());
     let current = netsplit(&["link", &own]).out;

@@ -106,6 +106,7 @@ fn idle_policies() -> Vec<Noticed> {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn what_does_nothing_is_told_with_place_reason_and_advice() {
     for (text, place, reason, advice) in idle_faults().into_iter().chain(idle_policies()) {
         let said = lint(&text);
@@ -176,6 +177,7 @@ fn a_key_that_stands_twice_is_refused() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn a_failed_slo_comes_first_with_its_cause_and_cure() {
     let said = netsplit(&["lint", "start", "--seeds", "2"]);
     assert_eq!(said.code, 0, "{}", said.err);

@@ -46,6 +46,7 @@ fn erlang_response_time(servers: u32, load: f64) -> f64 {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn staffing_matches_erlang_c() {
     for rate in [110, 250, 400, 600] {
         let load = f64::from(rate) * 0.02;
@@ -113,6 +114,7 @@ fn assert_matches_exhaustive_search(scenario: &Value, over: &str) -> Vec<bool> {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn replicas_and_retries_under_a_crash_match_exhaustive_search() {
     let mut scenario = service(60, &["availability >= 99%", "p90 <= 150ms"]);
     scenario["faults"] =
@@ -122,6 +124,7 @@ fn replicas_and_retries_under_a_crash_match_exhaustive_search() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn two_tiers_with_different_prices_match_exhaustive_search() {
     let mut scenario = service(80, &["mean <= 80ms"]);
     scenario["nodes"]["back"] = scenario["nodes"]["app"].clone();
@@ -132,6 +135,7 @@ fn two_tiers_with_different_prices_match_exhaustive_search() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn a_space_in_which_more_is_worse_matches_exhaustive_search() {
     // Too few replicas queue requests. Too many overload the backend, which has no queue.
     let mut scenario = service(80, &["availability >= 99.9%", "mean <= 100ms"]);

@@ -78,6 +78,7 @@ fn every_command_that_simulates_takes_limits() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn a_retry_storm_beyond_the_memory_of_a_browser_runs_to_its_end() {
     let storm = json!({
         "v": 1, "duration": "180s",

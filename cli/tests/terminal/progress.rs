@@ -64,6 +64,7 @@ fn pipes_receive_no_control_characters() {
 /// `script` of util-linux provides the pseudo-terminal.
 #[cfg(target_os = "linux")]
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn a_terminal_shows_a_bar_that_is_erased_before_the_result() {
     const ERASE_LINE: &str = "\x1b[2K";
     for (words, shown) in long_commands("terminal") {

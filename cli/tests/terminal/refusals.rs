@@ -89,6 +89,7 @@ fn settings_that_are_not_allowed() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn files_that_are_no_scenario() {
     let nested = "[".repeat(100_000);
     for (name, bytes, part) in [
@@ -121,6 +122,7 @@ fn with(pointer: &str, name: &str, value: Value) -> String {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn scenarios_that_cannot_be() {
     let calls =
         |callee: &str| json!({ "kind": "service", "handlers": { "any": [{ "call": callee }] } });
@@ -184,6 +186,7 @@ fn scenarios_that_cannot_be() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn links_that_are_not_whole() {
     let whole = pack(&scenario());
     let bomb = pack(&json!("a".repeat(20_000_000)));

@@ -153,6 +153,7 @@ fn spellings(flag: &str) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn released_commands_and_flags_are_accepted() {
     for (command, flags) in [
         RELEASE_4C37C88,

@@ -130,6 +130,7 @@ fn json_has_everything_by_name() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn a_run_is_the_same_wherever_its_scenario_stands() {
     let digest = |arguments: &[&str]| {
         let json = netsplit(&[&["run"], arguments, &["--json"]].concat()).json();
@@ -188,6 +189,7 @@ fn a_setting_may_stand_before_the_one_that_allows_it() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn nobody_reading_is_no_panic() {
     for arguments in [
         &["run", "start"][..],

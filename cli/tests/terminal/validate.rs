@@ -3,6 +3,7 @@
 use crate::said::netsplit;
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn rows_that_hold_exit_with_0() {
     let said = netsplit(&["validate", "--only", "m/d/1 AT 0.5"]);
     assert_eq!(said.code, 0, "{}{}", said.out, said.err);
@@ -18,6 +19,7 @@ fn rows_that_hold_exit_with_0() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn rows_are_an_array_for_programs() {
     let said = netsplit(&["validate", "--only", "M/D/1 at 0.5: requests", "--json"]);
     assert_eq!(said.code, 0, "{}", said.err);

@@ -80,6 +80,7 @@ fn report_gives_the_cost_of_each_finding() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn the_scenarios_of_the_manual_get_no_warning() {
     for page in pages() {
         for (_, text) in page.blocks.iter().filter(|block| block.0 == "json") {

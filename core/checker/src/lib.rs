@@ -34,6 +34,10 @@
 // Determinism: no module may make an exception to `clippy.toml`.
 #![forbid(clippy::disallowed_methods, clippy::disallowed_types)]
 
+#[cfg(test)]
+#[path = "../../../tests/sample.rs"]
+mod sample;
+
 #[doc(hidden)]
 mod deprecated;
 #[cfg(test)]

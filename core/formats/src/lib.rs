@@ -3,6 +3,10 @@
 // Determinism: no module may make an exception to `clippy.toml`.
 #![forbid(clippy::disallowed_methods, clippy::disallowed_types)]
 
+#[cfg(test)]
+#[path = "../../../tests/sample.rs"]
+mod sample;
+
 pub mod block;
 pub mod input;
 #[doc(hidden)]

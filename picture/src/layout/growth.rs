@@ -80,6 +80,7 @@ const SHAPES: [Shape; 7] = [
 // Quadratic cost would double the steps for each thing. What longer layers add for a while is bounded by the passages
 // that a call may have.
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn twice_the_nodes_take_about_twice_the_steps() {
     for (name, shape) in SHAPES {
         for direction in [Direction::Across, Direction::Down] {
@@ -93,6 +94,7 @@ fn twice_the_nodes_take_about_twice_the_steps() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn everybody_may_call_everybody() {
     let calls = |n: u32| (0..n).flat_map(move |from| (0..n).map(move |to| (from, to)));
     let (small, large) = (system(20, 1, calls(20)), system(40, 1, calls(40)));

@@ -65,6 +65,7 @@ fn any_chart(seed: u64) -> Chart {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn every_chart_is_sound_and_keeps_its_words_on_the_sheet() {
     let long = FaultSpan {
         origin: 0,

@@ -105,6 +105,7 @@ fn marks() -> Marks {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn boxes_never_overlap_and_stay_on_the_sheet() {
     for (case, _, layout) in cases() {
         let sheet = Rect::new(0.0, 0.0, layout.width, layout.height).grown(0.01);
@@ -128,6 +129,7 @@ fn boxes_never_overlap_and_stay_on_the_sheet() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn what_belongs_to_a_box_stays_in_it_and_apart() {
     for (case, _, layout) in cases() {
         for node in &layout.boxes {
@@ -172,6 +174,7 @@ fn what_belongs_to_a_box_stays_in_it_and_apart() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn calls_run_around_boxes() {
     for (case, system, layout) in cases() {
         let placed = system
@@ -197,6 +200,7 @@ fn calls_run_around_boxes() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn words_at_calls_collide_with_nothing() {
     for (case, _, layout) in cases() {
         let tags: Vec<Rect> = layout
@@ -232,6 +236,7 @@ fn phones_get_narrow_pictures() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn every_diagram_is_sound_markup() {
     for (case, system, layout) in cases() {
         let scene = diagram::draw(&system.topology, layout, &system.frame, &marks());
@@ -242,6 +247,7 @@ fn every_diagram_is_sound_markup() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn a_frame_of_another_topology_is_tolerated() {
     for (case, system, layout) in cases().take(40) {
         let other = any_system(999);
@@ -255,6 +261,7 @@ fn a_frame_of_another_topology_is_tolerated() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn buttons_have_sentences_and_never_stand_in_buttons() {
     for (case, system, layout) in cases().take(60) {
         let scene = diagram::draw(&system.topology, layout, &system.frame, &marks());
@@ -307,6 +314,7 @@ fn keys_tell_siblings_apart() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn calls_arrive_from_outside() {
     for (case, system, layout) in cases() {
         for (route, wire) in drawn(case, system, layout) {

@@ -42,6 +42,7 @@ fn a_healthy_design_has_no_failures() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn common_failures_get_their_cause_and_a_cure() {
     for case in cases()["cases"].as_array().expect("a list") {
         let document = design(&case["set"]);

@@ -6,6 +6,7 @@ use netsplit_core::guidance::Weakness;
 use serde_json::{Value, json};
 
 use super::stress::with;
+use crate::sample::{Sample, property_test};
 
 /// Requests per second.
 const RATE: u64 = 60;
@@ -178,15 +179,14 @@ fn few_workers(design: &mut Design) -> Planted {
     few_threads(design)
 }
 
-#[test]
-fn a_planted_weakness_ranks_first_and_is_never_harmless() {
+fn a_planted_weakness_ranks_first_and_is_never_harmless(sample: Sample) {
     let designs = if netsplit_tests::is_full() {
         100
     } else {
         KINDS.len()
     };
     let mut missed = Vec::new();
-    for (seed, plant) in (0..).zip(KINDS.iter().cycle().take(designs)) {
+    for (seed, plant) in sample.of((0..).zip(KINDS.iter().cycle().take(designs))) {
         let mut design = Design::sound(seed);
         let (weakness, target, title) = plant(&mut design);
         with(design.scenario, |report, simulator| {
@@ -213,3 +213,4 @@ fn a_planted_weakness_ranks_first_and_is_never_harmless() {
     println!("ranked first: {} of {designs}", designs - missed.len());
     assert!(20 * missed.len() <= designs, "{missed:#?}");
 }
+property_test!(a_planted_weakness_ranks_first_and_is_never_harmless);

@@ -15,6 +15,7 @@ use super::release::{self, FrozenLab, Release};
 
 /// Saved files are the page's only stored scenarios: it keeps no drafts in browser storage.
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn released_scenarios_open_whole_as_files() {
     for release in release::all() {
         for lab in release.labs() {
@@ -47,6 +48,7 @@ fn released_lab_ids_and_control_names_are_in_the_current_labs() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn released_links_apply_to_their_labs() {
     let releases = release::all();
     let mut failures = Vec::new();

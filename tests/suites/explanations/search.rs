@@ -150,6 +150,7 @@ fn a_replica_that_is_down_at_the_end_is_no_failure_to_converge() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn a_truncated_run_does_not_pass() {
     let scenario = json!({
         "v": 1, "duration": "600s",

@@ -189,6 +189,7 @@ fn dead_letters_have_no_delay() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn explanations_agree_with_the_metrics_of_labs_with_events() {
     let labs = presets::all()
         .iter()

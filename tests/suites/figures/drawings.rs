@@ -38,6 +38,7 @@ fn drawn(replay: &Replay, id: &str, seconds: f64) -> Drawing {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn followed_requests_end_as_they_did_and_in_fair_proportions() {
     for id in [
         "start",

@@ -68,6 +68,7 @@ fn assert_near(found: f64, expected: f64) {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn the_words_that_tell_the_story_are_drawn_on_a_phone_too() {
     let labs: [(&str, &[&str]); 6] = [
         (
@@ -229,6 +230,7 @@ fn a_lost_packet_is_followed_by_its_retransmission() {
 
 /// A rerun with another seed would give other times.
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn every_example_is_reachable_and_agrees_with_the_recording() {
     for (lab, seed) in [("idempotency-keys", 7), ("outbox", 2), ("double-spend", 3)] {
         let replay = replay(lab, &[], seed);
@@ -263,6 +265,7 @@ fn every_example_is_reachable_and_agrees_with_the_recording() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn two_leases_of_one_request_are_told_apart() {
     let Shown(_, trace) = Shown::opening("double-spend", &[], "Stale write accepted");
     let row = |text| {

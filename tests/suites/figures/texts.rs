@@ -94,6 +94,7 @@ fn check_run(document: &Document, place: &str) {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn texts_agree_with_the_runs_of_tries() {
     presets::all().par_iter().for_each(|preset| {
         let lab = preset.document();

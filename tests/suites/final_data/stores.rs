@@ -16,6 +16,7 @@ use serde_json::{Value, json};
 
 use super::Agreement;
 use super::design::{disruption, leader_burst, millis, push};
+use crate::sample::{Sample, property_test};
 
 /// Traffic stops and every fault has begun by then, in milliseconds.
 const TRAFFIC: u32 = 3000;
@@ -180,10 +181,13 @@ fn check(seed: u32) -> [Agreement; 2] {
     })
 }
 
-#[test]
-fn durability_agrees_with_the_final_data_of_every_store_mode() {
+fn durability_agrees_with_the_final_data_of_every_store_mode(sample: Sample) {
     let designs = netsplit_tests::seeds(3).max(3) * 2 * MODES.len() as u32;
-    let results: Vec<_> = (1..=designs).into_par_iter().flat_map_iter(check).collect();
+    let results: Vec<_> = sample
+        .of(1..=designs)
+        .into_par_iter()
+        .flat_map_iter(check)
+        .collect();
     let count = |wanted| results.iter().filter(|own| **own == wanted).count();
     let [
         passes,
@@ -205,10 +209,14 @@ fn durability_agrees_with_the_final_data_of_every_store_mode() {
         "{designs} designs: {passes} passes, {alarms} alarms, {inconclusive} inconclusive, {unverified} unverified"
     );
     assert_eq!((false_passes, false_alarms), (0, 0));
+    if !sample.is_whole {
+        return;
+    }
     assert!(passes >= results.len() / 2, "too few designs end right");
     assert!(alarms >= results.len() / 20, "too few designs end wrong");
     assert!(inconclusive + unverified <= results.len() / 5);
 }
+property_test!(durability_agrees_with_the_final_data_of_every_store_mode);
 
 /// The leader acknowledges a write that both followers have, and loses its host before its own fsync.
 #[test]

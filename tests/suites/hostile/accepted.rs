@@ -96,6 +96,7 @@ fn nothing_to_do_and_nothing_to_wait_for() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn too_much_to_do() {
     settle_all(&[
         (
@@ -224,6 +225,7 @@ fn work_that_doubles_at_every_step() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn handlers_without_end() {
     for step in [json!({ "work": "0s" }), json!({ "call": "db" })] {
         let steps = vec![step; 70_000];
@@ -287,6 +289,7 @@ fn a_thousand_cuts() {
 
 /// Each `set` has settings of its own, with tables for the largest number of keys.
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn a_thousand_settings_of_a_million_keys() {
     let set = |index: u32| json!({ "fault": "set", "at": format!("{index}ms"), "path": "nodes.app.concurrency", "value": 1 + index });
     let sets: Vec<_> = (0..1000).map(set).collect();

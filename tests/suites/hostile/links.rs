@@ -211,6 +211,7 @@ fn noise() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn bombs_and_depths_do_not_unfold() {
     let bomb = pack(&json!("a".repeat(20_000_000)));
     assert!(

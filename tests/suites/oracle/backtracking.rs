@@ -4,6 +4,7 @@ use netsplit_tests::dice::Dice;
 
 use super::schedule::{self, Entry, Outcome, Timing};
 use super::tally::{self, Expected, Tally, histories};
+use crate::sample::{Sample, property_test};
 
 const TRANSACTIONS: u32 = 12;
 
@@ -72,10 +73,9 @@ fn to_edn(keys: &[Key], dice: &mut Dice) -> String {
     }))
 }
 
-#[test]
-fn random_polygraphs_agree() {
+fn random_polygraphs_agree(sample: Sample) {
     let mut tally = Tally::new("rw-register", Some("serializable"), None);
-    for seed in 0..histories() {
+    for seed in sample.of(0..histories()) {
         let mut dice = Dice::new(seed);
         let keys = random_keys(&mut dice);
         let expected = Expected::valid_if(is_serializable(&keys));
@@ -83,3 +83,4 @@ fn random_polygraphs_agree() {
     }
     tally::assert_agreement(&[tally]);
 }
+property_test!(random_polygraphs_agree);

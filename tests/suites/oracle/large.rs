@@ -146,6 +146,7 @@ fn shapes() -> [Database; 4] {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn a_strictly_serializable_database_passes() {
     let levels = ["strict-serializable", "serializable", "snapshot-isolation"];
     for database in shapes() {
@@ -163,6 +164,7 @@ fn blind_writes_of_fifty_concurrent_processes_are_ordered() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn stale_reads_are_serializable_but_not_strictly() {
     for database in shapes() {
         let stale = Database {
@@ -179,6 +181,7 @@ fn stale_reads_are_serializable_but_not_strictly() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn snapshots_pass_snapshot_isolation_and_show_write_skew() {
     for (is_list, keys) in [(false, 10), (true, 10)] {
         let database = Database {
@@ -235,6 +238,7 @@ fn an_exhausted_budget_is_inconclusive() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn lost_updates_have_bounded_evidence() {
     for write in ["w", "append"] {
         let updates = (0..10_000).map(|value| format!("[:r 1 nil] [:{write} 1 {value}]"));
@@ -245,6 +249,7 @@ fn lost_updates_have_bounded_evidence() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn a_long_cycle_has_bounded_evidence() {
     let ring = (0..10_000).map(|key| format!("[:r {key} nil] [:w {} 1]", (key + 1) % 10_000));
     let report = checked(&sequential(ring), "serializable", &Question::default());

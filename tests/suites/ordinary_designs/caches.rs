@@ -52,6 +52,7 @@ fn stale(scenario: &Value) -> f64 {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn invalidation_and_updates_keep_a_cache_fresh() {
     for name in BACKENDS {
         for (on_write, coalesce) in [

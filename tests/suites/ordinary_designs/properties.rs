@@ -9,6 +9,7 @@ use rayon::prelude::*;
 use serde_json::{Value, json};
 
 use super::{metric, summarise};
+use crate::sample::{Sample, property_test};
 
 /// Ratios that may exceed 1 by definition: an error budget can be overspent.
 const UNBOUNDED: [&str; 1] = ["error_budget"];
@@ -59,17 +60,16 @@ fn ratios(summary: &Summary) -> Vec<(String, f64)> {
 }
 
 /// Fails with the findings of a check on each of the first designs.
-fn for_designs(few: u32, check: impl Fn(u64) -> Option<String> + Sync) {
-    let numbers = (0..u64::from(seeds(few))).into_par_iter();
+fn for_designs(sample: Sample, few: u32, check: impl Fn(u64) -> Option<String> + Sync) {
+    let numbers = sample.of(0..u64::from(seeds(few))).into_par_iter();
     let found: Vec<_> = numbers
         .filter_map(|number| Some(format!("design {number}: {}", check(number)?)))
         .collect();
     assert!(found.is_empty(), "{}", found.join("\n"));
 }
 
-#[test]
-fn ratios_stay_between_zero_and_one() {
-    for_designs(60, |number| {
+fn ratios_stay_between_zero_and_one(sample: Sample) {
+    for_designs(sample, 60, |number| {
         let all = ratios(&summarise(architecture(number).value(), 1));
         assert!(!all.is_empty());
         let outside = all
@@ -78,10 +78,10 @@ fn ratios_stay_between_zero_and_one() {
         outside.map(|(name, value)| format!("{name} is {value}"))
     });
 }
+property_test!(ratios_stay_between_zero_and_one);
 
-#[test]
-fn a_lightly_loaded_design_without_faults_serves_everything() {
-    for_designs(40, |number| {
+fn a_lightly_loaded_design_without_faults_serves_everything(sample: Sample) {
+    for_designs(sample, 40, |number| {
         let scenario = LightDesign::new(number).scenario();
         let summary = summarise(&scenario, 1);
         let found = (metric(&summary, "availability"), metric(&summary, "p99"));
@@ -89,6 +89,7 @@ fn a_lightly_loaded_design_without_faults_serves_everything() {
             .then(|| format!("availability and p99 are {found:?}: {scenario}"))
     });
 }
+property_test!(a_lightly_loaded_design_without_faults_serves_everything);
 
 /// Seeds over which two variants of a design are compared.
 const RUNS: u32 = 6;
@@ -114,13 +115,13 @@ fn difference(one: &Value, other: &Value) -> Option<String> {
     found.map(|(first, second)| format!("{} against {}: {one}\n{other}", first.0, second.0))
 }
 
-#[test]
-fn renaming_nodes_changes_nothing_beyond_chance() {
-    for_designs(8, |number| {
+fn renaming_nodes_changes_nothing_beyond_chance(sample: Sample) {
+    for_designs(sample, 8, |number| {
         let design = LightDesign::new(number);
         difference(&design.scenario(), &design.renamed().scenario())
     });
 }
+property_test!(renaming_nodes_changes_nothing_beyond_chance);
 
 /// Crashes a zone early in the warm-up.
 ///
@@ -138,9 +139,8 @@ fn lose_zone(scenario: &mut Value) {
 }
 
 /// Also with the loss of a zone, after which the design has time to fail over.
-#[test]
-fn reordering_zones_changes_nothing_beyond_chance() {
-    for_designs(24, |number| {
+fn reordering_zones_changes_nothing_beyond_chance(sample: Sample) {
+    for_designs(sample, 24, |number| {
         let design = LightDesign::new(number);
         let [mut one, mut other] = [design.scenario(), design.with_rotated_zones().scenario()];
         let without_faults = difference(&one, &other);
@@ -149,3 +149,4 @@ fn reordering_zones_changes_nothing_beyond_chance() {
         without_faults.or_else(|| difference(&one, &other))
     });
 }
+property_test!(reordering_zones_changes_nothing_beyond_chance);

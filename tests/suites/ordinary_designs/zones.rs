@@ -111,6 +111,7 @@ fn surprises(mut template: Value, zone: &Value, scope: &str) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn every_template_survives_the_loss_of_each_zone() {
     let (guide, mut cases) = (guide(), Vec::new());
     for path in &guide.paths {

@@ -242,6 +242,7 @@ fn search(key: &str, sites: &[Site<'_>]) -> Option<Vec<String>> {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn a_key_that_can_no_longer_matter_has_a_notice() {
     let is_full = std::env::var_os("NETSPLIT_FULL").is_some();
     let scenarios = scenarios();

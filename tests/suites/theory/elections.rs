@@ -60,11 +60,13 @@ fn falls(timeouts: &[(u32, u32)]) {
 
 /// Beyond that only the tail becomes shorter, because a wider range also means a longer wait.
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn the_more_timeouts_differ_the_sooner_there_is_a_leader() {
     falls(&[(150, 150), (150, 151), (150, 155), (150, 200)]);
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn the_shorter_timeouts_are_the_sooner_there_is_a_leader() {
     falls(&[(100, 200), (50, 100), (25, 50), (12, 24)]);
 }

@@ -24,6 +24,7 @@ fn system(workload: &Value, duration: &str) -> Document {
 
 /// An open loop beyond capacity builds up a queue; the users of a closed loop wait, so it cannot.
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn overload_grows_in_an_open_loop_and_is_bounded_in_a_closed_one() {
     let open = json!({ "loop": "open", "to": "server", "rate": "150/s" });
     let runs = runs(&system(&open, "100s"));

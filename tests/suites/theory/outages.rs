@@ -70,6 +70,7 @@ fn share_up(run: &Run, process: u32) -> f64 {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn processes_fail_on_their_own_and_come_back() {
     for scope in ["process", "host"] {
         let runs = runs(&failing(scope));

@@ -6,6 +6,7 @@ mod ground;
 mod named;
 
 use crate::run::command;
+use crate::test::WITH_SLOW_TESTS;
 use crate::{Outcome, places, setup};
 use area::Part;
 use counts::Counts;
@@ -80,7 +81,7 @@ fn test(part: &Part, program: &Path, shard: Option<&str>) -> Outcome<Counts> {
         ground: &ground,
         // Unlike `--test-workspace`, this also widens the baseline run, from which the timeout is derived.
         which: [only(&missed_first), vec!["--cargo-arg=--workspace".into()]].concat(),
-        tests: &[],
+        tests: &[["--"].as_slice(), WITH_SLOW_TESTS.as_slice()].concat(),
     };
     let output = thorough.run(part, program)?;
     let missed = missed(&output.join("missed.txt"))?;

@@ -89,11 +89,13 @@ fn assert_fields_are_kept(released: &str) {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn the_fields_of_release_4c37c88_are_kept() {
     assert_fields_are_kept(include_str!("released/4c37c88.txt"));
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn the_fields_of_release_9019ed6_are_kept() {
     assert_fields_are_kept(include_str!("released/9019ed6.txt"));
 }

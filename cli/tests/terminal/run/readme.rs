@@ -127,6 +127,7 @@ fn run_page(page: &Page) -> usize {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn the_examples_of_every_page_run() {
     let pages = pages();
     let with_commands: Vec<_> = pages.iter().filter(|page| run_page(page) > 0).collect();
@@ -136,6 +137,7 @@ fn the_examples_of_every_page_run() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn the_commands_and_options_in_the_text_exist() {
     let mut checked = 0;
     for page in pages() {
@@ -157,6 +159,7 @@ fn the_commands_and_options_in_the_text_exist() {
 
 /// Takes one seed, the seed that readers see, unless `NETSPLIT_FULL` is set.
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn the_claims_of_every_live_block_hold() {
     let seeds = std::env::var_os("NETSPLIT_FULL").map_or("1", |_| "5");
     let mut live = pages();
@@ -180,6 +183,7 @@ fn the_claims_of_every_live_block_hold() {
 
 /// An example passes, unless the next block shows the output of its failure.
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn quoted_markdown_gives_the_documented_result() {
     let mut checked = 0;
     for page in pages() {

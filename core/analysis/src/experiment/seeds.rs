@@ -446,6 +446,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "slow: cargo xtask test"]
     fn two_designs_share_the_luck_of_a_seed() {
         let mut document = presets::first().document();
         let answers = |document: &Document| -> Vec<_> {

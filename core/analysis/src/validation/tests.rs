@@ -16,6 +16,7 @@ fn the_index_names_every_topic_in_order() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn every_reference_can_be_run_and_opened_from_a_link() {
     let mut names = BTreeSet::new();
     for source in TOPICS {

@@ -87,6 +87,7 @@ fn closure(causal_trace: &CausalTrace) -> Vec<Vec<bool>> {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn effects_are_the_transitive_closure_and_causes_a_part_of_it() {
     for seed in 1..=5 {
         let run = run(seed);

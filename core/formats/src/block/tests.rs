@@ -122,6 +122,7 @@ fn a_written_block_runs_the_design_of_its_link() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn every_lab_can_be_written_as_an_own_design() {
     for lab in presets::all() {
         let text = write::block_text(&Link::to(lab.document()));

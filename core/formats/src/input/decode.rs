@@ -280,6 +280,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "slow: cargo xtask test"]
     fn every_encoding_and_line_end_gives_the_same_text() {
         // Chunk boundaries fall inside characters, surrogate pairs and line ends.
         let plain = "µ🙂\n".repeat(30_000);

@@ -13,6 +13,7 @@ fn run(id: &str, seed: u32) -> Run {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn a_history_is_judged_as_the_run_is() {
     let mut seen = Vec::new();
     for (id, seed) in [
@@ -48,6 +49,7 @@ fn charts_become_rows() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn a_trace_has_spans_that_end() {
     let run = run("start", 1);
     let trace: serde_json::Value =

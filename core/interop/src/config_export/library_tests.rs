@@ -43,6 +43,7 @@ fn a_count_window_is_kept_or_reported() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn exported_labs_import_without_notes() {
     let mut imported = 0;
     for preset in presets::all() {

@@ -100,6 +100,7 @@ fn named<'a>(list: &'a Value, name: &str) -> &'a Value {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn presets_become_files_that_parsers_read() {
     for preset in presets::all() {
         let document = preset.document();

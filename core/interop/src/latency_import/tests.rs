@@ -243,6 +243,7 @@ fn unknown_and_malformed_files_are_refused() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn endless_input_is_refused_at_the_size_limit() {
     for (start, filler) in [
         ("", b'1'),
@@ -260,6 +261,7 @@ fn endless_input_is_refused_at_the_size_limit() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn streamed_samples_keep_four_digits() {
     let mut text = "latency_us,padding\n".to_owned();
     for micros in (0..=120_000).rev() {

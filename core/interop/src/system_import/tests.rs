@@ -225,6 +225,7 @@ fn model_of_loads(rates: [f64; 2], is_inside: bool) -> Model {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn two_loads_reveal_the_threads_of_the_service_that_queues() {
     for is_inside in [true, false] {
         let model = model_of_loads([45.0, 25.0], is_inside);
@@ -239,6 +240,7 @@ fn two_loads_reveal_the_threads_of_the_service_that_queues() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn two_recordings_of_one_load_reveal_no_capacity() {
     let model = model_of_loads([25.0, 25.0], true);
     assert_eq!(model.report.entries.len(), 1);
@@ -265,6 +267,7 @@ fn only_identity_tags_reach_the_scenario_and_the_report() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn damaged_and_hostile_files_get_a_clear_message() {
     let refusal = |spans: Vec<Value>| import(json!(spans).to_string().as_bytes()).unwrap_err();
     let cyclic = recording(1, |_| {
@@ -308,6 +311,7 @@ fn gzip_is_read_unless_it_is_truncated() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn a_gzip_bomb_of_valid_spans_is_refused_before_its_end() {
     let mut spans = recording(1, |_| vec![(1, 0, "a", "SERVER", 0, 30)]);
     let copies = format!("{}\n", spans[0]).repeat(100);

@@ -73,6 +73,7 @@ mod tests {
     use serde_json::json;
 
     #[test]
+    #[ignore = "slow: cargo xtask test"]
     fn a_bomb_is_refused_before_it_unfolds() {
         let bomb = pack(&Value::from("a".repeat(50_000_000)));
         assert!(bomb.len() < 100_000);

@@ -232,6 +232,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "slow: cargo xtask test"]
     fn people_find_a_lab_by_their_own_words() {
         let all = listed();
         let keywords = |preset: &presets::Preset| {

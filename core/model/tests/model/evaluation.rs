@@ -29,6 +29,7 @@ fn what_matters_everywhere_is_shown_first() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn a_metric_that_names_a_line_has_it() {
     for preset in presets::all() {
         let run = runner::run(&preset.document(), 1).expect("it is fine");

@@ -6,6 +6,7 @@ use netsplit_model::runner;
 use std::sync::Arc;
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn the_first_frame_is_like_any_other() {
     for lab in ["layered-architecture", "quorum", "raft-partition"] {
         let document = presets::find(lab).expect("a preset").document();

@@ -7,6 +7,7 @@ use netsplit_model::replay::Replay;
 use netsplit_model::runner;
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn lines_are_found_by_words_by_kind_and_by_node() {
     let run = runner::run(&presets::first().document(), 1).unwrap();
     let replay = Replay::new(run.plan.clone(), run.recording);

@@ -17,6 +17,7 @@ fn simulation(scenario: serde_json::Value) -> Simulation {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn what_piles_up_ends_the_run() {
     let flood = |handler: serde_json::Value| {
         json!({

@@ -90,6 +90,7 @@ fn what_stands_for_others_can_be_put_in_and_taken_out() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn each_part_of_each_lab_can_be_removed_or_says_why_not() {
     for lab in presets::all() {
         let document = lab.document();

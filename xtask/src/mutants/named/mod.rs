@@ -16,6 +16,7 @@ use std::process::Command;
 
 use super::ground;
 use crate::run::{command, run};
+use crate::test::WITH_SLOW_TESTS;
 use crate::{Outcome, places};
 
 /// The families, by name.
@@ -209,7 +210,7 @@ impl Seen {
     fn failure(self, ground: &Path, mutant: Option<usize>) -> Outcome<Option<String>> {
         let (test, limit) = self.test();
         let mut suites = suites(ground);
-        suites.args(["--", &test]);
+        suites.args(["--", &test]).args(WITH_SLOW_TESTS);
         suites.envs(mutant.map(|number| (WANTED, number.to_string())));
         suites.envs(limit);
         let output = suites

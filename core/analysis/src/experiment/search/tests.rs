@@ -106,6 +106,7 @@ fn a_random_fault_that_breaks_it_is_found_and_is_needed() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn the_order_of_answers_changes_nothing() {
     let document = scenario(&json!([]));
     let find = |at_once| {

@@ -9,6 +9,7 @@ fn both(plan: &Arc<Plan>) -> [Recording; 2] {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn totals_come_to_the_same_as_the_whole() {
     for preset in presets::all() {
         let plan = Arc::new(plan(&preset.document()).unwrap());
@@ -36,6 +37,7 @@ fn totals_take_no_memory_for_the_trace() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn a_sample_changes_nothing_that_happens() {
     for preset in presets::all() {
         let plan = Arc::new(plan(&preset.document()).unwrap());
@@ -92,6 +94,7 @@ fn a_sample_tells_about_the_same_of_requests_in_little_memory() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn a_run_is_cut_short_at_the_same_event_at_every_level() {
     let value = serde_json::json!({
         "v": 1,

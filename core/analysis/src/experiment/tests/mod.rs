@@ -49,6 +49,7 @@ impl Counts for Run {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn every_preset_runs_and_keeps_its_verdicts() {
     for preset in presets::all() {
         let run = run(&preset.document(), 1).unwrap();

@@ -74,6 +74,7 @@ fn it_goes_on_without_a_minority_and_not_without_a_majority() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn with_both_phases_it_is_linearizable_whatever_happens_and_without_them_it_is_not() {
     let network = json!({
         "latency": "1ms", "duplicate": "10%",

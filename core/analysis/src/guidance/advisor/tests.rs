@@ -68,6 +68,7 @@ fn each_mistake_is_found_and_mended_and_what_resembles_it_is_none() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn each_change_makes_better_what_its_rule_says() {
     let (cases, mut useless) = (cases(), Vec::new());
     for case in cases["mistakes"].as_array().unwrap() {
@@ -134,6 +135,7 @@ fn a_retried_conflict_is_flagged_unless_a_retry_can_win_it() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn every_change_that_is_proposed_for_a_lab_can_be_made() {
     let mut refused = Vec::new();
     for preset in presets::all() {

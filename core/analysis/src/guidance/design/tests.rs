@@ -43,6 +43,7 @@ fn covering_answers(guide: &Guide) -> Vec<Answers> {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn whatever_is_answered_there_is_nothing_to_advise() {
     let guide = guide::guide();
     let mut found = BTreeSet::new();
@@ -62,6 +63,7 @@ fn whatever_is_answered_there_is_nothing_to_advise() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn each_design_keeps_its_objectives() {
     let guide = guide::guide();
     // Many answers lead to the same design.
@@ -81,6 +83,7 @@ fn each_design_keeps_its_objectives() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn each_place_to_begin_keeps_its_objectives_on_many_seeds() {
     let guide = guide::guide();
     let mut failures = Vec::new();
@@ -93,6 +96,7 @@ fn each_place_to_begin_keeps_its_objectives_on_many_seeds() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn each_template_runs_long_enough_to_need_no_warning() {
     let guide = guide::guide();
     for path in &guide.paths {

@@ -42,6 +42,7 @@ fn spent(run: &Run) -> BTreeMap<Spent, f64> {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn the_pieces_of_every_request_of_every_lab_are_its_latency() {
     for preset in presets::all() {
         let run = experiment::run(&preset.document(), 1).unwrap();
@@ -78,6 +79,7 @@ fn queue(load: f64) -> Value {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn the_share_of_waiting_at_one_server_is_its_load() {
     for load in [0.3, 0.6] {
         let spent = spent(&run(queue(load)));

@@ -211,6 +211,7 @@ fn a_search_through_all_orders_agrees() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn a_long_history_takes_steps_in_proportion() {
     // Everybody reads what the one before wrote, but the last reads the start.
     let count = 100_000;

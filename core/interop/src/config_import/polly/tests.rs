@@ -144,6 +144,7 @@ fn builders_stay_apart() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn excessive_or_truncated_code_is_refused() {
     for (text, cause) in [
         ("(".repeat(100), "nesting limit"),

@@ -90,6 +90,7 @@ fn what_was_exported_comes_back() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn exports_import_without_notes() {
     let calls = [
         json!({ "eject": { "failures": 2, "lasts": "50ms" }, "connections": { "size": 4 } }),
@@ -174,6 +175,7 @@ fn merging_keeps_the_values_that_the_file_does_not_set() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn text_without_policies_is_refused_with_the_cause() {
     let deep = "[".repeat(100_000);
     for (text, part) in [

@@ -124,6 +124,7 @@ fn pods_that_replace_each_other_are_not_replicas() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn a_load_level_is_checked_with_its_own_replicas() {
     // Two pods at 45 requests/s each, in the same hour. One pod serves at most 60.
     let pod = |rate: f64, hour: u64, pod: u32| {

@@ -318,6 +318,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "slow: cargo xtask test"]
     fn an_error_has_the_position_that_serde_json_gives() {
         for filler in ["1,\n", "1, "] {
             for end in ["1 2]", "{\"a\": ?}]", "{\n \"a\" 1}]", "1,]", "{\"a\""] {

@@ -52,6 +52,7 @@ fn every_copy_has_each_event_and_deliveries_go_on() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn no_crash_of_a_leader_loses_what_all_in_sync_have() {
     for seed in 1..=10 {
         let run = run(&replicated(&json!({}), &leaders_crash()), seed);
@@ -61,6 +62,7 @@ fn no_crash_of_a_leader_loses_what_all_in_sync_have() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn what_only_the_leader_had_is_lost_with_it() {
     // For a second nobody hears of the leader but the controller and the shop. Then it is gone.
     let faults = json!([

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::*;
+use crate::sample::{Sample, property_test};
 
 /// Draws that are the same everywhere: splitmix64, Steele, Lea and Flood 2014.
 struct Dice(u64);
@@ -294,10 +295,9 @@ fn causal_consistency_is_causal_memory_or_convergence() {
     assert!(answers.iter().all(|count| *count > 300), "{answers:?}");
 }
 
-#[test]
-fn sessions_with_overlapping_operations_match_the_definitions() {
+fn sessions_with_overlapping_operations_match_the_definitions(sample: Sample) {
     let mut violations = [0; 4];
-    for seed in 0..6000 {
+    for seed in sample.of(0..6000) {
         let dice = &mut Dice(seed);
         let mut history = random(dice, false);
         for operation in &mut history.operations {
@@ -324,8 +324,12 @@ fn sessions_with_overlapping_operations_match_the_definitions() {
             *count += u32::from(!expected && is_acyclic(&causal_order(all)));
         }
     }
+    if !sample.is_whole {
+        return;
+    }
     assert!(violations.iter().all(|count| *count > 20), "{violations:?}");
 }
+property_test!(sessions_with_overlapping_operations_match_the_definitions);
 
 #[test]
 fn each_promise_keeps_those_that_it_implies() {

@@ -222,6 +222,7 @@ fn invalid_text_is_refused_with_its_line() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn printing_is_compact_and_keeps_the_value() {
     let text = "v: 1\ntitle: \"Shop: v2\"\nnodes:\n  app: { kind: service, replicas: 2, handlers: { any: [{ work: exp(5ms) }] } }\n\
         calls:\n  users->app: { timeout: 1s }\nslos:\n  - { want: p99 <= 1s }\n";

@@ -8,6 +8,7 @@ use netsplit_model::scenario::Document;
 use serde_json::{Value, json};
 
 use super::{document, print_source, update_source};
+use crate::sample::{Sample, property_test};
 
 const SEEDS: u64 = 1000;
 
@@ -185,9 +186,8 @@ fn is_subsequence(part: &str, whole: &str) -> bool {
     part.chars().all(|wanted| whole.any(|c| c == wanted))
 }
 
-#[test]
-fn any_edit_changes_only_its_own_part_of_the_text() {
-    for seed in 0..SEEDS {
+fn any_edit_changes_only_its_own_part_of_the_text(sample: Sample) {
+    for seed in sample.of(0..SEEDS) {
         let Generator {
             mut rng,
             text,
@@ -228,6 +228,7 @@ fn any_edit_changes_only_its_own_part_of_the_text() {
         assert_eq!(windows, edited.replace('\n', "\r\n"), "seed {seed}");
     }
 }
+property_test!(any_edit_changes_only_its_own_part_of_the_text);
 
 fn random_pointer(rng: &mut Rng, value: &Value) -> Option<String> {
     let (key, child) = match value {
@@ -240,11 +241,10 @@ fn random_pointer(rng: &mut Rng, value: &Value) -> Option<String> {
     Some(format!("/{key}{}", rest.unwrap_or_default()))
 }
 
-#[test]
-fn series_of_edits_give_the_right_value_with_and_without_anchors() {
+fn series_of_edits_give_the_right_value_with_and_without_anchors(sample: Sample) {
     const TEXT: &str = "---\nv: 1\na: &a\n  p: &p 1\n  q: &q [1, *p]\nb: &b {<<: *a, r: 2}\nc:\n  <<: [*b, *a]\n  p: 3\n\
         d:\n- *a\n- <<: *b\n- &e\n  s: *q\n- |\n  text\n- ~\ne: *e\nf:\ng: [h: 1, !!str 2]\n# end\n";
-    for seed in 0..SEEDS / 5 {
+    for seed in sample.of(0..SEEDS / 5) {
         let mut rng = Rng::with_seed(seed);
         let mut text = if rng.bool() {
             TEXT.to_owned()
@@ -263,6 +263,7 @@ fn series_of_edits_give_the_right_value_with_and_without_anchors() {
         }
     }
 }
+property_test!(series_of_edits_give_the_right_value_with_and_without_anchors);
 
 #[test]
 fn one_lab_can_be_edited_into_another() {

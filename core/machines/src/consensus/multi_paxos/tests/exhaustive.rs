@@ -207,6 +207,7 @@ fn long_run(bounds: Bounds, seed: u64) -> Result<usize, String> {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn replicas_apply_the_same_commands_in_the_shortest_runs() {
     for (parameters, fast_disks) in [
         (parameters(2, 2, 1), false),

@@ -241,6 +241,7 @@ fn bounds(
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn every_run_of_one_request_chooses_one_value() {
     let (worlds, chosen) = search(bounds([3, 0, 1, 0, 0], true));
     assert!(worlds < LIMIT && chosen == 1, "{worlds} worlds");
@@ -248,6 +249,7 @@ fn every_run_of_one_request_chooses_one_value() {
 
 /// The state space is too large to exhaust, so this covers only the shortest runs.
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn competing_proposers_crashes_and_slow_disks_change_no_chosen_value() {
     for (size, fast_disks) in [
         ([3, 0, 2, 1, 0], true),

@@ -258,18 +258,21 @@ fn every_run(size: [u32; 5], fast_disks: bool, committed: usize) {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn invariants_hold_in_every_run_of_two_replicas() {
     every_run([2, 3, 1, 0, 0], true, 3);
     every_run([2, 2, 2, 1, 1], true, 3);
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn invariants_hold_in_every_run_of_three_replicas() {
     every_run([3, 1, 2, 0, 0], true, 2);
     every_run([3, 1, 1, 1, 0], true, 1);
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn invariants_hold_in_every_run_with_slow_disks() {
     every_run([2, 2, 1, 0, 0], false, 2);
     every_run([2, 1, 2, 1, 0], false, 2);
@@ -277,12 +280,14 @@ fn invariants_hold_in_every_run_with_slow_disks() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn invariants_hold_in_the_shortest_runs_of_two_terms_and_three_replicas() {
     let found = search(bounds([3, 2, 1, 0, 0], true), 50_000);
     assert!(found.led > 0 && found.committed > 0);
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn invariants_hold_in_every_run_with_snapshots() {
     for size in [[2, 3, 1, 0, 0], [2, 2, 2, 1, 1], [3, 1, 1, 1, 0]] {
         let parameters = Parameters {
@@ -319,6 +324,7 @@ fn three_become_one(transition: Transition) -> Found {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn invariants_hold_while_one_replica_replaces_another() {
     for transition in [Transition::Joint, Transition::OneByOne] {
         let found = search(change(&[0], &[1], transition, [2, 3, 0, 1, 0]), 100_000);
@@ -330,11 +336,13 @@ fn invariants_hold_while_one_replica_replaces_another() {
 /// The first replica commits alone under the new configuration, which the others have not seen.
 #[test]
 #[should_panic(expected = "leader completeness")]
+#[ignore = "slow: cargo xtask test"]
 fn a_direct_membership_change_violates_leader_completeness() {
     three_become_one(Transition::Direct);
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn invariants_hold_in_the_shortest_runs_of_a_safe_membership_change() {
     for transition in [Transition::Joint, Transition::OneByOne] {
         let found = three_become_one(transition);

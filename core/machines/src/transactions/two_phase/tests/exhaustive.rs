@@ -403,6 +403,7 @@ fn bounds([transactions, crashes, timeouts]: [u32; 3], fast_disks: bool) -> Boun
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn every_run_of_one_transaction_is_atomic() {
     for (size, fast_disks) in [([1, 0, 0], true), ([1, 2, 2], true), ([1, 1, 1], false)] {
         let (worlds, moved) = search(bounds(size, fast_disks));
@@ -412,6 +413,7 @@ fn every_run_of_one_transaction_is_atomic() {
 
 /// The state space is too large to exhaust.
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn the_shortest_runs_of_two_transactions_are_atomic() {
     let (worlds, _) = search(bounds([2, 2, 1], false));
     assert_eq!(worlds, LIMIT);

@@ -1,7 +1,11 @@
 //! The tests, in stages.
 
+mod native;
+
+pub(crate) use native::WITH_SLOW_TESTS;
+
 use crate::build::{self, Optimised};
-use crate::run::{check_all, command, printed, step};
+use crate::run::{check_all, command, step};
 use crate::setup::{self, Browser, FLAGS};
 use crate::toolchain::{self, WASM};
 use crate::{Outcome, fuzz, lint, package, places, python, size};
@@ -34,8 +38,10 @@ pub(crate) struct Options {
 enum Stage {
     /// The checks of `cargo xtask lint`. The site builds meanwhile.
     Lint,
-    /// The Rust tests that run without a browser.
+    /// The Rust tests that run without a browser, slow ones included.
     Native,
+    /// The part of `native` that a plain `cargo test` leaves out.
+    Slow,
     /// The Python package, with the extension module of the native tests' build.
     Python,
     /// Open, drag, share and embed in a browser, on the site that `serve` builds.
@@ -67,9 +73,6 @@ enum In {
     Firefox,
 }
 
-const NATIVE_ADVICE: &str =
-    "A failing test prints its seed or its input: run it alone with `cargo test <name>`.";
-
 /// Timeout of one binary of browser tests, in seconds: hundreds of simulations run in it, on slow machines too.
 const BROWSER_TESTS: &str = "1800";
 
@@ -97,11 +100,11 @@ pub(crate) fn test(options: &Options) -> Outcome {
     let needs_site = stages.contains(&Stage::Journeys) || stages.contains(&Stage::E2e);
     // Set-up may prompt for `sudo`, so it runs before the long builds.
     if needs_site {
+        setup::for_page()?;
         setup::for_end_to_end()?;
         if stages.contains(&Stage::Page) {
             setup::for_browser_tests()?;
         }
-        setup::for_page()?;
     }
     let outcome = thread::scope(|scope| {
         // Each build is a chain of large crates that leaves a core idle.
@@ -117,15 +120,21 @@ pub(crate) fn test(options: &Options) -> Outcome {
 }
 
 impl Options {
+    fn builds_native_tests(&self) -> bool {
+        self.stages()
+            .iter()
+            .any(|stage| matches!(stage, Stage::Native | Stage::Slow))
+    }
+
     fn stages(&self) -> Vec<Stage> {
         match (self.stages.is_empty(), self.full) {
             (false, _) => self.stages.clone(),
             (true, false) => vec![Stage::Native, Stage::Python, Stage::Journeys],
-            // `release` runs the tests of `e2e`.
+            // `release` runs the tests of `e2e`, and `native` those of `slow`.
             (true, true) => Stage::value_variants()
                 .iter()
                 .copied()
-                .filter(|own| *own != Stage::E2e)
+                .filter(|stage| !matches!(stage, Stage::E2e | Stage::Slow))
                 .collect(),
         }
     }
@@ -143,7 +152,8 @@ impl Run<'_> {
         let browser = self.options.browser;
         match stage {
             Stage::Lint => lint::lint(),
-            Stage::Native => native(self.options.full),
+            Stage::Native => native::all(self.options.full),
+            Stage::Slow => native::beyond_plain(self.options.full),
             Stage::Python => python::test(),
             Stage::Journeys => self.end_to_end(Optimised::Engine, "journeys", browser),
             Stage::E2e => self.end_to_end(Optimised::Engine, "rest", browser),
@@ -163,7 +173,7 @@ impl Run<'_> {
         } else {
             (&self.served, places::target().join("tested-site"))
         };
-        let reuses_tests = self.options.stages().contains(&Stage::Native);
+        let reuses_tests = self.options.builds_native_tests();
         built
             .get_or_init(|| build::site(optimised, &folder, reuses_tests))
             .clone()?;
@@ -174,7 +184,7 @@ impl Run<'_> {
     fn programs_for_posts(&self) -> Outcome<OsString> {
         let mut folders = setup::for_generators(self.options.full)?;
         // Naming a test reuses the native tests' build. Otherwise an unoptimised build is the quickest.
-        let (folder, selection) = if self.options.stages().contains(&Stage::Native) {
+        let (folder, selection) = if self.options.builds_native_tests() {
             ("debug", ["--workspace", "--test=suites"])
         } else {
             ("draft", ["--package=netsplit", "--profile=draft"])
@@ -200,6 +210,12 @@ impl Run<'_> {
         if only.map_or(tier != "journeys", |name| name.starts_with("posts")) {
             node.env("NETSPLIT_PROGRAMS", self.programs_for_posts()?);
         }
+        // The test of `serve` runs the site generator.
+        node.envs(
+            self.options
+                .builds_native_tests()
+                .then_some(("NETSPLIT_BESIDE_TESTS", "1")),
+        );
         node.args(&self.options.only)
             .envs(campaigns(self.options.full))
             .env_remove("FIREFOX")
@@ -215,53 +231,6 @@ impl Run<'_> {
 
 fn campaigns(full: bool) -> impl Iterator<Item = (&'static str, &'static str)> {
     CAMPAIGNS.into_iter().filter(move |_| full)
-}
-
-fn native(full: bool) -> Outcome {
-    // The logic of the page is tested natively too: only code that uses the browser needs one.
-    step(native_runner().envs(campaigns(full)), NATIVE_ADVICE)?;
-    if full {
-        ignored("long_references")?;
-    }
-    let data = places::shared_data();
-    if data.is_dir() {
-        ignored("shared_data")?;
-    } else {
-        println!(
-            "\nskipped: the `shared_data` tests, because {} does not exist",
-            data.display()
-        );
-    }
-    let mut examples = command("cargo", ["test", "--workspace", "--doc"]);
-    step(
-        &mut examples,
-        "An example in the documentation no longer holds.",
-    )
-}
-
-fn has_nextest() -> bool {
-    printed(&mut command("cargo", ["nextest", "--version"])).is_some()
-}
-
-fn native_runner() -> Command {
-    let mut cargo = if has_nextest() {
-        command("cargo", ["nextest", "run"])
-    } else {
-        command("cargo", ["test", "--lib", "--bins", "--tests"])
-    };
-    if cfg!(unix) && env::var_os("RUSTC_WRAPPER").is_none() {
-        cargo.env("RUSTC_WRAPPER", places::root().join(".ci/rustc"));
-    }
-    cargo.args(["--workspace", "--no-fail-fast"]);
-    cargo
-}
-
-/// Runs the ignored tests whose name contains this. They show as skipped in every other run.
-fn ignored(name: &str) -> Outcome {
-    step(
-        native_runner().args([name, "--", "--ignored"]),
-        NATIVE_ADVICE,
-    )
 }
 
 /// The profile and the features are those of `serve`, so only the tests themselves are compiled.
@@ -295,13 +264,8 @@ fn growth() -> Outcome {
 /// Compiles the core once more, so only `--full` includes it. The end-to-end tests compare digests and open links in the browser too.
 fn wasm() -> Outcome {
     let mut cargo = in_browser("test")?;
-    // Few suites run in the browser, so optimising the largest crate fully would take longer than it saves.
-    cargo.args([
-        "--config",
-        "profile.dev.package.netsplit-scenario.opt-level=1",
-    ]);
     cargo.args(["--no-fail-fast", "--lib", "--bins", "--tests"]);
-    cargo.arg("--package=netsplit-tests");
+    cargo.args(["--package=netsplit-tests", "--", "--include-ignored"]);
     step(
         &mut cargo,
         "What holds natively must hold in the browser: compare with `cargo xtask test native`.",
