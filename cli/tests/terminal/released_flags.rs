@@ -130,6 +130,13 @@ const RELEASE_2787C05: Commands = &[
     ),
 ];
 
+/// What this release added.
+const RELEASE_CAB91DC: Commands = &[
+    ("render post.md other.md", "--output=runtime -o=runtime"),
+    ("claims post.html", ""),
+    ("report start", RUN_LIMITS),
+];
+
 /// Parses a command line without running it: arguments before `--help` are checked first.
 fn parse(command: &str, flag: &str) -> Result<(), String> {
     let line = format!("{command} {flag} --help");
@@ -160,6 +167,7 @@ fn released_commands_and_flags_are_accepted() {
         RELEASE_9019ED6,
         RELEASE_4C48DD4,
         RELEASE_2787C05,
+        RELEASE_CAB91DC,
     ]
     .concat()
     {

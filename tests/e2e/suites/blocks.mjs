@@ -4,7 +4,9 @@ import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { hash, posterName } from "../../../web/element/poster-name.js";
 import { execute } from "../generators/recipes.mjs";
+import { SITE } from "../harness.mjs";
 import { violations } from "../page.mjs";
 import { block, inside, lab, onPost, resultOf, started } from "../post.mjs";
 
@@ -96,7 +98,23 @@ const MARKUP = {
 };
 
 /** @type {Record<string, (world: import("../harness.mjs").World) => Promise<void>>} */
+/** A poster belongs to the engine that drew it, so the script is given that engine's number. */
+async function showsReleasedPoster(world) {
+  const read = (name) => readFileSync(new URL(`../released/cab91dc/${name}`, import.meta.url), "utf8");
+  const text = read("post.md").replaceAll(/^```.*\n/gm, "");
+  const [name] = JSON.parse(read("posters/index.json"));
+  assert.equal(posterName("4", text, hash("")), name);
+  const assets = Object.fromEntries(["index.json", `${name}.svg`, `${name}.narrow.svg`].map((file) => [`posters/${file}`, read(`posters/${file}`)]));
+  assets["embed.js"] = readFileSync(path.join(SITE, "runtime/embed.js"), "utf8").replace(/engine:"\d+"/, 'engine:"4"');
+  await onPost({ body: `<p style="height:9000px">Text</p>${block(text)}`, assets }, async (page) => {
+    const poster = await lab(page).locator(`.cover img[src*="${name}"]`).elementHandle();
+    await page.waitForFunction((image) => image.naturalWidth > 0, poster);
+    assert.deepEqual(Object.keys((await started(lab(page))).designs), ["Fast", "Slow"]);
+  })(world);
+}
+
 export const tests = {
+  "a race of release cab91dc shows its poster, and runs": showsReleasedPoster,
   "a block shows the poster of its own run, and keeps its height when the engine takes over": (world) => postersComeFirst(world, { viewport: { width: 732, height: 700 } }),
   "on a phone too, a block keeps its height when the engine takes over": (world) => postersComeFirst(world, PHONE),
 

@@ -13,7 +13,7 @@ import { HOSTS, assign, block, inside, lab, onPost, resultOf, reveal, started } 
 /** @typedef {import("../harness.mjs").World} World */
 /** @typedef {import("playwright-core").Page} Page */
 
-const RELEASED = readFileSync(new URL("../released/2787c05/elements.html", import.meta.url), "utf8");
+const RELEASED = ["2787c05", "cab91dc"].map((name) => readFileSync(new URL(`../released/${name}/elements.html`, import.meta.url), "utf8")).join("");
 const MARKUP = "</script><img src=x onerror=alert(1)>";
 const YAML = `v: 1
 duration: 2s
@@ -111,12 +111,13 @@ steps:
 
 /** @type {Record<string, (world: World) => Promise<void>>} */
 export const tests = {
-  "the elements of release 2787c05 run as they did": onPost({ body: RELEASED, files: { "/shop.yaml": YAML } }, async (page) => {
+  "the elements of each release run as they did": onPost({ body: RELEASED, files: { "/shop.yaml": YAML } }, async (page) => {
     for (const element of await page.locator("netsplit-lab").all()) {
-      const { seed, ...groups } = JSON.parse(await element.getAttribute("data-expect"));
+      const { seed, designs = {}, ...groups } = JSON.parse(await element.getAttribute("data-expect"));
       const found = await started(element);
       assert.deepEqual([found.problems, found.seed], [[], seed ?? 1]);
       for (const [group, values] of Object.entries(groups)) assert.deepEqual(found[group], { ...found[group], ...values });
+      for (const [name, values] of Object.entries(designs)) assert.deepEqual(found.designs[name].controls, { ...found.designs[name].controls, ...values });
     }
   }),
 

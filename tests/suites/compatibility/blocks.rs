@@ -25,7 +25,12 @@ fn check(frozen: &Value) {
         .iter()
         .map(|case| case.expectations.len())
         .collect();
+    let designs = resolved.variants.iter();
+    let designs: Vec<_> = designs
+        .map(|design| (&design.name, &design.settings))
+        .collect();
     let found = json!({
+        "designs": designs, "hide": resolved.hide, "max_height": resolved.max_height,
         "title": resolved.title, "height": resolved.height, "steps": resolved.steps, "expectations": expectations,
         "seed": link.seed, "at": link.at.map(|at| at as u64),
     });
@@ -57,7 +62,7 @@ fn released_blocks_resolve() {
         .filter(|file| file.exists())
         .map(|file| release::read(&file))
         .collect();
-    assert!(lines.lines().count() >= 6);
+    assert!(lines.lines().count() >= 10);
     for line in lines.lines() {
         check(&serde_json::from_str(line).unwrap());
     }

@@ -21,6 +21,13 @@ mod api_2787c05;
     reason = "generated, and only type-checked"
 )]
 mod api_4c48dd4;
+#[allow(
+    unused,
+    clippy::all,
+    clippy::pedantic,
+    reason = "generated, and only type-checked"
+)]
+mod api_cab91dc;
 #[path = "../../../doc_pages.rs"]
 mod doc_pages;
 mod driver_9019ed6;
