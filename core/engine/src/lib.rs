@@ -65,4 +65,4 @@ pub mod simulation;
 pub mod vocabulary;
 
 /// The engine version. It increases whenever a change may make the same scenario and seed produce a different recording.
-pub const ENGINE: &str = "4";
+pub const ENGINE: &str = "5";

@@ -237,8 +237,19 @@ impl CircuitBreaker {
         }
     }
 
-    /// Replaces the settings, keeping the current state and call counts.
+    /// Replaces the settings, keeping the current state and call counts. A closed breaker empties its window if the kind of window or the
+    /// length of a time-based window changes.
     pub fn configure(&mut self, settings: BreakerSettings) {
+        // Otherwise the old slot numbers mean nothing, and may never expire.
+        let keeps_slots = match (self.settings.trip.window(), settings.trip.window()) {
+            (Window::Calls(_), Window::Calls(_)) | (Window::Interval(_), Window::Interval(_)) => {
+                true
+            }
+            (old, new) => old == new,
+        };
+        if self.state == State::Closed && !keeps_slots {
+            self.window = Recent::default();
+        }
         self.settings = settings;
     }
 
@@ -325,7 +336,10 @@ impl CircuitBreaker {
             // Admit no probe whose result could not change the outcome.
             State::HalfOpen => {
                 let trial = self.settings.trial;
-                self.counts.under_way() < trial.probes && self.counts.requests < trial.longest()
+                let in_flight = self.counts.under_way();
+                // After a threshold is lowered, the trial may be over its length and still need a result to end it.
+                in_flight < trial.probes
+                    && (self.counts.requests < trial.longest() || in_flight == 0)
             }
         }
     }

@@ -37,7 +37,7 @@ pub enum Trip {
         failures: u32,
         /// The ratio of slow calls that opens the breaker, in thousandths; `None` disables this threshold.
         slow: Option<u32>,
-        /// Minimum number of calls in the window before the ratios are evaluated.
+        /// Minimum number of calls in the window before the ratios are evaluated. As in resilience4j, a full count-based window is always enough.
         minimum_calls: u32,
         /// The window of recent calls over which a circuit breaker counts failures.
         window: Window,
@@ -94,6 +94,11 @@ impl Trip {
     pub(super) fn minimum_calls(self) -> u32 {
         match self {
             Self::Failures { .. } => 1,
+            Self::Rate {
+                minimum_calls,
+                window: Window::Calls(size),
+                ..
+            } => minimum_calls.min(size).max(1),
             Self::Rate { minimum_calls, .. } => minimum_calls.max(1),
         }
     }
@@ -128,7 +133,10 @@ impl BreakerSettings {
 impl Trial {
     /// The number of probes that decides a trial, whatever their results.
     pub(super) fn longest(self) -> u32 {
-        (self.successes + self.failures).saturating_sub(1).max(1)
+        self.successes
+            .saturating_add(self.failures)
+            .saturating_sub(1)
+            .max(1)
     }
 }
 

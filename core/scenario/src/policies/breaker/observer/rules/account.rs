@@ -60,7 +60,8 @@ impl Wrong {
 /// An ended call in the window.
 #[derive(Clone, Copy, Debug)]
 struct Ended {
-    slot: u64,
+    /// By the caller's clock.
+    at: Instant,
     failed: bool,
     slow: bool,
 }
@@ -81,7 +82,8 @@ pub(super) struct Account {
     window: VecDeque<Ended>,
     /// Calls of the window that failed, and those that were slow.
     sums: (u64, u64),
-    ended: u64,
+    /// The length of the window, if it is time-based.
+    window_length: Option<Span>,
     /// Calls of the present state, while half open.
     probes: u32,
     succeeded: u32,
@@ -93,6 +95,7 @@ pub(super) struct Account {
 impl Account {
     /// Takes the next step, if the rules allow it.
     pub(super) fn take(&mut self, step: &Step, settings: &BreakerSettings) -> Result<(), Wrong> {
+        self.follow_window(settings.trip);
         match step.what {
             What::Changed(changed) => self.changed(step.turn, changed, settings),
             What::Asked(_) | What::Told(_) if self.due.is_some() => {
@@ -128,10 +131,25 @@ impl Account {
         time
     }
 
+    /// A half-open breaker always probes if no probe is in flight. It adds a probe only if those in flight may leave the trial undecided.
     fn has_room(&self, settings: &BreakerSettings) -> bool {
         let trial = settings.trial;
-        let longest = (trial.successes + trial.failures).saturating_sub(1).max(1);
-        self.probes - self.succeeded - self.failed < trial.probes && self.probes < longest
+        let in_flight = self.probes - self.succeeded - self.failed;
+        let undecided = trial.successes.saturating_sub(1) + trial.failures.saturating_sub(1);
+        in_flight == 0 || in_flight < trial.probes && self.probes <= undecided
+    }
+
+    /// A window of another kind or length of time starts empty.
+    fn follow_window(&mut self, trip: Trip) {
+        let (Trip::Failures { window, .. } | Trip::Rate { window, .. }) = trip;
+        let length = match window {
+            Window::Time(length) => Some(length),
+            Window::Calls(_) | Window::Interval(_) => None,
+        };
+        if std::mem::replace(&mut self.window_length, length) != length {
+            self.window.clear();
+            self.sums = (0, 0);
+        }
     }
 
     fn passed(&mut self, settings: &BreakerSettings) -> Result<(), Wrong> {
@@ -188,36 +206,36 @@ impl Account {
     }
 
     fn watch(&mut self, now: Instant, failed: bool, slow: bool, trip: Trip) {
-        self.ended += 1;
         let (Trip::Failures { window, .. } | Trip::Rate { window, .. }) = trip;
-        let (slot, remembered) = match window {
-            Window::Calls(calls) => (self.ended, u64::from(calls)),
-            Window::Time(length) => (now.0 / (length.0 / SLICES).max(1), SLICES),
-            Window::Interval(_) => (0, 1),
+        let (capacity, start) = match window {
+            Window::Calls(calls) => (calls as usize, Instant::ZERO),
+            Window::Time(length) => {
+                let slice = (length.0 / SLICES).max(1);
+                let age = now.0 % slice + (SLICES - 1) * slice;
+                (usize::MAX, Instant(now.0.saturating_sub(age)))
+            }
+            Window::Interval(_) => (usize::MAX, Instant::ZERO),
         };
-        // A clock that was set back adds to the newest slice.
-        let newest = self.window.back().map_or(slot, |ended| ended.slot);
         self.window.push_back(Ended {
-            slot: slot.max(newest),
+            at: now,
             failed,
             slow,
         });
-        let first = (slot + 1).saturating_sub(remembered);
         self.sums.0 += u64::from(failed);
         self.sums.1 += u64::from(slow);
         while let Some(old) = self.window.front().copied()
-            && old.slot < first
+            && (old.at < start || self.window.len() > capacity)
         {
             self.window.pop_front();
             self.sums.0 -= u64::from(old.failed);
             self.sums.1 -= u64::from(old.slow);
         }
-        if self.is_met(trip) {
+        if self.is_met(trip, self.window.len() == capacity) {
             self.due = Some(BreakerState::Open);
         }
     }
 
-    fn is_met(&self, trip: Trip) -> bool {
+    fn is_met(&self, trip: Trip, is_full: bool) -> bool {
         let (all, (failed, slow_ones)) = (self.window.len() as u64, self.sums);
         let reaches = |part: u64, share: u32| part * 1000 >= u64::from(share) * all;
         match trip {
@@ -229,7 +247,7 @@ impl Account {
                 ..
             } => {
                 let slow = slow.is_some_and(|share| reaches(slow_ones, share));
-                all >= u64::from(minimum_calls.max(1)) && (reaches(failed, failures) || slow)
+                (is_full || all >= u64::from(minimum_calls)) && (reaches(failed, failures) || slow)
             }
         }
     }
