@@ -14,6 +14,9 @@ use super::recent::Recent;
 /// however many calls the window holds.
 const SLICES: u64 = 20;
 
+/// The number of calls at which the counters restart. It leaves room for the calls in flight.
+const MAX_COUNT: u32 = 1 << 31;
+
 /// State of a breaker.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum State {
@@ -26,6 +29,8 @@ pub enum State {
 }
 
 /// The call counters since the breaker last changed state or its fixed counting window last reset.
+///
+/// The totals also restart after 2^31 calls, and the consecutive counts saturate.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Counts {
     /// Number of calls admitted, including those still in flight.
@@ -50,11 +55,11 @@ impl Counts {
     fn add(&mut self, failed: bool) {
         if failed {
             self.failures += 1;
-            self.consecutive_failures += 1;
+            self.consecutive_failures = self.consecutive_failures.saturating_add(1);
             self.consecutive_successes = 0;
         } else {
             self.successes += 1;
-            self.consecutive_successes += 1;
+            self.consecutive_successes = self.consecutive_successes.saturating_add(1);
             self.consecutive_failures = 0;
         }
     }
@@ -194,6 +199,9 @@ impl CircuitBreaker {
             self.rejected += 1;
             return Err(Rejected { state: self.state });
         }
+        if self.counts.requests >= MAX_COUNT {
+            self.restart_counts();
+        }
         self.counts.requests += 1;
         self.last_admitted = now;
         Ok(Permit {
@@ -316,6 +324,17 @@ impl CircuitBreaker {
         }
     }
 
+    /// Keeps the counters of a breaker that stays closed from overflowing, which takes 12 hours at 100,000 calls per second.
+    #[cold]
+    fn restart_counts(&mut self) {
+        // Dropped permits stay in flight for ever.
+        self.counts.requests = self.counts.under_way().min(MAX_COUNT / 2);
+        (self.counts.successes, self.counts.failures) = (0, 0);
+        if self.window().calls >= MAX_COUNT / 2 {
+            self.window = Recent::default();
+        }
+    }
+
     #[cold]
     fn expire_probes(&mut self, now: Instant) {
         if let Some(timeout) = self.probe_timeout
@@ -404,7 +423,9 @@ impl CircuitBreaker {
     fn enter(&mut self, to: State, now: Instant) {
         let from = self.state;
         match (from, to) {
-            (State::HalfOpen, State::Open) => self.failed_trials += 1,
+            (State::HalfOpen, State::Open) => {
+                self.failed_trials = self.failed_trials.saturating_add(1);
+            }
             (_, State::Closed) => self.failed_trials = 0,
             (_, State::Open | State::HalfOpen) => {}
         }

@@ -457,3 +457,44 @@ fn random_calls_cause_only_legal_transitions_and_never_block_for_ever() {
         assert_eq!(first_illegal(&transitions, open_for), None, "seed {seed}");
     }
 }
+
+#[test]
+fn counters_restart_instead_of_overflowing() {
+    let trip = Trip::Failures {
+        count: 2,
+        window: Window::Interval(Span::ZERO),
+    };
+    let mut breaker = breaker(BreakerSettings {
+        trip,
+        ..BreakerSettings::default()
+    });
+    let calls = MAX_COUNT - 1;
+    breaker.counts = Counts {
+        requests: calls,
+        successes: calls,
+        consecutive_successes: u32::MAX,
+        ..Counts::default()
+    };
+    breaker.window.add(
+        0,
+        Tally {
+            calls,
+            ..Tally::default()
+        },
+    );
+    let in_flight = breaker.allow(START).unwrap();
+    call(&mut breaker, START, false);
+    let counts = breaker.counts();
+    assert_eq!(
+        (
+            counts.requests,
+            counts.under_way(),
+            counts.consecutive_successes
+        ),
+        (2, 1, u32::MAX)
+    );
+    assert_eq!(breaker.window().calls, 1);
+    breaker.failure(START, in_flight);
+    call(&mut breaker, START, true);
+    assert_eq!(breaker.state(START), Open);
+}
