@@ -129,3 +129,27 @@ fn a_rollout_has_the_name_of_its_strategy_and_ends_when_it_is_complete() {
         assert!((3.0..20.0).contains(&to), "{strategy}: {to}");
     }
 }
+
+/// Such a fault moves the epoch of every clock.
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn a_clock_set_back_at_the_end_changes_no_request() {
+    for lab in netsplit_core::presets::all() {
+        let requests = |offset: &str| {
+            let mut document = lab.document();
+            let scenario = document.scenario().expect("a lab is valid");
+            let at = format!("{}us", scenario.duration.0 / 1000 - 1);
+            let target = scenario.nodes.keys().next();
+            let mut faults = document.value()["faults"]
+                .as_array()
+                .cloned()
+                .unwrap_or_default();
+            faults.push(json!({ "fault": "clock", "at": at, "target": target, "offset": offset, "behind": true }));
+            document
+                .set("faults", faults.into())
+                .expect("faults is a key");
+            labs::run(&document, 1).recording.operations.clone()
+        };
+        assert!(requests("1ms") == requests("24h"), "{}", lab.id);
+    }
+}

@@ -21,6 +21,14 @@ impl Default for Clock {
 }
 
 impl Clock {
+    /// An accurate clock that shows `epoch` at the start of the run.
+    pub(crate) fn starting_at(epoch: Instant) -> Self {
+        Self {
+            shown: epoch,
+            ..Self::default()
+        }
+    }
+
     /// The local time at simulation time `now`.
     pub fn shows(&self, now: Instant) -> Instant {
         let passed = now - self.adjusted;

@@ -35,7 +35,7 @@ impl Process {
             node: process.node,
             up_since: Instant::ZERO,
             machine: Machine::of(plan, process),
-            clock: Clock::default(),
+            clock: Clock::starting_at(plan.clock_epoch()),
             timers: plan.clock_may_drift(index).then(Timers::default),
             connections: Connections::default(),
             cpu: cpu.map(|settings| Box::new(Cpu::new(settings))),
@@ -168,6 +168,28 @@ impl Timers {
 }
 
 impl Plan {
+    /// The time that all clocks show at the start. Local times are unsigned, so it is zero only if no fault can set a clock back that far.
+    fn clock_epoch(&self) -> Instant {
+        /// 1,001 days: a multiple of the usual window lengths, so that windows keep their phase.
+        const STEP: u64 = 1001 * 86_400 * netsplit_base::time::SECOND;
+        let (mut behind, mut first, mut slowest) = (0_u64, self.duration, 1.0_f64);
+        for fault in self
+            .faults
+            .iter()
+            .filter(|fault| fault.from != Instant::NEVER)
+        {
+            if let Some(Effect::Clock { offset, rate }) = fault.effect {
+                slowest *= rate.min(1.0);
+                if offset < 0 {
+                    behind = behind.saturating_add(offset.unsigned_abs());
+                    first = first.min(fault.from - Instant::ZERO);
+                }
+            }
+        }
+        let shortfall = behind.saturating_sub(first.scaled(slowest).0);
+        Instant(shortfall.div_ceil(STEP).saturating_mul(STEP))
+    }
+
     /// True if a fault may change the rate of a process's clock.
     fn clock_may_drift(&self, process: u32) -> bool {
         let mut faults = self.faults.iter();
