@@ -46,7 +46,7 @@ use netsplit_machines::traffic::InstanceSet;
 
 use crate::kernel::Disk;
 use crate::letters::{Letter, Letters};
-use crate::packet::{Packet, Request};
+use crate::packet::{CallId, Packet, Request};
 use crate::payload::Payload;
 use crate::protocols::saga::StepCall;
 use crate::vocabulary::{MessageKind, Observed, Outcome, ReportName, Verb};
@@ -138,6 +138,9 @@ pub trait Driver {
 
     /// Handles a request once its service time has elapsed. The driver responds with [`Runtime::reply`], now or later.
     fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime);
+
+    /// Handles a caller's cancellation of an attempt. The driver may have responded already, or may never have seen the request.
+    fn cancelled(&mut self, _call: CallId, _attempt: u16, _: &mut dyn Runtime) {}
 
     /// Runs a cache operation (get, put or invalidate) for a request handler. The handler resumes when the driver calls [`Runtime::reply`].
     fn consult(&mut self, task: TaskId, _: Deed, _: &Request, run: &mut dyn Runtime) {

@@ -203,7 +203,7 @@ impl Simulation {
             _ if condition.crashed => out.note_received(&packet),
             Body::Cancel { call } => {
                 out.note_received(&packet);
-                self.cancelled(call, packet.attempt);
+                self.cancelled(process, call, packet.attempt);
             }
             Body::Begun { call } => {
                 out.note_received(&packet);

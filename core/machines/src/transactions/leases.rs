@@ -93,6 +93,18 @@ impl<T> Leases<T> {
         Some(self.grant(key, next, waiting))
     }
 
+    /// Removes the first matching request from the queue of a lock, and returns its owner.
+    pub fn cancel(&mut self, key: u32, matches: impl Fn(&T) -> bool) -> Option<T> {
+        if let Some(early) = &mut self.early {
+            let index = early
+                .iter()
+                .position(|(wanted, owner)| *wanted == key && matches(owner))?;
+            return Some(early.remove(index).1);
+        }
+        let waiting = &mut self.held.get_mut(&key)?.waiting;
+        waiting.remove(waiting.iter().position(matches)?)
+    }
+
     fn grant(&mut self, key: u32, owner: T, waiting: VecDeque<T>) -> Grant<T> {
         self.tokens += 1;
         let token = self.tokens;

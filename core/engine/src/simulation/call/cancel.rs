@@ -55,15 +55,15 @@ impl Simulation {
         }
     }
 
-    /// Handles a cancellation: stops the attempt's task and the calls that it waits for.
-    pub(in crate::simulation) fn cancelled(&mut self, call: CallId, attempt: u16) {
-        let Some(task) = self.tasks.take_cancellable(call, attempt) else {
-            return;
-        };
-        let calls = self.calls.take_cancellable(task);
-        self.stop_task(task);
-        for call in calls {
-            self.end(call, Outcome::Cancelled, 0);
+    /// Handles a cancellation: stops the attempt's task and the calls that it waits for, and tells the process's driver.
+    pub(in crate::simulation) fn cancelled(&mut self, process: u32, call: CallId, attempt: u16) {
+        if let Some(task) = self.tasks.take_cancellable(call, attempt) {
+            let calls = self.calls.take_cancellable(task);
+            self.stop_task(task);
+            for call in calls {
+                self.end(call, Outcome::Cancelled, 0);
+            }
         }
+        self.drive(process, |driver, run| driver.cancelled(call, attempt, run));
     }
 }

@@ -417,6 +417,12 @@ impl Task {
         self.waiting == 0
     }
 
+    /// True if the task or its parent holds a lock.
+    #[inline]
+    pub(crate) fn has_lock_token(&self) -> bool {
+        self.token != 0
+    }
+
     pub(crate) fn release_lock(&mut self) {
         self.token = 0;
     }

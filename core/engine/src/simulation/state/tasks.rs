@@ -218,6 +218,12 @@ impl Tasks {
         other
     }
 
+    pub(crate) fn holds_lock(&self, lock: (u16, u32), id: TaskId) -> bool {
+        self.lock_holders
+            .get(&lock)
+            .is_some_and(|holders| holders.contains(&id))
+    }
+
     pub(crate) fn leave_lock(&mut self, lock: (u16, u32), id: TaskId) {
         if let Some(holders) = self.lock_holders.get_mut(&lock) {
             holders.retain(|own| *own != id);

@@ -1,8 +1,9 @@
-//! Records tasks that are inside the `locked` steps of one lock at the same time.
+//! Tracks the tasks inside `locked` steps, and records those that hold one lock at the same time.
 
 use crate::driver::{MachineSettings, TaskId};
 use crate::plan::Op;
 use crate::simulation::run::Simulation;
+use crate::simulation::state::call::Caller;
 use crate::simulation::state::task::Task;
 use crate::vocabulary::Observed;
 
@@ -33,6 +34,29 @@ impl Simulation {
             task.release_lock();
             let lock = (self.shape.routes[route as usize].to, task.request.key);
             self.tasks.leave_lock(lock, id);
+        }
+    }
+
+    /// Releases the lock of a task that a cancellation or a deadline has ended, as a `finally` block does.
+    #[cold]
+    pub(super) fn abort_locked_step(&mut self, id: TaskId, task: Task) {
+        let mut rest = self
+            .program_of(&task)
+            .ops()
+            .iter()
+            .enumerate()
+            .skip(usize::from(task.place));
+        let Some((place, &Op::Unlock(route))) = rest.find(|(_, op)| matches!(op, Op::Unlock(_)))
+        else {
+            return;
+        };
+        let lock = (self.shape.routes[route as usize].to, task.request.key);
+        // A subtask has its parent's token, but does not hold the lock.
+        if self.tasks.holds_lock(lock, id) {
+            self.tasks.leave_lock(lock, id);
+            let place = u64::from(task.request.attempt) << 32 | (place as u64) << 16;
+            let context = task.context(&Op::Unlock(route));
+            self.call(Caller::Nobody, task.process, route, place, context);
         }
     }
 

@@ -197,6 +197,9 @@ impl Simulation {
     #[inline(always)]
     pub(super) fn remove_task(&mut self, id: TaskId) -> Option<Task> {
         let task = self.tasks.finish(id)?;
+        if task.has_lock_token() {
+            self.abort_locked_step(id, task);
+        }
         if !self.calls.held.is_empty() {
             self.release_connections(id, task.process);
         }

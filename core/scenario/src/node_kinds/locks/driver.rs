@@ -1,16 +1,20 @@
 //! The driver of a lock service: grants, waiters and lease expiry.
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::internal::SortedMap;
 use netsplit_base::time::Instant;
 use netsplit_engine::driver::replicated_log::{self, Cursor, ReplicatedLog, Turn};
 use netsplit_engine::driver::{Driver, MachineSettings, Runtime, TaskId, TimerKey};
 use netsplit_engine::letters::Letter;
-use netsplit_engine::packet::{Packet, Request};
+use netsplit_engine::packet::{CallId, Packet, Request};
 use netsplit_engine::payload::Payload;
 use netsplit_engine::vocabulary::{LeaseChange, Observed, Outcome, ReportName};
+use netsplit_machines::resilience::Deadline;
 use netsplit_machines::transactions::leases::{Grant, Leases};
 
 use super::plan::Settings;
+
+/// A call, and the number of its attempt.
+type AttemptId = (CallId, u16);
 
 /// The locks, and the timers of their leases.
 pub(super) struct LocksDriver {
@@ -22,8 +26,10 @@ pub(super) struct LocksDriver {
     life: u32,
     /// `None` for a single instance. A grant waits in the log until it is committed.
     log: Option<Box<ReplicatedLog<Entry, Grant<Asker>>>>,
-    /// Requests for a lock that have no response yet.
-    pending: SortedSet<TaskId>,
+    /// Requests for a lock that have no response yet, each with its key. A duplicated datagram gives an attempt two tasks.
+    pending: SortedMap<AttemptId, Vec<(TaskId, u32)>>,
+    /// The token of each running lease, by the attempt that acquired it.
+    tokens: SortedMap<AttemptId, u32>,
     cursor: Cursor,
     checkpoint: Checkpoint,
 }
@@ -45,6 +51,7 @@ enum Entry {
 /// An active lease.
 #[derive(Clone, Copy)]
 struct Lease {
+    attempt: AttemptId,
     key: u32,
     /// The client's request that its owner works for.
     request: u32,
@@ -57,6 +64,19 @@ struct Asker {
     /// The client request that caused it.
     request: u32,
     since: Instant,
+    attempt: AttemptId,
+    /// The caller's propagated deadline, on the local clock.
+    deadline: Deadline,
+}
+
+impl Asker {
+    fn lease(self, key: u32) -> Lease {
+        Lease {
+            attempt: self.attempt,
+            key,
+            request: self.request,
+        }
+    }
 }
 
 /// The lease expiry timer. Its generation is the fencing token.
@@ -73,7 +93,8 @@ impl LocksDriver {
             running: SortedMap::new(),
             life: 0,
             log: (replicas > 1).then(|| Box::new(ReplicatedLog::new(number, replicas))),
-            pending: SortedSet::new(),
+            pending: SortedMap::new(),
+            tokens: SortedMap::new(),
             cursor: Cursor::default(),
             checkpoint: Checkpoint::default(),
         }
@@ -86,28 +107,52 @@ impl LocksDriver {
     }
 
     /// Grants a lock: at once, or when a majority has logged the grant.
-    fn grant(&mut self, grant: Grant<Asker>, run: &mut dyn Runtime) {
+    fn grant(&mut self, mut grant: Grant<Asker>, run: &mut dyn Runtime) {
+        // A waiter past its deadline would never release the lock.
+        while grant.owner.deadline.is_over(run.local_now()) {
+            self.take_pending(grant.owner);
+            run.reply(grant.owner.task, Outcome::Timeout, 0);
+            match self.leases.end(grant.key, grant.token) {
+                Some(next) => grant = next,
+                None => return,
+            }
+        }
         let Some(log) = &mut self.log else {
             return self.start_lease(grant, run);
         };
         let Grant { owner, key, token } = grant;
-        let request = owner.request;
-        let lease = Lease { key, request };
+        let lease = owner.lease(key);
         let index = log.append(Entry::Granted { token, lease }, run);
         log.wait(index, grant);
+    }
+
+    /// Removes a request from those without a response. Returns false if it has been cancelled.
+    fn take_pending(&mut self, asker: Asker) -> bool {
+        let Some(mut tasks) = self.pending.remove(&asker.attempt) else {
+            return false;
+        };
+        tasks.retain(|(task, _)| *task != asker.task);
+        if !tasks.is_empty() {
+            self.pending.insert(asker.attempt, tasks);
+        }
+        true
     }
 
     /// Starts a lease and sends its token to the holder.
     fn start_lease(&mut self, grant: Grant<Asker>, run: &mut dyn Runtime) {
         let Grant { owner, key, token } = grant;
-        self.pending.remove(&owner.task);
-        let request = owner.request;
-        let lease = Lease { key, request };
+        let is_cancelled = !self.take_pending(owner);
+        self.tokens.insert(owner.attempt, token);
+        let lease = owner.lease(key);
         self.running.insert(token, lease);
         self.start_timer(LEASE, token, run);
         let waited = run.now() - owner.since;
         observe(lease, LeaseChange::Granted { waited }, run);
-        run.reply(owner.task, Outcome::Success, token);
+        if is_cancelled {
+            self.end(token, LeaseChange::Returned, run);
+        } else {
+            run.reply(owner.task, Outcome::Success, token);
+        }
     }
 
     /// A lease ends, unless it had ended before; the next owner follows.
@@ -115,6 +160,7 @@ impl LocksDriver {
         let Some(lease) = self.running.remove(&token) else {
             return;
         };
+        self.tokens.remove(&lease.attempt);
         observe(lease, why, run);
         if let Some(log) = &mut self.log {
             log.append(Entry::Ended { token }, run);
@@ -169,11 +215,12 @@ impl LocksDriver {
 
     /// Another replica leads. A grant that is not committed yet may still be, so its outcome is unknown.
     fn step_down(&mut self, run: &mut dyn Runtime) {
-        for task in std::mem::take(&mut self.pending) {
+        for (task, _) in std::mem::take(&mut self.pending).into_values().flatten() {
             run.reply(task, Outcome::Deposed, 0);
         }
         self.leases = Leases::default();
         self.running.clear();
+        self.tokens.clear();
     }
 
     fn report(&self, run: &mut dyn Runtime) {
@@ -216,12 +263,29 @@ impl Driver for LocksDriver {
                 task,
                 request: request.request,
                 since: run.now(),
+                attempt: (request.call, request.attempt),
+                deadline: Deadline::on_arrival(run.local_now(), request.left.span()),
             };
-            self.pending.insert(task);
+            self.pending
+                .entry(asker.attempt)
+                .or_default()
+                .push((task, request.key));
             match self.leases.acquire(request.key, asker) {
                 Some(grant) => self.grant(grant, run),
                 None => run.park(task),
             }
+        }
+        self.report(run);
+    }
+
+    /// A cancelled waiter leaves the queue. If its grant has crossed the cancellation, the lock is released.
+    fn cancelled(&mut self, call: CallId, attempt: u16, run: &mut dyn Runtime) {
+        for (task, key) in self.pending.remove(&(call, attempt)).unwrap_or_default() {
+            self.leases.cancel(key, |asker| asker.task == task);
+            run.reply(task, Outcome::Timeout, 0);
+        }
+        if let Some(&token) = self.tokens.get(&(call, attempt)) {
+            self.end(token, LeaseChange::Returned, run);
         }
         self.report(run);
     }
@@ -260,6 +324,7 @@ impl Driver for LocksDriver {
         self.pending.clear();
         self.leases.crash();
         self.running.clear();
+        self.tokens.clear();
         self.report(run);
     }
 
