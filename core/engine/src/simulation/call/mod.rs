@@ -18,7 +18,6 @@ mod health_check;
 mod hedge;
 mod held;
 mod hosts;
-mod leader;
 mod listing;
 mod outbound;
 mod pooled;
@@ -346,7 +345,14 @@ impl Simulation {
         let settings = &self.settings.routes[caller.1 as usize];
         let (hedges, limits) = (settings.hedge.is_some(), settings.retry_limits.is_some());
         if settings.has_primary {
-            self.track_leader(caller, verb, &ended, outcome);
+            let (balancer, contact) = self.policies.leader_contact(caller.0, caller.1);
+            contact.record(
+                balancer,
+                (verb, settings.needs_leader(verb)),
+                &ended,
+                outcome,
+                self.now,
+            );
         }
         if hedges && outcome.is_sound() && !ended.is_second {
             self.note_time(caller, self.now - ended.sent);
@@ -482,7 +488,7 @@ impl Simulation {
     #[inline(always)]
     fn forget_attempt(&mut self, caller: (u32, u16, u32), attempt: Attempt, outcome: Outcome) {
         let (process, route, _) = caller;
-        // With a leader, `track_leader` judges the failures.
+        // With a leader, `LeaderContact` judges the failures.
         let is_sound = outcome.is_sound() || self.settings.routes[route as usize].has_primary;
         self.policies
             .load_balancer(process, route)

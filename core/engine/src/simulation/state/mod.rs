@@ -25,6 +25,7 @@ mod executions;
 pub(super) mod faults;
 mod forks;
 mod interned;
+pub(super) mod leader_contact;
 pub(super) mod listings;
 pub(super) mod policies;
 pub(super) mod process;

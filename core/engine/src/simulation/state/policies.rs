@@ -12,11 +12,11 @@ use netsplit_machines::traffic::{Endpoints, InstanceSet, LoadBalancer, Policy};
 
 use super::call::{Call, Tickets};
 use super::interned::Interned;
+use super::leader_contact::LeaderContact;
 use super::listings::Listings;
 use crate::gate::{GATES, Gate};
 use crate::packet::CallId;
 use crate::plan::{Plan, RouteSettings, Settings, Shape};
-use crate::vocabulary::Verb;
 
 /// The policy state of one calling process on one route. Each part is created on first use.
 #[derive(Default)]
@@ -33,32 +33,7 @@ struct RouteState {
     endpoints: Option<Endpoints>,
     /// The cached DNS response, if it resolves the callee's name.
     dns: Option<Box<DnsRecord>>,
-    /// For reads and for writes. A leader without a quorum may still serve reads.
-    leader: [LeaderContact; 2],
-}
-
-/// A caller's recent attempts at the process that it takes for the leader.
-#[derive(Default)]
-pub(crate) struct LeaderContact {
-    last_response: Instant,
-    /// The attempts that were sent after that response and timed out.
-    timeouts: u8,
-}
-
-impl LeaderContact {
-    /// The number of timeouts after which the leader counts as lost.
-    const MAX_TIMEOUTS: u8 = 2;
-
-    pub(crate) fn respond(&mut self, now: Instant) {
-        (self.last_response, self.timeouts) = (now, 0);
-    }
-
-    /// Counts the timeout of an attempt that was `sent` at this time. Returns true if the leader counts as lost.
-    pub(crate) fn time_out(&mut self, sent: Instant) -> bool {
-        let is_silent = self.last_response <= sent;
-        self.timeouts = self.timeouts.saturating_add(u8::from(is_silent));
-        is_silent && self.timeouts >= Self::MAX_TIMEOUTS
-    }
+    leader: LeaderContact,
 }
 
 /// The earlier attempts of a call.
@@ -144,10 +119,9 @@ impl CallPolicies {
         &mut self,
         process: u32,
         route: u16,
-        verb: Verb,
     ) -> (&mut LoadBalancer, &mut LeaderContact) {
         let caller = self.shape.load_balancer(process, route);
-        let contact = &mut self.routes[caller].leader[usize::from(verb.mutates())];
+        let contact = &mut self.routes[caller].leader;
         (&mut self.load_balancers[caller], contact)
     }
 
@@ -161,12 +135,13 @@ impl CallPolicies {
         avoid: &[u32],
     ) -> u32 {
         let entity = self.shape.routes[call.route as usize].entity;
-        let load_balancer = self.load_balancer(call.process, call.route);
-        if settings.needs_leader(call.context.verb)
-            && let Some(leader) = load_balancer.choose_leader(avoid)
-        {
-            return leader;
+        if settings.needs_leader(call.context.verb) {
+            let (load_balancer, contact) = self.leader_contact(call.process, call.route);
+            if let Some(leader) = contact.choose(load_balancer, call.context.verb, avoid) {
+                return leader;
+            }
         }
+        let load_balancer = self.load_balancer(call.process, call.route);
         let key = DrawKey::leg(call.context.fortune, call.attempt, 0);
         let draw = luck.draw(entity, Purpose::Balance, key);
         settings.balance(load_balancer, call.context.key, draw, avoid)
