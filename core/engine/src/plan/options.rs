@@ -31,6 +31,8 @@ pub struct RouteOptions {
     pub holds_connection: bool,
     /// True if reads prefer the callee's followers to its primary.
     pub reads_from_followers: bool,
+    /// True if a backoff that outlasts the deadline runs until the deadline.
+    pub waits_for_deadline: bool,
 }
 
 /// The options of a plan that a program has built by hand.

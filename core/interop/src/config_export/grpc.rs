@@ -17,7 +17,7 @@ pub(super) const PRODUCT: Product = Product {
         "To extract the service config of one call, run: jq '.\"shop->db\"'",
     ],
     differences: &[DIFFERENCES, INSIDE],
-    has_extension: |_, _| false,
+    has_extension: |_, path| path == "retry.wait_for_deadline",
     write,
 };
 
@@ -54,6 +54,10 @@ const DIFFERENCES: &[Difference] = &[
     (
         |call| call.balance == Balance::LeastOutstanding,
         "balance: gRPC picks the less loaded of two random instances (power of two choices) instead of comparing all instances",
+    ),
+    (
+        super::policies::may_back_off_past_deadline,
+        "retry.wait_for_deadline: always on; gRPC starts a backoff even if it outlasts the deadline",
     ),
     (
         |call| call.propagate,

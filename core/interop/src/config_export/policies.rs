@@ -295,3 +295,9 @@ pub(super) fn seconds(span: Span) -> String {
     let text = text.trim_end_matches('0').trim_end_matches('.');
     format!("{text}s")
 }
+
+pub(super) fn may_back_off_past_deadline(call: &Call) -> bool {
+    is_retried(call)
+        && call.deadline.is_some()
+        && call.retry.backoff != Call::default().retry.backoff
+}

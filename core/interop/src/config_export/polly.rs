@@ -18,7 +18,7 @@ pub(super) const PRODUCT: Product = Product {
         "Run a call with await pipelines.GetPipeline<HttpResponseMessage>(\"shop->db\").ExecuteAsync(...), and create a new request for each attempt.",
     ],
     differences: &[DIFFERENCES, BREAKERS, INSIDE, LIBRARIES],
-    has_extension: |_, _| false,
+    has_extension: |_, path| path == "retry.wait_for_deadline",
     write,
 };
 
@@ -61,6 +61,10 @@ const DIFFERENCES: &[Difference] = &[
                 .is_some_and(|rate| rate.calls.is_some())
         },
         "breaker.rate.calls: no equivalent for a count-based window; exported as the time window breaker.rate.window",
+    ),
+    (
+        super::policies::may_back_off_past_deadline,
+        "retry.wait_for_deadline: always on; Polly starts a backoff even if it outlasts the deadline",
     ),
     (
         is_below_minimum,

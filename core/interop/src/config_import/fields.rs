@@ -138,6 +138,13 @@ macro_rules! written {
 written!(u32, f64, bool, &str, Value);
 
 impl Found {
+    /// For a product that starts a backoff whatever time is left.
+    pub(super) fn wait_for_deadline(&mut self) {
+        if self.0["deadline"].is_string() && self.0["retry"]["backoff"] == "exponential" {
+            self.set("retry.wait_for_deadline", Some(true));
+        }
+    }
+
     /// Sets a policy, if there is a value.
     pub(super) fn set(&mut self, path: &str, value: Option<impl Written>) {
         let Some(value) = value.map(Written::written) else {

@@ -305,6 +305,7 @@ fn method_policy(entry: &mut Fields<'_>) -> Found {
     call.set(key, entry.duration("timeout"));
     if let Some(policy) = retries {
         read_retries(policy, &mut call);
+        call.wait_for_deadline();
     }
     match entry.message("hedgingPolicy") {
         Some(_) if is_retried => entry.note(

@@ -59,6 +59,7 @@ pub(super) fn resolve(
         );
         policies::check_keys(scenario, name, &call, &mut issues);
         let own = RouteOptions {
+            waits_for_deadline: call.keys.retry.wait_for_deadline,
             holds_connection: call.keys.connections.hold,
             reads_from_followers: !leader_reads[usize::from(plan.to)],
         };

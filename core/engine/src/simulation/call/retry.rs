@@ -3,6 +3,7 @@
 use netsplit_base::time::Span;
 
 use crate::packet::CallId;
+use crate::plan::options::PlanOptions;
 use crate::simulation::event::Event;
 use crate::simulation::run::Simulation;
 use crate::vocabulary::Outcome;
@@ -36,8 +37,12 @@ impl Simulation {
             wait = wait.max(Span::from_millis(u64::from(hint)));
         }
         let in_time = call.deadline.left(self.local_now(call.process));
-        if in_time.is_some_and(|left| left <= wait) {
-            return false;
+        if let Some(left) = in_time.filter(|left| *left <= wait) {
+            let options = PlanOptions::route(&self.settings, usize::from(call.route));
+            if left == Span::ZERO || !options.waits_for_deadline {
+                return false;
+            }
+            wait = left;
         }
         let now = self.local_now(call.process);
         let limits = self

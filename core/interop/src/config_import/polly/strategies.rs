@@ -80,6 +80,7 @@ pub(super) fn policies<'a>(
         options.finish();
     }
     set_timeouts(timeouts, &kinds, &mut call);
+    call.wait_for_deadline();
     call
 }
 

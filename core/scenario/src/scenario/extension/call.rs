@@ -38,6 +38,9 @@ declare! {
         /// Whether a retry on `refused` also covers the requests that a crashing instance had already received. HAProxy retries
         /// these only with `retry-on empty-response`.
         after_reset: bool = true, @fixed;
+        /// Starts a backoff even if it outlasts the deadline, so that the call times out at its deadline, as in Polly and gRPC.
+        /// Otherwise such a call fails at once.
+        wait_for_deadline: bool = false;
     }
 }
 

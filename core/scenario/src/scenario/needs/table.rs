@@ -19,7 +19,7 @@ pub(super) static NEEDS: &[(Pattern, &[Need])] = &[
         ("request_size response_size", "/network.bandwidth | /network.links.$.bandwidth", "without a `bandwidth` in `network`"),
     ]),
     (&["calls", "*", "retry"], &[
-        ("backoff backoff_on base cap factor jitter budget active after_reset redispatch retry_after", "!attempts=1", ONE_ATTEMPT),
+        ("backoff backoff_on base cap factor jitter budget active after_reset redispatch retry_after wait_for_deadline", "!attempts=1", ONE_ATTEMPT),
         ("tokens", "!attempts=1 | ^.hedge", ONE_ATTEMPT),
         ("on idempotent_only", "!attempts=1 | ^.hedge | ^.eject.retried_only", ONE_ATTEMPT),
         ("host", "!attempts=1 | ^.hedge | ^.connections", ONE_ATTEMPT),
