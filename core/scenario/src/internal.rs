@@ -11,7 +11,7 @@ pub use crate::scenario::aliases::shorthands::with_units;
 pub use crate::scenario::aliases::standard::{standard_entry, standard_path, standardized};
 pub use crate::scenario::extension::field::{put, take};
 pub use crate::scenario::extension::{
-    CallKeys, Group, NodeKeys, Settings as ExtensionValues, WholeCall,
+    CallKeys, FaultKeys, Group, NodeKeys, Settings as ExtensionValues, WholeCall,
 };
 pub use crate::scenario::lab::{DIAGRAM, fault_starts};
 pub use crate::scenario::needs::inactive_parameters;

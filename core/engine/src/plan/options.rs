@@ -16,6 +16,8 @@ pub struct PlanOptions {
     pub lifecycles: Vec<LifecycleSettings>,
     /// The options of each route, by index.
     pub routes: Vec<RouteOptions>,
+    /// The rollouts that restart one instance at a time, by their index in the scenario.
+    pub serial_rollouts: Vec<u32>,
     /// The guesses that the results depend on.
     pub assumptions: Assumptions,
     /// True if the scenario is a lab.
@@ -39,6 +41,7 @@ pub struct RouteOptions {
 pub(super) static NONE: PlanOptions = PlanOptions {
     lifecycles: Vec::new(),
     routes: Vec::new(),
+    serial_rollouts: Vec::new(),
     assumptions: Assumptions {
         fit: None,
         capacity: None,

@@ -10,6 +10,7 @@ use super::replicas;
 use super::run::Simulation;
 use super::state::controller::{Context, Controller, Effect, Input};
 use super::state::replica;
+use crate::plan::options::PlanOptions;
 use crate::plan::{Plan, Rollout};
 use crate::vocabulary::{Observed, Outcome, ReportName};
 
@@ -49,12 +50,15 @@ pub(super) fn input_of(plan: &Plan, fault: u32) -> Option<(u32, Input<'static>)>
 }
 
 /// Starts a controller for the rollout of a target that is not a whole service.
-pub(super) fn adopt(run: &mut Simulation, rollout: Rollout, target: &[u32]) {
+pub(super) fn adopt(run: &mut Simulation, fault: u32, rollout: Rollout, target: &[u32]) {
     let mut processes = run.plan.settings[0].without_monitors(&run.shape, target);
     processes.retain(|process| run.processes.replica(*process).is_live());
-    let index = run
-        .deployments
-        .add(Controller::new(&processes, None), &run.plan);
+    let mut controller = Controller::new(&processes, None);
+    let serial = &PlanOptions::of(&run.plan.settings[0]).serial_rollouts;
+    if serial.contains(&run.plan.faults[fault as usize].origin) && processes.len() > 1 {
+        controller.restart_serially();
+    }
+    let index = run.deployments.add(controller, &run.plan);
     let release = Input::Release {
         version: 1,
         settings: RolloutSettings::in_place(rollout.serve),

@@ -40,7 +40,9 @@ impl Simulation {
         if let Some(turns) = planned.turns {
             match turns {
                 Turns::Outages(_) => self.begin_outages(fault, &hit.processes),
-                Turns::Rollout(settings) => controllers::adopt(self, settings, &hit.processes),
+                Turns::Rollout(settings) => {
+                    controllers::adopt(self, fault, settings, &hit.processes);
+                }
             }
         } else if let Some(effect) = planned.effect {
             self.faults.apply(fault, effect, &hit);

@@ -7,7 +7,7 @@ use netsplit_machines::traffic::{RolloutSettings, Strategy};
 use crate::node_kinds::contract::{Hosting, Site};
 use crate::node_kinds::service::params::{Autoscale, RolloutStrategy, Service};
 use crate::node_kinds::{self};
-use crate::scenario::extension::NodeKeys;
+use crate::scenario::extension::{FaultKeys, NodeKeys};
 use crate::scenario::{FaultKind, Kind, Node, Rollout, Scenario, Set};
 
 /// The range of a service's `replicas`.
@@ -117,10 +117,37 @@ pub(super) fn check(scenario: &Scenario, issues: &mut Issues) {
                 );
                 issues.add(&fault.path(index).child("value"), problem);
             }
-            FaultKind::Rollout(own) => check_rollout(scenario, own, &fault.path(index), issues),
+            FaultKind::Rollout(rollout) => {
+                check_rollout(scenario, rollout, &fault.path(index), issues);
+                if is_serial(scenario, index) {
+                    check_serial(scenario, rollout, &fault.path(index), issues);
+                }
+            }
             _ => {}
         }
     }
+}
+
+/// True if the fault with this index restarts one instance at a time.
+pub(super) fn is_serial(scenario: &Scenario, fault: usize) -> bool {
+    matches!(scenario.faults[fault].kind, FaultKind::Rollout(_))
+        && FaultKeys::of(scenario, &fault.to_string())
+            .rollout
+            .one_at_a_time
+}
+
+fn check_serial(scenario: &Scenario, rollout: &Rollout, path: &Path, issues: &mut Issues) {
+    let problem = if service(scenario, &rollout.target).is_some() {
+        format!(
+            "expected a target other than a whole service, found {}; set its `rollout.max_unavailable` to 1 instead",
+            shorten(&rollout.target)
+        )
+    } else if rollout.serve != 1 {
+        "expected either `one_at_a_time` or `min_available`, found both".to_owned()
+    } else {
+        return;
+    };
+    issues.add(&path.child("one_at_a_time"), problem);
 }
 
 fn has_defects(rollout: &Rollout) -> bool {

@@ -4,7 +4,7 @@ use netsplit_base::params::{Issues, Path};
 use netsplit_engine::internal::{PlanOptions, RouteOptions};
 use netsplit_engine::plan::{Settings, Shape};
 
-use super::{balancing, global, links, message_times, nodes, policies};
+use super::{balancing, deployments, global, links, message_times, nodes, policies};
 use crate::node_kinds::contract::Tables;
 use crate::node_kinds::{self};
 use crate::scenario::Scenario;
@@ -71,6 +71,10 @@ pub(super) fn resolve(
             .push(message_times::resolve(scenario, name));
         options.routes.push(own);
     }
+    let faults = 0..scenario.faults.len() as u32;
+    options.serial_rollouts = faults
+        .filter(|fault| deployments::is_serial(scenario, *fault as usize))
+        .collect();
     options.store(&mut settings);
     issues.or(settings)
 }

@@ -77,7 +77,14 @@ struct Member {
     cpu_time: Span,
 }
 
+/// A rollout that restarts one member at a time, whatever the health of the others.
+struct SerialRestart {
+    /// The process that it waits for.
+    current: Option<u32>,
+}
+
 pub(crate) struct Controller {
+    serial: Option<SerialRestart>,
     members: Vec<Member>,
     /// False if it only replaces its members in place.
     is_owner: bool,
@@ -100,6 +107,7 @@ impl Controller {
             cpu_time: Span::ZERO,
         };
         Self {
+            serial: None,
             members: processes.iter().map(member).collect(),
             is_owner: plan.is_some(),
             goal: Deployment::new(plan.map_or(0, |own| own.replicas)),
@@ -108,6 +116,10 @@ impl Controller {
             is_in_place: false,
             is_dirty: false,
         }
+    }
+
+    pub(crate) fn restart_serially(&mut self) {
+        self.serial = Some(SerialRestart { current: None });
     }
 
     pub(crate) fn processes(&self) -> impl Iterator<Item = u32> {
@@ -197,6 +209,12 @@ impl Controller {
             if census.old == 0 {
                 return cx.effects.push(Effect::Retire);
             }
+            if let Some(SerialRestart { current }) = self.serial {
+                if current.is_none_or(|process| cx.replicas[process as usize].is_ready()) {
+                    self.restart_next(cx);
+                }
+                return;
+            }
             self.goal.scale(census.new + census.old);
         }
         let adjustment = self.goal.reconcile(census);
@@ -211,6 +229,25 @@ impl Controller {
         self.shrink(-adjustment.new, true, cx);
         self.shrink(-adjustment.old, false, cx);
         self.grow([adjustment.new, adjustment.old], cx);
+    }
+
+    /// Restarts the old member with the highest number. A member that is already down is not waited for.
+    fn restart_next(&mut self, cx: &mut Context<'_>) {
+        let target = self.goal.target();
+        let Some(member) = self
+            .members
+            .iter_mut()
+            .rfind(|member| member.version != target)
+        else {
+            return;
+        };
+        member.version = target;
+        let process = member.process;
+        let current = cx.replicas[process as usize].is_ready().then_some(process);
+        self.serial = Some(SerialRestart { current });
+        let input = replica::Input::Replace { boot: self.boot };
+        cx.effects.push(Effect::Command(process, input));
+        self.reconcile_later(cx);
     }
 
     /// Keeps traffic away from the idle set of a blue-green deployment.

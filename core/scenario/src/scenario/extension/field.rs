@@ -17,6 +17,20 @@ impl Scenario {
         declared::write(Self::DECLARED, &self.held())
     }
 
+    /// Replaces the index of a fault in a path by the fault's name, if it has one.
+    fn with_fault_name(&self, path: &str) -> String {
+        let mut parts: Vec<_> = path.split('.').collect();
+        if let ["faults", item, ..] = &mut parts[..]
+            && let Some(name) = item
+                .parse()
+                .ok()
+                .and_then(|index: usize| self.faults.get(index)?.name())
+        {
+            *item = name;
+        }
+        parts.join(".")
+    }
+
     /// The declarations of all extension keys, grouped by the path of their owner.
     fn extension_params(&self) -> Vec<(String, Vec<(String, Param)>)> {
         let settings = storage::below(self, "");
@@ -24,8 +38,9 @@ impl Scenario {
         all.filter(|(group, _)| !group.is_percentages)
             .map(|(group, owner)| {
                 let mut params = Vec::new();
-                group.values(&settings, &owner).listed(&owner, &mut params);
-                (owner, params)
+                let path = self.with_fault_name(&owner);
+                group.values(&settings, &owner).listed(&path, &mut params);
+                (path, params)
             })
             .collect()
     }
@@ -36,6 +51,7 @@ impl Field for Scenario {
 
     fn read(value: &Value, path: &Path, issues: &mut Issues) -> Option<Self> {
         let mut released = Cow::Borrowed(value);
+        super::fault::default_restart_order(&mut released);
         let settings = take(&GROUPS, &mut released, path, issues);
         let mut object = Object::open(&released, path, issues)?;
         let scenario = Self::read_fields(&mut object, issues);
@@ -85,7 +101,7 @@ impl Field for Scenario {
                 return None;
             }
             let all = self.extension_params().into_iter();
-            let path = path.join(".");
+            let path = self.with_fault_name(&path.join("."));
             let found = all
                 .flat_map(|(_, params)| params)
                 .find(|(own, _)| *own == path);

@@ -1,9 +1,10 @@
 //! Extensions: scenario keys that the released structs have no field for.
 //!
-//! `call` and `node` declare the keys, and decode them into plain structs. `Scenario`'s implementation of `Field` merges them in, so
+//! `call`, `node` and `fault` declare the keys, and decode them into plain structs. `Scenario`'s implementation of `Field` merges them in, so
 //! everything that works by path treats them like any other parameter. `docs/adding-a-pattern.md` has an example.
 
 mod call;
+mod fault;
 pub(crate) mod field;
 mod group;
 mod node;
@@ -16,6 +17,7 @@ use serde_json::Value;
 
 pub(crate) use call::InstanceLimits;
 pub use call::{CallKeys, WholeCall};
+pub use fault::FaultKeys;
 pub use group::Group;
 pub use node::NodeKeys;
 pub use storage::Settings;
@@ -23,7 +25,7 @@ pub(crate) use storage::check;
 
 /// Every group of keys.
 static GROUPS: LazyLock<Vec<&Group>> =
-    LazyLock::new(|| [CallKeys::GROUPS, NodeKeys::GROUPS].concat());
+    LazyLock::new(|| [CallKeys::GROUPS, NodeKeys::GROUPS, FaultKeys::GROUPS].concat());
 
 /// The keys that extensions add to the object at a path.
 pub(super) fn keys(scenario: &Value, path: &str) -> Vec<String> {

@@ -1,0 +1,45 @@
+//! The extension keys of a fault. A fault's name is its index.
+
+use std::borrow::Cow;
+
+use netsplit_base::params::declare;
+use serde_json::Value;
+
+use super::group::groups;
+
+groups! {
+    /// The keys of a fault that the struct of its kind has no field for.
+    pub struct FaultKeys in ["faults", "*"] {
+        /// The keys of a rollout.
+        rollout: RestartOrder = ["fault=rollout"];
+    }
+}
+
+declare! {
+    /// The order of a rolling restart.
+    pub struct RestartOrder {
+        /// Restarts one instance at a time, without checking that the others are up, in place of `min_available`. It is on by default
+        /// if the target is a replicated store and `min_available` is omitted.
+        one_at_a_time: bool = false, @fixed;
+    }
+}
+
+/// Turns `one_at_a_time` on where it is the default. Once it is parsed, an omitted `min_available` looks like 1.
+pub(super) fn default_restart_order(scenario: &mut Cow<'_, Value>) {
+    for index in 0..scenario["faults"].as_array().map_or(0, Vec::len) {
+        let fault = &scenario["faults"][index];
+        let node = &scenario["nodes"][fault["target"].as_str().unwrap_or_default()];
+        let has_mode = node["replication"]["mode"]
+            .as_str()
+            .is_some_and(|mode| mode != "single");
+        let has_log = ["locks", "orchestrator"]
+            .iter()
+            .any(|kind| node["kind"] == *kind)
+            && node["replicas"].as_u64() > Some(1);
+        let is_replicated = has_mode || has_log || node["replicated"].is_object();
+        let is_unset = fault["serve"].is_null() && fault["one_at_a_time"].is_null();
+        if fault["fault"] == "rollout" && is_replicated && is_unset {
+            scenario.to_mut()["faults"][index]["one_at_a_time"] = true.into();
+        }
+    }
+}
