@@ -244,6 +244,18 @@ impl<C: Clone, T> Orchestrator<C, T> {
         self.sagas.get(&saga).map(|saga| &*saga.steps)
     }
 
+    /// Removes an ended saga to free its memory, and returns its outcome. Returns `None`, and removes nothing, for any other saga.
+    ///
+    /// Call it only once the saga's last record is durable and its client can no longer retry: [`Input::Begin`] would start it again.
+    /// Also delete all its records from the log, or [`Self::recover`] restores it.
+    pub fn remove_ended(&mut self, saga: u64) -> Option<SagaOutcome> {
+        let Phase::Ended(outcome) = self.sagas.get(&saga)?.phase else {
+            return None;
+        };
+        self.sagas.remove(&saga);
+        Some(outcome)
+    }
+
     /// Replaces the settings; running timers are unaffected.
     pub fn configure(&mut self, settings: SagaSettings) {
         self.settings = settings;

@@ -468,3 +468,26 @@ fn sagas_stay_atomic_under_loss_duplication_and_crashes() {
     }
     assert!(outcomes.iter().all(|count| *count > 100), "{outcomes:?}");
 }
+
+#[test]
+fn only_an_ended_saga_can_be_removed() {
+    let mut out = Vec::new();
+    let mut orchestrator = Orchestrator::recover(SagaSettings::default(), &[], &mut out);
+    let steps = Arc::new([debit(0, 5).at(0)]);
+    orchestrator.step(
+        Input::Begin {
+            request: (),
+            saga: 7,
+            steps,
+        },
+        &mut out,
+    );
+    assert_eq!(orchestrator.remove_ended(7), None);
+    orchestrator.step(Input::Received(Report::Acted(key(0))), &mut out);
+    assert_eq!(orchestrator.remove_ended(7), Some(SagaOutcome::Completed));
+
+    out.clear();
+    orchestrator.step(Input::Received(Report::Acted(key(0))), &mut out);
+    orchestrator.step(Input::TimedOut(7), &mut out);
+    assert_eq!((out.len(), orchestrator.phases().count()), (0, 0));
+}
