@@ -38,6 +38,8 @@ pub(super) struct Leading<Q, R> {
     pub(super) learners: Members,
     /// Requests that are not answered yet.
     pub(super) waiting: Waiting<Q, R>,
+    /// During a leadership transfer: the index that the successor must have stored.
+    pub(super) transfer_after: Option<Index>,
 }
 
 impl<Q, R> Default for Leading<Q, R> {
@@ -46,6 +48,7 @@ impl<Q, R> Default for Leading<Q, R> {
             progress: Vec::new(),
             learners: Members::default(),
             waiting: Waiting::default(),
+            transfer_after: None,
         }
     }
 }
@@ -115,13 +118,22 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         self.broadcast(out);
     }
 
-    /// The voter that has most of the log and has replied most recently. Of equals it is the first, which a rollout restarts last.
-    pub(super) fn best_follower(&self) -> Option<u32> {
+    /// Of the voters that have stored `index` and have been sent the rest, the one that has most of the log and has replied most recently.
+    /// Of equals it is the first, which a rollout restarts last.
+    pub(super) fn best_follower(&self, index: Index) -> Option<u32> {
         let voters = self.configuration().voters().iter();
+        let last = self.durable.log.last().index;
         let rank = |voter: u32| {
-            let own = self.leading.progress.get(voter as usize)?;
-            let rank = (own.matched, own.round, own.heard, Reverse(voter));
-            (voter != self.me && !own.probing).then_some(rank)
+            let progress = self.leading.progress.get(voter as usize)?;
+            let rank = (
+                progress.matched,
+                progress.round,
+                progress.heard,
+                Reverse(voter),
+            );
+            let has_caught_up =
+                !progress.probing && progress.matched >= index && progress.next > last;
+            (voter != self.me && has_caught_up).then_some(rank)
         };
         let (.., Reverse(best)) = voters.filter_map(rank).max()?;
         Some(best)
@@ -256,6 +268,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
             Appended::Stale => {}
         }
         self.answer_reads(out);
+        self.continue_transfer(out);
     }
 
     /// If successful: update `nextIndex` and `matchIndex`, and send the remaining entries.

@@ -90,6 +90,8 @@ pub enum RaftMessage<C, S: StateMachine<C>> {
         last_log: Position,
     },
     /// The response to `PreVote`. It does not commit the sender to voting for the candidate.
+    ///
+    /// If `asked` is `Term::MAX`, it announces a [leadership transfer](super::Raft::transfer_leadership), and `granted` marks the successor.
     PreVoteReply {
         /// The sender's term.
         term: Term,

@@ -30,6 +30,7 @@
 //!
 //! Membership changes run one at a time ([`Input::Members`]), and snapshots replace old entries ([`Snapshot`]).
 //! [`Raft::with_lease`] saves the round trip of a read, at the price of an assumption about clocks.
+//! [`Raft::transfer_leadership`] saves the election timeout of a planned shutdown.
 //!
 //! Source: Ongaro and Ousterhout 2014, "In search of an understandable consensus algorithm" (sections without
 //! another name), and Ongaro 2014, "Consensus: bridging theory and practice" (the dissertation).

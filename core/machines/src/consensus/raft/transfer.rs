@@ -1,7 +1,6 @@
 //! Leadership transfer before a planned shutdown (dissertation, section 3.10).
 //!
-//! The leader steps down first, which ends its lease. It then tells its most up-to-date follower to start an election at once
-//! (`TimeoutNow`), and the others not to wait for the lease. If that fails, the election timers take over.
+//! [`Raft::transfer_leadership`] describes the protocol.
 
 use netsplit_base::machine::Output;
 
@@ -14,19 +13,33 @@ pub(super) const TRANSFER: Term = Term::MAX;
 
 impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     /// True if this replica leads a group that has another voter.
-    #[doc(hidden)]
     pub fn can_transfer_leadership(&self) -> bool {
         let mut voters = self.configuration().voters().iter();
         self.volatile.role == Role::Leader && voters.any(|voter| voter != self.me)
     }
 
-    /// Steps down in favour of a follower, if it leads and a follower keeps up with its log.
-    #[doc(hidden)]
+    /// Hands leadership to a follower, as before a planned shutdown. It has no effect unless [`Self::can_transfer_leadership`].
+    ///
+    /// The leader keeps serving until a voter has stored its present log and has been sent every later entry. It then steps down,
+    /// which ends its lease. It tells that voter to start an election at once (`TimeoutNow`), and the others not to wait for the lease.
+    /// If a message is lost or reordered, the election timers take over.
+    ///
+    /// These messages are a [`RaftMessage::PreVoteReply`] whose `asked` is `Term::MAX`, so a transport must carry all 64 bits.
     pub fn transfer_leadership(&mut self, out: &mut Effects<C, S, R>) {
+        if self.can_transfer_leadership() {
+            self.leading
+                .transfer_after
+                .get_or_insert(self.durable.log.last().index);
+            self.continue_transfer(out);
+        }
+    }
+
+    /// Completes a pending transfer once a follower has caught up. Voters would refuse a successor that lacks their entries.
+    pub(super) fn continue_transfer(&mut self, out: &mut Effects<C, S, R>) {
         let Some(successor) = self
-            .can_transfer_leadership()
-            .then(|| self.best_follower())
-            .flatten()
+            .leading
+            .transfer_after
+            .and_then(|index| self.best_follower(index))
         else {
             return;
         };

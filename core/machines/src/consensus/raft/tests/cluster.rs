@@ -6,7 +6,7 @@ use netsplit_base::time::{Instant, Span};
 use super::super::super::ClientReply;
 use super::super::{Durable, Effects, Input, Members, Parameters, RaftMessage, Record, Timer};
 use super::invariants::InvariantChecker;
-use super::{Journal, Replica, TestEffect, TestInput};
+use super::{Journal, Replica, TestEffect, TestInput, Variant};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 /// A `SplitMix64` generator, so that a seed determines a whole run.
@@ -45,6 +45,7 @@ pub(super) struct Cluster {
     /// The members at the start.
     initial: Members,
     parameters: Parameters,
+    variant: Variant,
 }
 
 impl Cluster {
@@ -70,9 +71,18 @@ impl Cluster {
             checker: InvariantChecker::default(),
             initial,
             parameters,
+            variant: |replica| replica,
         };
         (0..nodes).for_each(|node| cluster.restart(node));
         cluster
+    }
+
+    pub(super) fn with(mut self, variant: Variant) -> Self {
+        self.variant = variant;
+        for node in &mut self.nodes {
+            node.replica = node.replica.take().map(variant);
+        }
+        self
     }
 
     pub(super) fn size(&self) -> u32 {
@@ -90,11 +100,21 @@ impl Cluster {
 
     /// Passes an input to a running process, executes its outputs, and checks the invariants.
     pub(super) fn give(&mut self, node: u32, input: TestInput) {
+        let now = self.now;
+        self.act(node, |replica, out| replica.step(now, input, out));
+    }
+
+    /// Like [`Self::give`], for any method of a replica.
+    pub(super) fn act(
+        &mut self,
+        node: u32,
+        action: impl FnOnce(&mut Replica, &mut Vec<TestEffect>),
+    ) {
         let mut out = Vec::new();
         let Some(replica) = &mut self.nodes[node as usize].replica else {
             return;
         };
-        replica.step(self.now, input, &mut out);
+        action(replica, &mut out);
         self.carry_out(node, out);
         let replicas = self.nodes.iter().filter_map(|node| node.replica.as_ref());
         let replica = self.nodes[node as usize].replica.as_ref().unwrap();
@@ -179,7 +199,7 @@ impl Cluster {
         if here.replica.is_none() {
             let (parameters, disk) = (self.parameters, here.disk.clone());
             let replica = Replica::recover(node, self.initial, parameters, disk, &mut out);
-            self.nodes[node as usize].replica = Some(replica);
+            self.nodes[node as usize].replica = Some((self.variant)(replica));
             self.carry_out(node, out);
         }
     }

@@ -5,6 +5,7 @@
 //! end.
 
 use netsplit_base::machine::Output;
+use netsplit_base::time::Span;
 
 use super::super::super::ClientCommand;
 use super::super::{
@@ -12,7 +13,7 @@ use super::super::{
 };
 use super::super::{Term, Timer};
 use super::invariants::InvariantChecker;
-use super::{Journal, Replica, TestEffect, TestInput, step};
+use super::{Journal, Replica, TestEffect, TestInput, VARIANTS, Variant, step};
 use std::collections::{BTreeSet, VecDeque};
 use std::hash::{DefaultHasher, Hash, Hasher};
 
@@ -36,6 +37,9 @@ struct Bounds {
     /// The members at the start.
     initial: Members,
     parameters: Parameters,
+    variant: Variant,
+    /// True if a leader may transfer leadership at any time.
+    transfers: bool,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash)]
@@ -65,6 +69,7 @@ enum Action {
     Ask(u32),
     Sync(u32),
     Crash(u32),
+    Transfer(u32),
 }
 
 fn hash(value: &impl Hash) -> u64 {
@@ -103,12 +108,14 @@ impl World {
             let stands = free && !leads && replica.term() < bounds.term;
             let beats = free && leads && self.heartbeats < bounds.heartbeats;
             let crashes = self.crashes < bounds.crashes;
+            let transfers = bounds.transfers && free && leads && replica.term() < bounds.term;
             let may = [
                 (stands, Action::Timeout(me, Timer::Election)),
                 (beats, Action::Timeout(me, Timer::Heartbeat)),
                 (asks, Action::Ask(me)),
                 (!process.writes.is_empty(), Action::Sync(me)),
                 (crashes, Action::Crash(me)),
+                (transfers, Action::Transfer(me)),
             ];
             actions.extend(
                 may.into_iter()
@@ -135,6 +142,14 @@ impl World {
                 };
                 let request = 0;
                 self.give(me, Input::Request { request, command }, bounds)
+            }
+            Action::Transfer(me) => {
+                let mut out = Vec::new();
+                self.processes[me as usize]
+                    .replica
+                    .transfer_leadership(&mut out);
+                self.carry_out(me, out);
+                Ok(())
             }
             Action::Sync(me) => self.sync(me, bounds),
             Action::Crash(me) => {
@@ -192,7 +207,8 @@ impl World {
 }
 
 fn recover(me: u32, bounds: Bounds, disk: Durable<u32, Journal>) -> Replica {
-    Replica::recover(me, bounds.initial, bounds.parameters, disk, &mut Vec::new())
+    let replica = Replica::recover(me, bounds.initial, bounds.parameters, disk, &mut Vec::new());
+    (bounds.variant)(replica)
 }
 
 /// Result of a search.
@@ -241,6 +257,8 @@ fn bounds([replicas, term, log, crashes, heartbeats]: [u32; 5], fast_disks: bool
     Bounds {
         initial: Members::first(replicas),
         parameters: Parameters::default(),
+        variant: |replica| replica,
+        transfers: false,
         replicas,
         term: term.into(),
         log: log.into(),
@@ -347,5 +365,25 @@ fn invariants_hold_in_the_shortest_runs_of_a_safe_membership_change() {
     for transition in [Transition::Joint, Transition::OneByOne] {
         let found = three_become_one(transition);
         assert!(found.led > 0 && found.committed >= 2, "{transition:?}");
+    }
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn invariants_hold_in_every_run_with_leadership_transfers() {
+    // The clock stands still, so only a timeout of zero lets a follower give up on its leader.
+    let parameters = Parameters {
+        election_min: Span::ZERO,
+        ..Parameters::default()
+    };
+    for &variant in VARIANTS {
+        let bounds = Bounds {
+            parameters,
+            variant,
+            transfers: true,
+            ..bounds([2, 2, 2, 0, 0], true)
+        };
+        let found = search(bounds, 200_000);
+        assert!(found.complete && found.committed == 3, "{found:?}");
     }
 }

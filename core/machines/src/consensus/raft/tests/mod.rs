@@ -10,11 +10,12 @@ mod random;
 mod reads;
 mod scenes;
 mod snapshots;
+mod transfer;
 mod transitions;
 
-use netsplit_base::time::Instant;
+use netsplit_base::time::{Instant, Span};
 
-use super::super::StateMachine;
+use super::super::{ClientCommand, StateMachine};
 use super::{Effect, Effects, Input, Raft};
 
 /// A state machine that records which commands were applied, in which order and how often.
@@ -44,6 +45,24 @@ impl StateMachine<u32> for Journal {
 type Replica = Raft<u32, Journal, u64>;
 type TestInput = Input<u32, Journal, u64>;
 type TestEffect = Effect<u32, Journal, u64>;
+
+/// Enables optional behaviour after each recovery.
+type Variant = fn(Replica) -> Replica;
+
+const VARIANTS: &[Variant] = &[
+    |replica| replica,
+    |replica| replica.with_lease(Span::from_millis(100)),
+];
+
+/// A write request.
+fn write(command: u32) -> TestInput {
+    let request = command.into();
+    let command = ClientCommand::Execute {
+        stamp: None,
+        command,
+    };
+    Input::Request { request, command }
+}
 
 /// Outputs of a replica for an input at time zero.
 fn step(replica: &mut Replica, input: TestInput) -> Effects<u32, Journal, u64> {

@@ -4,8 +4,8 @@ use netsplit_base::time::Span;
 
 use super::super::super::{ClientCommand, ClientReply, Payload, Stamp};
 use super::super::{Configuration, Content, Entry, Input, Members, Parameters, Transition};
-use super::Replica;
 use super::cluster::Cluster;
+use super::{Replica, VARIANTS};
 use std::collections::BTreeMap;
 
 /// Request ids from this value on are reads.
@@ -169,6 +169,11 @@ fn request_membership_change(cluster: &mut Cluster) {
     cluster.give(node, Input::Members(members));
 }
 
+fn request_transfer(cluster: &mut Cluster) {
+    let node = cluster.any_node();
+    cluster.act(node, Replica::transfer_leadership);
+}
+
 /// Ends all faults and restores full membership, then checks that a leader is elected and commits a new command.
 fn recover(cluster: &mut Cluster, client: &mut Client) {
     cluster.heal();
@@ -202,13 +207,14 @@ const DEADLINE: netsplit_base::time::Instant =
     netsplit_base::time::Instant(600 * netsplit_base::time::SECOND);
 
 /// One run with random faults. Returns the numbers of terms with a leader, acknowledged commands and answered reads.
-fn random_run(replicas: u32, parameters: Parameters, changes: bool, seed: u64) -> (u64, u64, u64) {
-    let mut cluster = Cluster::new(replicas, parameters, seed);
+fn random_run(mut cluster: Cluster, requests: &[fn(&mut Cluster)]) -> (u64, u64, u64) {
     let mut client = Client::new();
     for _ in 0..8_000 {
         happen(&mut cluster, &mut client);
-        if changes && cluster.luck.below(200) == 0 {
-            request_membership_change(&mut cluster);
+        for request in requests {
+            if cluster.luck.below(200) == 0 {
+                request(&mut cluster);
+            }
         }
     }
     let terms = cluster.checker.terms_led();
@@ -220,7 +226,13 @@ fn random_run(replicas: u32, parameters: Parameters, changes: bool, seed: u64) -
 
 /// Many runs with random faults. Each must include elections, acknowledged commands and reads.
 fn random_runs(replicas: u32, parameters: Parameters, changes: bool, seeds: u64) {
-    let days = (0..seeds).map(|seed| random_run(replicas, parameters, changes, seed));
+    let requests: &[fn(&mut Cluster)] = if changes {
+        &[request_membership_change]
+    } else {
+        &[]
+    };
+    let days =
+        (0..seeds).map(|seed| random_run(Cluster::new(replicas, parameters, seed), requests));
     let total = days.fold((0, 0, 0), |sum, day| {
         (sum.0 + day.0, sum.1 + day.1, sum.2 + day.2)
     });
@@ -263,5 +275,22 @@ fn invariants_hold_while_members_change_and_logs_are_compacted() {
             random_runs(3, parameters, true, 15);
             random_runs(5, parameters, true, 10);
         }
+    }
+}
+
+#[test]
+fn invariants_hold_with_leadership_transfers_in_every_variant() {
+    let requests = [request_transfer, request_membership_change];
+    for variant in VARIANTS {
+        let run = |seed: u64| {
+            let parameters = Parameters {
+                pre_vote: seed % 4 < 2,
+                ..Parameters::default()
+            };
+            let cluster = Cluster::new(3 + seed as u32 % 3, parameters, seed).with(*variant);
+            let (_, commands, _) = random_run(cluster, &requests[..=seed as usize % 2]);
+            commands
+        };
+        assert!((0..12).map(run).sum::<u64>() >= 60);
     }
 }
