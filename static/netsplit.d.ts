@@ -581,7 +581,7 @@ export type ScenarioFields<Short> = {
         calls?: number | null;
         /** Failure rate threshold: the percentage of failed calls at which the breaker opens. Range: 0.1% to 100%. Default: `"50%"`. */
         failures?: string | Shorthand<Short, 0>;
-        /** Minimum number of calls in the sliding window before the circuit breaker can open. Range: 1 to 100000. Default: `20`. */
+        /** Minimum number of calls in the sliding window before the circuit breaker can open. A full window of `calls` is always enough. Range: 1 to 100000. Default: `20`. */
         minimum?: number;
         /** Slow call rate threshold: the percentage of slow calls at which the circuit breaker opens. If a slow call rate threshold is set, a slow but successful call counts only towards the slow call rate, not the failure rate. Range: 0.1% to 100%. It has no effect without the breaker's `slow` threshold. */
         slow?: string | Shorthand<Short, 0> | null;
@@ -640,7 +640,7 @@ export type ScenarioFields<Short> = {
         calls?: number | null;
         /** Failure rate threshold: the percentage of failed calls at which the breaker opens. Range: 0.1% to 100%. Default: `"50%"`. */
         failures?: string | Shorthand<Short, 0>;
-        /** Minimum number of calls in the sliding window before the circuit breaker can open. Range: 1 to 100000. Default: `20`. */
+        /** Minimum number of calls in the sliding window before the circuit breaker can open. A full window of `calls` is always enough. Range: 1 to 100000. Default: `20`. */
         minimum?: number;
         /** Slow call rate threshold: the percentage of slow calls at which the circuit breaker opens. If a slow call rate threshold is set, a slow but successful call counts only towards the slow call rate, not the failure rate. Range: 0.1% to 100%. It has no effect without the breaker's `slow` threshold. */
         slow?: string | Shorthand<Short, 0> | null;
@@ -1077,6 +1077,8 @@ export type ScenarioFields<Short> = {
         /** Number of tokens that each successful call adds to the retry token bucket. Range: 0.001 to 1000. Default: `0.1`. */
         ratio?: number;
       } | null;
+      /** Starts a backoff even if it outlasts the deadline, so that the call times out at its deadline, as in Polly and gRPC. Otherwise such a call fails at once. It has no effect unless `attempts` is above 1. Default: `false`. */
+      wait_for_deadline?: boolean;
     };
     /** Alias of `discovery`. */
     service_discovery?: {
@@ -1233,6 +1235,8 @@ export type ScenarioFields<Short> = {
     min_available?: number;
     /** Name of the fault in parameter paths, such as `outage` in `faults.outage.duration`. A parameter path refers to an unnamed fault by its zero-based index, as in `faults.0.duration`. */
     name?: string | null;
+    /** Restarts one instance at a time, without checking that the others are up, in place of `min_available`. It is on by default if the target is a replicated store and `min_available` is omitted. Default: `false`. */
+    one_at_a_time?: boolean;
     /** Minimum number of instances that must keep serving during the rolling update. Range: 0 to 1000. Default: `1`. */
     serve?: number;
     /** How many times longer the newly deployed version takes to process a request than the old version. Range: 0.01 to 10000. Default: `1.0`. */
@@ -2047,6 +2051,8 @@ export type ScenarioFields<Short> = {
       /** A single instance without replication. */
       mode: "single";
     } | {
+      /** The leader tells its followers of each commit at once, as in etcd. Otherwise followers learn of a commit with the next write or heartbeat, and serve stale reads until then. Default: `false`. */
+      announce_commits?: boolean;
       /** Maximum number of log entries per message. Range: 1 to 10000. Default: `64`. */
       batch?: number;
       /** Check quorum: the leader steps down if it does not hear from a majority of the replicas. Default: `false`. */
@@ -2057,6 +2063,8 @@ export type ScenarioFields<Short> = {
       election_spread?: string | Shorthand<Short, 0>;
       /** Minimum time without a message from the leader before a follower starts an election. Range: 1ms to 60s. Default: `"150ms"`. */
       election_timeout?: string | Shorthand<Short, 0>;
+      /** The number of the replica that starts the first election at once, and so normally wins it. Leadership does not return to that replica after a failover. If omitted, the seed decides. Range: 1 to 9. */
+      first_leader?: number | null;
       /** Interval between the leader's heartbeats. Range: 100us to 60s. Default: `"50ms"`. */
       heartbeat?: string | Shorthand<Short, 0>;
       /** Pipelining limit: the maximum number of unacknowledged log entries per follower. When a follower reaches the pipelining limit, the leader holds back further log entries and later sends them as one batch. Range: 1 to 10000. Default: `256`. */
@@ -2075,6 +2083,8 @@ export type ScenarioFields<Short> = {
       replicas?: number;
       /** Log compaction: the number of log entries between snapshots. If the store has more keys than `snapshot_after`, the number of keys is used as the snapshot interval, because larger snapshots cost more. If `snapshot_after` is omitted, Raft takes no snapshots. Range: 10 to 1000000. */
       snapshot_after?: number | Shorthand<Short, "0" | "0s" | "0ms" | "0B"> | null;
+      /** Followers refuse votes until they notice the loss of the leader themselves, which they check once per election timeout, as in hashicorp/raft (Consul, Nomad, Vault). A failover then takes about twice as long. Default: `false`. */
+      sticky_followers?: boolean;
       /** How Raft changes its membership: by joint consensus, by single-server changes, or by an unsafe direct switch to the new members. It has no effect unless a `set` fault changes `members`. Default: `"joint"`. */
       transition?: Spellings<Short, "joint"> | Spellings<Short, "one-by-one"> | "direct" | Spellings<Short, "joint-consensus"> | Spellings<Short, "single-server-changes">;
     } | {
@@ -3127,6 +3137,8 @@ export type ScenarioFields<Short> = {
       /** A single instance without replication. */
       mode: "single";
     } | {
+      /** The leader tells its followers of each commit at once, as in etcd. Otherwise followers learn of a commit with the next write or heartbeat, and serve stale reads until then. Default: `false`. */
+      announce_commits?: boolean;
       /** Maximum number of log entries per message. Range: 1 to 10000. Default: `64`. */
       batch?: number;
       /** Check quorum: the leader steps down if it does not hear from a majority of the replicas. Default: `false`. */
@@ -3137,6 +3149,8 @@ export type ScenarioFields<Short> = {
       election_spread?: string | Shorthand<Short, 0>;
       /** Minimum time without a message from the leader before a follower starts an election. Range: 1ms to 60s. Default: `"150ms"`. */
       election_timeout?: string | Shorthand<Short, 0>;
+      /** The number of the replica that starts the first election at once, and so normally wins it. Leadership does not return to that replica after a failover. If omitted, the seed decides. Range: 1 to 9. */
+      first_leader?: number | null;
       /** Interval between the leader's heartbeats. Range: 100us to 60s. Default: `"50ms"`. */
       heartbeat?: string | Shorthand<Short, 0>;
       /** Pipelining limit: the maximum number of unacknowledged log entries per follower. When a follower reaches the pipelining limit, the leader holds back further log entries and later sends them as one batch. Range: 1 to 10000. Default: `256`. */
@@ -3155,6 +3169,8 @@ export type ScenarioFields<Short> = {
       replicas?: number;
       /** Log compaction: the number of log entries between snapshots. If the store has more keys than `snapshot_after`, the number of keys is used as the snapshot interval, because larger snapshots cost more. If `snapshot_after` is omitted, Raft takes no snapshots. Range: 10 to 1000000. */
       snapshot_after?: number | Shorthand<Short, "0" | "0s" | "0ms" | "0B"> | null;
+      /** Followers refuse votes until they notice the loss of the leader themselves, which they check once per election timeout, as in hashicorp/raft (Consul, Nomad, Vault). A failover then takes about twice as long. Default: `false`. */
+      sticky_followers?: boolean;
       /** How Raft changes its membership: by joint consensus, by single-server changes, or by an unsafe direct switch to the new members. It has no effect unless a `set` fault changes `members`. Default: `"joint"`. */
       transition?: Spellings<Short, "joint"> | Spellings<Short, "one-by-one"> | "direct" | Spellings<Short, "joint-consensus"> | Spellings<Short, "single-server-changes">;
     } | {
@@ -4116,6 +4132,7 @@ export type CanonicalScenario = {
         most?: number;
         ratio?: number;
       } | null;
+      wait_for_deadline?: boolean;
     };
     timeout?: string | null;
     weights?: number[];
@@ -4188,6 +4205,7 @@ export type CanonicalScenario = {
     errors?: string;
     fault: "rollout";
     name?: string | null;
+    one_at_a_time?: boolean;
     serve?: number;
     slowdown?: number;
     target: string;
@@ -4555,11 +4573,13 @@ export type CanonicalScenario = {
       } | null;
       mode: "single";
     } | {
+      announce_commits?: boolean;
       batch?: number;
       check_quorum?: boolean;
       drift_bound?: number;
       election_spread?: string;
       election_timeout?: string;
+      first_leader?: number | null;
       heartbeat?: string;
       in_flight?: number;
       learners?: boolean;
@@ -4569,6 +4589,7 @@ export type CanonicalScenario = {
       reads?: "leader-local" | "read-index" | "any" | "causal" | "lease";
       replicas?: number;
       snapshot_after?: number | null;
+      sticky_followers?: boolean;
       transition?: "joint" | "one-by-one" | "direct";
     } | {
       anti_entropy?: string | null;
@@ -5014,11 +5035,13 @@ export type CanonicalScenario = {
       } | null;
       mode: "single";
     } | {
+      announce_commits?: boolean;
       batch?: number;
       check_quorum?: boolean;
       drift_bound?: number;
       election_spread?: string;
       election_timeout?: string;
+      first_leader?: number | null;
       heartbeat?: string;
       in_flight?: number;
       learners?: boolean;
@@ -5028,6 +5051,7 @@ export type CanonicalScenario = {
       reads?: "leader-local" | "read-index" | "any" | "causal" | "lease";
       replicas?: number;
       snapshot_after?: number | null;
+      sticky_followers?: boolean;
       transition?: "joint" | "one-by-one" | "direct";
     } | {
       anti_entropy?: string | null;

@@ -11,7 +11,7 @@ mod multi_leader;
 mod multi_paxos;
 mod paxos;
 mod quorum;
-mod raft;
+pub(crate) mod raft;
 pub mod saga;
 
 #[doc(hidden)]

@@ -50,6 +50,8 @@ pub(super) fn resolve(
             &path,
             &mut issues,
         );
+        let replicas = shape.topology.nodes[usize::from(node)].members();
+        stores::check_first_leader(&keys, replicas, &path, &mut issues);
         leader_reads.push(keys.followers.leader_reads);
     }
     for (route, plan) in shape.topology.routes.iter().zip(&shape.routes) {

@@ -20,6 +20,7 @@ use netsplit_machines::traffic::Strategy;
 
 use crate::node_kinds::{database, feeds_group, limits_poll_interval};
 use crate::policies::connects_per_attempt;
+use crate::stores;
 
 /// The payload of one TCP segment on Ethernet, in bytes.
 const SEGMENT: u64 = 1460;
@@ -108,7 +109,19 @@ const CALL_LIMITS: [CallLimit; 13] = [
     ),
 ];
 
-const NODE_LIMITS: [NodeLimit; 13] = [
+const NODE_LIMITS: [NodeLimit; 16] = [
+    (
+        stores::fails_over_as_in_paper,
+        "followers vote before they notice the loss of the leader, whereas those of Consul, Nomad and Vault refuse, so an unplanned failover takes about twice as long there; set `replication.sticky_followers`",
+    ),
+    (
+        stores::reads_before_heartbeat,
+        "followers learn of a commit with the next write or heartbeat, whereas etcd and ZooKeeper announce it at once, so their follower reads are stale less often; set `replication.announce_commits`",
+    ),
+    (
+        stores::has_random_leader_region,
+        "the seed decides which region has the leader, and so the latency; set `replication.first_leader`",
+    ),
     (
         fails_over_without_lag,
         "the leader sends each write at once, whereas real asynchronous replication falls behind, so a real failover can lose acknowledged writes; set `replication.lag`",

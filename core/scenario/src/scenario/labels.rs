@@ -77,6 +77,7 @@ const NONE_LABELS: &[(&str, &str, &str)] = &[
     ("nodes.", "limit", "no time limit"),
     ("nodes.", "ttl", "never expires"),
     ("nodes.", "hit_ratio", "simulated"),
+    ("nodes.", "first_leader", "any replica"),
     ("nodes.", "snapshots snapshot_after checkpoint", "never"),
     ("nodes.", "label place active", "automatic"),
     ("nodes.", "need", "all responses"),

@@ -18,6 +18,10 @@ pub mod single;
 pub(crate) use leader_follower::options::{check_followers, with_min_in_sync};
 pub(crate) use mode::counted;
 pub use mode::{ReplicaWork, StoreMode};
+pub(crate) use raft::variants::{
+    check_first_leader, fails_over_as_in_paper, has_random_leader_region, reads_before_heartbeat,
+    with_raft_variants,
+};
 // Durability and idempotency keys are the same in a database, whatever its replication mode.
 pub(crate) use single::keys::Keys;
 pub(crate) use single::params::{Durability, Idempotency};

@@ -4,7 +4,9 @@ mod observe;
 
 use std::any::Any;
 use std::ops::Range;
+use std::sync::Arc;
 
+use netsplit_base::machine::Output;
 use netsplit_base::time::{Instant, Span};
 use netsplit_machines::consensus::key_value::{Command, CommandResult, KeyValue};
 use netsplit_machines::consensus::raft::{
@@ -28,14 +30,18 @@ pub(super) struct RaftReplica {
     /// The last observed membership.
     pub(super) members: GroupMembers,
     parameters: Parameters,
-    /// Duration of the leader lease, if lease reads are enabled.
-    lease: Option<Span>,
+    options: RaftOptions,
     /// True if the configured membership has changed and Raft has not been told yet.
     is_outdated: bool,
 }
 
 impl RaftReplica {
-    pub(super) fn new(me: u32, replicas: u32, parameters: Parameters, lease: Option<Span>) -> Self {
+    pub(super) fn new(
+        me: u32,
+        replicas: u32,
+        parameters: Parameters,
+        options: RaftOptions,
+    ) -> Self {
         let initial = parameters.members.unwrap_or(Members::first(replicas));
         let mut nothing = Vec::new();
         Self {
@@ -44,7 +50,7 @@ impl RaftReplica {
             noted: Noted::default(),
             members: GroupMembers::first(replicas),
             parameters,
-            lease,
+            options,
             is_outdated: false,
         }
     }
@@ -62,12 +68,21 @@ impl Protocol for RaftReplica {
     type Reply = ClientReply<CommandResult>;
     type Input = Input<Command, KeyValue, TaskId>;
 
-    fn recover(&mut self, _: u32, log: &[Self::Record], doing: &mut Vec<Effect<Self>>) {
-        let raft = self.raft.restart(log, doing);
-        self.raft = match self.lease {
-            Some(duration) => raft.with_lease(duration),
-            None => raft,
-        };
+    fn recover(&mut self, life: u32, log: &[Self::Record], doing: &mut Vec<Effect<Self>>) {
+        let mut raft = self.raft.restart(log, doing);
+        if let Some(duration) = self.options.lease {
+            raft = raft.with_lease(duration);
+        }
+        if self.options.sticky_followers {
+            raft = raft.with_sticky_followers();
+        }
+        if self.options.announce_commits {
+            raft = raft.with_commit_announcements();
+        }
+        if life == 0 && self.options.first_leader == Some(raft.me()) {
+            doing.push(Output::timer(Timer::Election, Span::ZERO));
+        }
+        self.raft = raft;
         self.is_outdated = false;
     }
 
@@ -199,7 +214,7 @@ impl Protocol for RaftReplica {
 
 impl MachineSettings for Parameters {
     fn driver(&self, number: u32, processes: u32) -> Box<dyn Driver> {
-        let protocol = RaftReplica::new(number, processes, *self, None);
+        let protocol = RaftReplica::new(number, processes, *self, RaftOptions::default());
         Box::new(Replica::new(number, protocol))
     }
 
@@ -228,26 +243,65 @@ impl MachineSettings for Parameters {
     }
 }
 
-/// The settings of a Raft group with lease reads. They downcast to [`Parameters`], like the settings of any other Raft group.
+/// The settings of a Raft group that [`Parameters`] has no field for.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub struct RaftOptions {
+    /// Duration of the leader lease, if lease reads are enabled.
+    pub lease: Option<Span>,
+    /// See [`Raft::with_sticky_followers`].
+    pub sticky_followers: bool,
+    /// See [`Raft::with_commit_announcements`].
+    pub announce_commits: bool,
+    /// The index of the replica that starts the first election at once.
+    pub first_leader: Option<u32>,
+}
+
+impl RaftOptions {
+    /// The options of a node's store; `None` unless Raft replicates it.
+    pub fn of(machine: &dyn MachineSettings) -> Option<Self> {
+        let store = machine.embedded().unwrap_or(machine);
+        let extended = (store as &dyn Any).downcast_ref::<RaftWithLease>();
+        let is_raft = store.as_any().is::<Parameters>();
+        is_raft.then(|| {
+            extended
+                .map(|settings| settings.options)
+                .unwrap_or_default()
+        })
+    }
+
+    /// The settings of a group with these options.
+    pub fn settings(self, parameters: Parameters) -> Arc<dyn MachineSettings> {
+        Arc::new(RaftWithLease {
+            parameters,
+            options: self,
+        })
+    }
+}
+
+/// The settings of a Raft group with lease reads or other options. They downcast to [`Parameters`], like the settings of any other Raft group.
 #[derive(Clone, Copy, Debug)]
 pub struct RaftWithLease {
     parameters: Parameters,
-    duration: Span,
+    options: RaftOptions,
 }
 
 impl RaftWithLease {
     /// Settings with a lease of this duration; see [`Raft::with_lease`].
     pub fn new(parameters: Parameters, duration: Span) -> Self {
+        let options = RaftOptions {
+            lease: Some(duration),
+            ..RaftOptions::default()
+        };
         Self {
             parameters,
-            duration,
+            options,
         }
     }
 }
 
 impl MachineSettings for RaftWithLease {
     fn driver(&self, number: u32, processes: u32) -> Box<dyn Driver> {
-        let protocol = RaftReplica::new(number, processes, self.parameters, Some(self.duration));
+        let protocol = RaftReplica::new(number, processes, self.parameters, self.options);
         Box::new(Replica::new(number, protocol))
     }
 

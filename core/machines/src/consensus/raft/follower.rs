@@ -29,11 +29,13 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         }
     }
 
-    /// Records contact with the current leader, and resets the election timer.
+    /// Records contact with the current leader, and resets the election timer unless the follower is sticky.
     pub(super) fn hear_leader(&mut self, now: Instant, leader: u32, out: &mut Effects<C, S, R>) {
-        self.volatile.leader = Some(leader);
+        let had_leader = self.volatile.leader.replace(leader).is_some();
         self.volatile.heard_at = Some(now);
-        self.set_election_timer(out);
+        if !(self.is_sticky && had_leader) {
+            self.set_election_timer(out);
+        }
     }
 
     /// Rejects a message from the leader of an earlier term.

@@ -329,6 +329,13 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         let of_this_term = position.is_some_and(|position| position.term == self.term());
         if index > self.volatile.commit_index && of_this_term {
             self.commit_up_to(index, out);
+            if self.announces_commits {
+                // The other followers get the commit index with their next entries.
+                self.send_entries_to(
+                    |progress, last| !progress.probing && progress.next > last,
+                    out,
+                );
+            }
             self.answer_reads(out);
             self.change_members(out);
         }

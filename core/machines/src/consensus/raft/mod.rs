@@ -30,7 +30,8 @@
 //!
 //! Membership changes run one at a time ([`Input::Members`]), and snapshots replace old entries ([`Snapshot`]).
 //! [`Raft::with_lease`] saves the round trip of a read, at the price of an assumption about clocks.
-//! [`Raft::transfer_leadership`] saves the election timeout of a planned shutdown.
+//! [`Raft::transfer_leadership`] saves the election timeout of a planned shutdown. [`Raft::with_sticky_followers`] and
+//! [`Raft::with_commit_announcements`] give the timing of hashicorp/raft and of etcd.
 //!
 //! Source: Ongaro and Ousterhout 2014, "In search of an understandable consensus algorithm" (sections without
 //! another name), and Ongaro 2014, "Consensus: bridging theory and practice" (the dissertation).
@@ -51,6 +52,7 @@ mod snapshots;
 #[cfg(test)]
 mod tests;
 mod transfer;
+mod variants;
 
 pub use durable::{Durable, Record, Suffix};
 pub use log::{Content, Entry, Index, Log, Position, Term};
@@ -136,6 +138,8 @@ pub struct Raft<C, S: StateMachine<C>, R> {
     leading: Leading<S::Query, R>,
     /// `None` unless lease reads are enabled.
     lease: Option<Lease>,
+    is_sticky: bool,
+    announces_commits: bool,
     /// `None` until it restarts in place.
     checkpoint: Option<Box<restart::Checkpoint<C, S>>>,
 }
@@ -168,6 +172,8 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
             applied: Sessions::default(),
             leading: Leading::default(),
             lease: None,
+            is_sticky: false,
+            announces_commits: false,
             checkpoint: None,
         };
         if let Some(snapshot) = raft.durable.snapshot.clone() {
@@ -182,6 +188,9 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         self.expire_lease(now);
         if self.is_blocked_by_lease(now, &input) {
             return;
+        }
+        if let Some(refusal) = self.sticky_refusal(&input) {
+            return out.push(refusal);
         }
         if let Input::Received { message, .. } = &input {
             self.observe_term(message, out);
@@ -227,6 +236,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
                 | RaftMessage::RequestVoteReply { .. }
                 | RaftMessage::AppendEntriesReply { .. } => {}
             },
+            Input::Timer(Timer::Election) if self.keeps_leader(now) => self.set_election_timer(out),
             Input::Timer(Timer::Election) => self.election_timeout(out),
             Input::Timer(Timer::Heartbeat | Timer::Quorum) => {}
             Input::Request { request, .. } => self.redirect(request, out),

@@ -68,6 +68,9 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
             return;
         }
         self.volatile.heard_at = None;
+        if self.is_sticky {
+            self.volatile.leader = None;
+        }
         if is_successor && self.may_stand() {
             self.start_election(out);
         }

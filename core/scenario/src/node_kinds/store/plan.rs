@@ -145,6 +145,7 @@ impl NodeKind for Store {
 
     fn settings(&self, resolver: &mut Resolver<'_>) -> Result<NodeSettings, Issues> {
         let machine = stores::of(&self.replication).machine_in(&self.zones);
+        let machine = stores::with_raft_variants(machine, resolver.site);
         Ok(NodeSettings {
             pool: self.pool(),
             handlers: self.programs(),

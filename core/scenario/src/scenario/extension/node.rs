@@ -11,6 +11,8 @@ groups! {
     pub struct NodeKeys in ["nodes", "*"] {
         /// The keys of leader-follower `replication`.
         followers: FollowerOptions = ["kind=store|database", "replication", "mode=leader-follower"];
+        /// The keys of Raft `replication`.
+        raft: RaftVariants = ["kind=store|database", "replication", "mode=raft"];
         /// The keys of a cache.
         cache: StatedHitRatio = ["kind=cache"];
         /// The keys of a service.
@@ -96,5 +98,20 @@ declare! {
         /// Whether callers also send reads to the leader when followers may serve them. Turn it off to read from replicas only, as
         /// through a reader endpoint.
         leader_reads: bool = true;
+    }
+}
+
+declare! {
+    /// The behaviour in which Raft implementations differ.
+    pub struct RaftVariants {
+        /// Followers refuse votes until they notice the loss of the leader themselves, which they check once per election timeout,
+        /// as in hashicorp/raft (Consul, Nomad, Vault). A failover then takes about twice as long.
+        sticky_followers: bool = false, @fixed;
+        /// The leader tells its followers of each commit at once, as in etcd. Otherwise followers learn of a commit with the next
+        /// write or heartbeat, and serve stale reads until then.
+        announce_commits: bool = false, @fixed;
+        /// The number of the replica that starts the first election at once, and so normally wins it. Leadership does not return
+        /// to that replica after a failover. If omitted, the seed decides.
+        first_leader: Option<u32> = None, in 1.0..=9.0, @fixed;
     }
 }

@@ -3,6 +3,7 @@
 mod majorities;
 pub(super) mod observer;
 pub mod params;
+pub(crate) mod variants;
 
 use std::sync::Arc;
 

@@ -52,6 +52,8 @@ type Variant = fn(Replica) -> Replica;
 const VARIANTS: &[Variant] = &[
     |replica| replica,
     |replica| replica.with_lease(Span::from_millis(100)),
+    Replica::with_sticky_followers,
+    Replica::with_commit_announcements,
 ];
 
 /// A write request.

@@ -1,0 +1,55 @@
+//! Optional behaviour in which widely used implementations differ from the paper. It affects timing, never safety.
+
+use netsplit_base::machine::Output;
+use netsplit_base::time::Instant;
+
+use super::super::StateMachine;
+use super::{Effect, Input, Raft, RaftMessage};
+
+impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
+    /// Makes a replica refuse votes until it has noticed the loss of its leader itself, as in hashicorp/raft. Call it after [`Raft::recover`].
+    ///
+    /// Heartbeats do not reset the election timer. Whenever it expires, the follower checks whether the leader has been silent for
+    /// `election_min`. A failover thus waits for a majority to notice, and usually for a second election.
+    #[must_use]
+    pub fn with_sticky_followers(mut self) -> Self {
+        self.is_sticky = true;
+        self
+    }
+
+    /// Makes a leader send each new commit index at once instead of with its next message, as in etcd. Call it after [`Raft::recover`].
+    #[must_use]
+    pub fn with_commit_announcements(mut self) -> Self {
+        self.announces_commits = true;
+        self
+    }
+
+    /// A sticky replica's refusal of a vote request. It does not adopt the candidate's term.
+    pub(super) fn sticky_refusal(&self, input: &Input<C, S, R>) -> Option<Effect<C, S, R>> {
+        let leader = self.volatile.leader.filter(|_| self.is_sticky)?;
+        let Input::Received { from, message } = input else {
+            return None;
+        };
+        let (term, granted) = (self.term(), false);
+        let message = if let RaftMessage::PreVote { term: asked, .. } = *message {
+            RaftMessage::PreVoteReply {
+                term,
+                asked,
+                granted,
+            }
+        } else if let RaftMessage::RequestVote { .. } = message {
+            RaftMessage::RequestVoteReply { term, granted }
+        } else {
+            return None;
+        };
+        (*from != leader).then_some(Output::Send { to: *from, message })
+    }
+
+    /// At an election timeout: true if a sticky follower has heard from its leader recently. Otherwise it forgets that leader.
+    pub(super) fn keeps_leader(&mut self, now: Instant) -> bool {
+        if self.is_sticky && !self.hears_leader(now) {
+            self.volatile.leader = None;
+        }
+        self.is_sticky && self.volatile.leader.is_some()
+    }
+}

@@ -1,0 +1,112 @@
+//! The extension keys of the mode `raft`: validation, settings, and the results that depend on their absence.
+
+use std::sync::Arc;
+
+use netsplit_base::internal::SortedMap;
+use netsplit_base::params::{Issues, Path};
+use netsplit_base::time::Span;
+use netsplit_engine::driver::MachineSettings;
+use netsplit_engine::internal::{PlanOptions, RaftOptions};
+use netsplit_engine::plan::{NodeSettings, Plan};
+use netsplit_engine::recording::Recording;
+use netsplit_engine::vocabulary::{Observed, Outcome, ReplicaRole, Verb};
+use netsplit_machines::consensus::raft::{Parameters, ReadMode};
+
+use crate::node_kinds::contract::Site;
+use crate::scenario::extension::NodeKeys;
+
+/// From this election timeout on, sticky followers add about a second or more to a failover.
+const LONG_TIMEOUT: Span = Span::from_millis(500);
+
+/// Adds a node's Raft variants to the settings of its store, if Raft replicates it.
+pub(crate) fn with_raft_variants(
+    machine: Arc<dyn MachineSettings>,
+    site: Site<'_>,
+) -> Arc<dyn MachineSettings> {
+    let Some((parameters, options)) = machine
+        .as_any()
+        .downcast_ref()
+        .zip(RaftOptions::of(&*machine))
+    else {
+        return machine;
+    };
+    let keys = NodeKeys::of(site.scenario, site.name).raft;
+    let options = RaftOptions {
+        sticky_followers: keys.sticky_followers,
+        announce_commits: keys.announce_commits,
+        first_leader: keys.first_leader.map(|number| number - 1),
+        ..options
+    };
+    options.settings(*parameters)
+}
+
+/// Reports a first leader that is not a replica.
+pub(crate) fn check_first_leader(keys: &NodeKeys, replicas: u32, path: &Path, issues: &mut Issues) {
+    if let Some(number) = keys.raft.first_leader.filter(|number| *number > replicas) {
+        let problem = format!("expected a replica number from 1 to {replicas}, found {number}");
+        issues.add(&path.child("replication").child("first_leader"), problem);
+    }
+}
+
+/// The settings of a Raft store, unless it belongs to a lab, which teaches the paper's protocol.
+fn group(plan: &Plan, node: usize) -> Option<(&Parameters, RaftOptions)> {
+    let settings: &NodeSettings = &plan.settings[0].nodes[node];
+    let options = RaftOptions::of(settings.machine.as_deref()?)?;
+    (!PlanOptions::of(&plan.settings[0]).is_lab).then_some((settings.machine_as()?, options))
+}
+
+/// True if a store without any product's variant has elected a second leader.
+pub(crate) fn fails_over_as_in_paper(plan: &Plan, recording: &Recording, node: usize) -> bool {
+    let processes = plan.shape.topology.nodes[node].processes();
+    let mut elections = recording.observations.iter().filter(|seen| {
+        processes.contains(&seen.process)
+            && matches!(
+                seen.what,
+                Observed::Became {
+                    role: ReplicaRole::Leader,
+                    ..
+                }
+            )
+    });
+    group(plan, node).is_some_and(|(parameters, options)| {
+        parameters.election_min >= LONG_TIMEOUT
+            && !options.sticky_followers
+            && !options.announce_commits
+    }) && elections.nth(1).is_some()
+}
+
+/// True if a follower read has missed a write that was acknowledged less than a heartbeat earlier.
+pub(crate) fn reads_before_heartbeat(plan: &Plan, recording: &Recording, node: usize) -> bool {
+    let Some((parameters, options)) = group(plan, node) else {
+        return false;
+    };
+    if options.announce_commits || !matches!(parameters.read_mode, ReadMode::Any | ReadMode::Causal)
+    {
+        return false;
+    }
+    let mut last_writes = SortedMap::new();
+    let calls = recording.store_calls.iter();
+    let mut calls = calls
+        .filter(|call| usize::from(call.store) == node && call.outcome == Some(Outcome::Success));
+    calls.any(|call| {
+        if call.kind != Verb::Read {
+            last_writes.insert(call.key, call);
+            return false;
+        }
+        last_writes.get(&call.key).is_some_and(|write| {
+            call.value < write.value
+                && (write.completed..write.completed + parameters.heartbeat).contains(&call.invoked)
+        })
+    })
+}
+
+/// True if the seed decides which region has the leader.
+pub(crate) fn has_random_leader_region(plan: &Plan, _: &Recording, node: usize) -> bool {
+    let topology = &plan.shape.topology;
+    let region = |process: u32| topology.processes[process as usize].zone.split('/').next();
+    let store = &topology.nodes[node];
+    group(plan, node).is_some_and(|(_, options)| options.first_leader.is_none())
+        && store
+            .processes()
+            .any(|process| region(process) != region(store.first))
+}
