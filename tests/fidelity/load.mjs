@@ -6,6 +6,11 @@ import { HOST } from "./processes.mjs";
 
 export const exponential = (mean) => -mean * Math.log(1 - Math.random());
 
+export function median(values) {
+  const sorted = values.toSorted((left, right) => left - right);
+  return (sorted[(sorted.length - 1) >> 1] + sorted[sorted.length >> 1]) / 2;
+}
+
 export const mean = (values) => values.reduce((sum, value) => sum + value, 0) / values.length;
 
 /** One request on its own connection; the result is true if it gets status 200 in time. */

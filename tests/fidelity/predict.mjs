@@ -3,7 +3,7 @@
 import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import path from "node:path";
-import { mean } from "./load.mjs";
+import { mean, median } from "./load.mjs";
 import { Sandbox } from "./processes.mjs";
 
 /** Runs a command that prints JSON. Exit code 1 only says that an SLO failed. */
@@ -30,6 +30,7 @@ export function predict({ scenario, imports, metrics, runs = 10 }) {
   const whole = imports ? imported(own, imports) : own;
   const run = (_, place) => netsplit(["run", "-", "--json", "--seed", String(place + 1)], JSON.stringify(whole)).summary;
   const results = Array.from({ length: runs }, run);
-  const average = (metric) => mean(results.map((result) => result[metric]));
+  const values = (metric) => results.map((result) => result[metric]);
+  const average = (metric) => (metric === "median_leaderless" ? median(values("leaderless")) : mean(values(metric)));
   return { scenario: whole, runs, predicted: Object.fromEntries(metrics.map((metric) => [metric, average(metric)])) };
 }

@@ -11,7 +11,7 @@ const time = (value) => `${(1000 * value).toFixed(0)}ms`;
 /** @param {string} name */
 const percentile = (name) => amount(name, (value) => `${(1000 * value).toFixed(1)}ms`, 35);
 
-/** One tolerance for each kind of metric: 5 points for a share, 35 % for a latency percentile, and 20 % for the others. */
+/** One tolerance for each kind of metric: 5 points for a share, 35 % for a latency percentile, 15 % for a median failover, and 20 % for the others. */
 const METRICS = {
   availability: share("availability"),
   hit_ratio: share("hit ratio"),
@@ -20,6 +20,8 @@ const METRICS = {
   p90: percentile("p90"),
   p99: percentile("p99"),
   leaderless: amount("time without a leader", time),
+  // `netsplit validate` compares only means.
+  median_leaderless: { ...amount("median time without a leader", time, 15), isMedian: true },
   throughput: amount("saturation rate", (value) => `${value.toFixed(1)}/s`),
   writes_lost: amount("lost writes", (value) => value.toFixed(0)),
   goodput: amount("commits", (value) => `${value.toFixed(1)}/s`),
@@ -41,7 +43,7 @@ function reference(result) {
     const { name, print, tolerance } = METRICS[id];
     return { name: matches(result, id) ? name : `${name} (known miss)`, measure: id, expected: print(result.measured[id]), tolerance };
   };
-  return { name: result.name, source: "Measured on loopback", scenario: result.name, runs: result.runs, figures: result.metrics.map(figure) };
+  return { name: result.name, source: "Measured on loopback", scenario: result.name, runs: result.runs, figures: result.metrics.filter((id) => !METRICS[id].isMedian).map(figure) };
 }
 
 export function publish(results) {
@@ -50,7 +52,7 @@ export function publish(results) {
   const references = results.map(reference);
   const lines = (items) => items.map((item) => `    ${item}`).join(",\n");
   const scenarios = results.map(({ name, scenario }) => `${JSON.stringify(name)}: ${JSON.stringify(scenario)}`);
-  const about = "Measurements of HAProxy, nginx, PostgreSQL, etcd, Redis and Linux TCP. The rows marked as known misses are outside their tolerance; the manual's page on real servers discusses them.";
+  const about = "Measurements of HAProxy, nginx, PostgreSQL, etcd, Consul, Redis and Linux TCP. The rows marked as known misses are outside their tolerance; the manual's page on real servers discusses them.";
   const topic = [
     `  "title": "Real servers"`,
     `  "about": "${about}"`,

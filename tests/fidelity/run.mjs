@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { cases as chain } from "./chain.mjs";
 import { cases as cpuChain } from "./cpu-chain.mjs";
-import { cases as etcd } from "./etcd.mjs";
+import { cases as failover } from "./failover.mjs";
 import { cases as postgresql } from "./postgresql.mjs";
 import { predict } from "./predict.mjs";
 import { Sandbox } from "./processes.mjs";
@@ -21,7 +21,7 @@ const LANES = 3;
 
 const options = { only: { type: "string", default: "" }, recorded: { type: "boolean" }, record: { type: "boolean" } };
 const { only, recorded, record } = parseArgs({ options }).values;
-const all = [...proxies, ...postgresql, ...standby, ...etcd, ...redis, ...chain, ...cpuChain, ...tcp];
+const all = [...proxies, ...postgresql, ...standby, ...failover, ...redis, ...chain, ...cpuChain, ...tcp];
 const chosen = all.filter(({ name }) => name.toLowerCase().includes(only.toLowerCase()));
 if (chosen.length === 0) throw new Error(`expected part of a case's name, found "${only}"`);
 const measured = JSON.parse(readFileSync(MEASURED, "utf8"));

@@ -19,12 +19,13 @@ pub(crate) struct Options {
 
 /// Installs the servers, measures them, and prints the predictions beside the results.
 pub(crate) fn fidelity(options: &Options) -> Outcome {
+    let mut node = command("node", ["tests/fidelity/run.mjs"]);
     if !options.recorded {
         setup::for_fidelity()?;
+        node.envs(setup::consul().map(|program| ("CONSUL", program)));
     }
     let mut build = command("cargo", ["build", "--package", "netsplit"]);
     step(&mut build, "Does `cargo xtask lint` pass?")?;
-    let mut node = command("node", ["tests/fidelity/run.mjs"]);
     node.env("NETSPLIT", places::target().join("debug/netsplit"))
         .args(options.only.iter().map(|only| format!("--only={only}")))
         .args(options.recorded.then_some("--recorded"))

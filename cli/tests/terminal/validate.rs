@@ -61,12 +61,9 @@ fn a_text_that_no_row_has_is_refused() {
 
 #[test]
 fn a_known_miss_is_shown_and_counted() {
-    let said = netsplit(&["validate", "--only", "etcd, the leader killed"]);
+    let said = netsplit(&["validate", "--only", "nginx, 2 % of attempts time out"]);
     assert_eq!(said.code, 0, "{}{}", said.out, said.err);
-    for part in [
-        "MISSED  time without a leader (known miss)",
-        "0 of 1. Known misses",
-    ] {
+    for part in ["MISSED  availability (known miss)", "1 of 2. Known misses"] {
         assert!(said.out.contains(part), "{part}: {}", said.out);
     }
 }

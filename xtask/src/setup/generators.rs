@@ -30,7 +30,7 @@ fn from_pip(name: &str) -> Outcome<PathBuf> {
 }
 
 /// Without micromamba, the tests use the program on the search path.
-fn from_conda(name: &str, version: &str) -> Outcome<PathBuf> {
+pub(super) fn from_conda(name: &str, version: &str) -> Outcome<PathBuf> {
     let prefix = places::tool(name, version)?;
     let folder = prefix.join("bin");
     if folder.join(name).exists() || conda::install(name, version, &prefix) || has(name) {

@@ -91,6 +91,17 @@ pub(crate) fn for_fidelity() -> Outcome {
     missing.try_for_each(|(_, package)| apt::install(&[package], package))
 }
 
+/// Path of Consul, if it can be installed. Debian has no package.
+pub(crate) fn consul() -> Option<PathBuf> {
+    let installed = generators::from_conda("consul", "1.7.3")
+        .ok()?
+        .join("consul");
+    installed
+        .exists()
+        .then_some(installed)
+        .or_else(|| places::on_path("consul"))
+}
+
 /// Valgrind, which counts instructions.
 pub(crate) fn for_instructions() -> Outcome {
     if has("valgrind") {
