@@ -53,7 +53,7 @@ enum Verb {
     },
     /// Builds the release site into `dist/`.
     Build,
-    /// Runs the quick tests, the named stages, or all stages with `--full`.
+    /// Runs the native, Python and main browser tests; or the named stages; or all stages with `--full`.
     Test(test::Options),
     /// Checks format, lints, documentation and the rules of the code base.
     Lint,
