@@ -789,6 +789,8 @@ export type ScenarioFields<Short> = {
       panic?: string | Shorthand<Short, 0>;
       /** Healthy threshold: the number of consecutive successful health checks after which an instance is marked healthy. Range: 1 to 1000. Default: `2`. */
       rise?: number;
+      /** Fails the requests in flight to an instance when it is marked down, like `on-marked-down shutdown-sessions` in HAProxy. Otherwise they keep their connections and permits until they time out. Default: `false`. */
+      shutdown_sessions?: boolean;
     } | null;
     /** Hedged requests: if a response is slow, the caller sends a duplicate request and uses whichever response arrives first. Off if omitted. */
     hedge?: {
@@ -4049,6 +4051,7 @@ export type CanonicalScenario = {
       interval?: string;
       panic?: string;
       rise?: number;
+      shutdown_sessions?: boolean;
     } | null;
     hedge?: {
       after?: string;

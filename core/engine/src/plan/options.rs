@@ -28,6 +28,7 @@ pub struct PlanOptions {
 
 /// The settings of a route that `RouteSettings` has no field for.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "independent settings")]
 pub struct RouteOptions {
     /// True if a request keeps its pooled connection until its handler ends.
     pub holds_connection: bool,
@@ -35,6 +36,8 @@ pub struct RouteOptions {
     pub reads_from_followers: bool,
     /// True if a backoff that outlasts the deadline runs until the deadline.
     pub waits_for_deadline: bool,
+    /// True if a health check that marks a process down resets the attempts in flight to it.
+    pub shuts_down_sessions: bool,
 }
 
 /// The options of a plan that a program has built by hand.

@@ -62,6 +62,7 @@ pub(super) fn resolve(
         policies::check_keys(scenario, name, &call, &mut issues);
         let own = RouteOptions {
             waits_for_deadline: call.keys.retry.wait_for_deadline,
+            shuts_down_sessions: call.keys.health_check.shutdown_sessions,
             holds_connection: call.keys.connections.hold,
             reads_from_followers: !leader_reads[usize::from(plan.to)],
         };

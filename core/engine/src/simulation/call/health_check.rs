@@ -12,9 +12,10 @@ use std::sync::Arc;
 
 use netsplit_base::luck::{DrawKey, Fortune, Purpose};
 
-use crate::packet::{Body, CallId, Packet, Request};
+use crate::packet::{Body, CONNECTION_RESET, CallId, Packet, Request};
 use crate::payload::{PayloadTag, SessionVersions};
 use crate::plan::CheckSettings;
+use crate::plan::options::PlanOptions;
 use crate::simulation::event::{Event, HealthCheck};
 use crate::simulation::run::Simulation;
 use crate::simulation::state::call::{Call, CallContext, Caller, Tickets};
@@ -151,6 +152,12 @@ impl Simulation {
             };
             self.recorder
                 .observe(self.now, process, Observed::Health { of, change });
+            if !passed && PlanOptions::route(&self.settings, usize::from(route)).shuts_down_sessions
+            {
+                for (id, attempt) in self.calls.attempts_to(process, route, callee) {
+                    self.settle(id, attempt, Outcome::Refused, CONNECTION_RESET);
+                }
+            }
         }
         let check = HealthCheck {
             process,

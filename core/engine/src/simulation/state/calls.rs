@@ -94,6 +94,23 @@ impl Calls {
         self.by_process.take(process, &self.all)
     }
 
+    /// The attempts in flight from a process to one process of a route's callee. It scans all calls.
+    pub(crate) fn attempts_to(&self, process: u32, route: u16, callee: u32) -> Vec<(CallId, u16)> {
+        let mut found = Vec::new();
+        for (id, call) in self
+            .all
+            .iter()
+            .filter(|(_, call)| (call.process, call.route) == (process, route))
+        {
+            let attempts = call
+                .in_flight
+                .attempts()
+                .filter(|attempt| attempt.callee == callee);
+            found.extend(attempts.map(|attempt| (id, attempt.number)));
+        }
+        found
+    }
+
     /// True if any route retries or hedges.
     #[inline]
     pub(crate) fn may_repeat(&self) -> bool {

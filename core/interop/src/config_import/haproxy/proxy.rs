@@ -326,6 +326,10 @@ impl Proxy {
         call.set("health_check.check_timeout", timeout.or(Some(interval)));
         call.set("health_check.rise", Some(rise));
         call.set("health_check.fall", Some(fall));
+        call.set(
+            "health_check.shutdown_sessions",
+            check.shuts_down_sessions.then_some(true),
+        );
     }
 }
 

@@ -15,7 +15,7 @@ const UNRELATED: &str = "addr port id guid cookie verify verifyhost ca-file crl-
     proxy-v2-options socks4 ws tcp-ut log-proto";
 
 /// Options with one value that the simulation does not have.
-const NOT_MODELLED: &str = "fastinter downinter slowstart minconn observe error-limit on-error on-marked-* track agent-* \
+const NOT_MODELLED: &str = "fastinter downinter slowstart minconn observe error-limit on-error on-marked-up track agent-* \
     pool-* max-reuse redir init-state hash-key";
 
 #[derive(Clone, Copy, Default)]
@@ -33,6 +33,7 @@ pub(super) struct Check {
     pub(super) interval: Option<Span>,
     pub(super) rise: Option<u32>,
     pub(super) fall: Option<u32>,
+    pub(super) shuts_down_sessions: bool,
 }
 
 impl Options {
@@ -48,6 +49,10 @@ impl Options {
                 "inter" => self.check.interval = super::syntax::time(at, value()),
                 "rise" => self.check.rise = at.count(value()),
                 "fall" => self.check.fall = at.count(value()),
+                "on-marked-down" => match value() {
+                    "shutdown-sessions" => self.check.shuts_down_sessions = true,
+                    other => at.refuse("shutdown-sessions", other),
+                },
                 "weight" => self.server.weight = at.count(value()).unwrap_or(1),
                 "maxconn" => self.server.max_connections = at.count(value()).unwrap_or(0),
                 "maxqueue" => self.max_queue = at.count(value()).unwrap_or(0),

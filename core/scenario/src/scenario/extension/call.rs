@@ -21,6 +21,8 @@ groups! {
         limit: UserLimit = ["limit", "by=token-bucket"];
         /// The keys of `retry`.
         retry: RetryKeys = ["retry"];
+        /// The keys of `health_check`.
+        health_check: HealthCheckKeys = ["health_check"];
         /// The keys of `eject`.
         eject: EjectKeys = ["eject"];
     }
@@ -50,6 +52,15 @@ declare! {
         /// Counts an error response towards ejection only if the retry policy allows a retry of that response, as in nginx. Timeouts
         /// and refused connections count even without a retry.
         retried_only: bool = false, @fixed;
+    }
+}
+
+declare! {
+    /// Further keys of a health check.
+    pub struct HealthCheckKeys {
+        /// Fails the requests in flight to an instance when it is marked down, like `on-marked-down shutdown-sessions` in HAProxy.
+        /// Otherwise they keep their connections and permits until they time out.
+        shutdown_sessions: bool = false;
     }
 }
 
