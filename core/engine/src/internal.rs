@@ -3,6 +3,7 @@
 pub use crate::plan::assumptions::Assumptions;
 pub use crate::plan::options::{PlanOptions, RouteOptions, settings_at};
 pub use crate::protocols::raft::RaftOptions;
+pub use crate::protocols::saga::footprint::{Footprint, repeats};
 pub use crate::recording::failures::{FailureSource, TracedFailure, traced_failures};
 pub use crate::recording::latency_set::LatencySet;
 pub use crate::recording::saga_writes::transaction_index;

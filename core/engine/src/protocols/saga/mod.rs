@@ -5,6 +5,7 @@ pub mod alarms;
 mod calls;
 #[doc(hidden)]
 pub mod commands;
+pub(crate) mod footprint;
 #[doc(hidden)]
 pub mod log;
 mod orchestrator;

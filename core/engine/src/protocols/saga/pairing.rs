@@ -7,9 +7,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use netsplit_machines::transactions::saga::Key;
 
+use super::footprint::Footprint;
 use super::{CallStep, CallTarget};
-use crate::plan::{Op, Plan};
-use crate::vocabulary::{RequestKind, Verb};
+use crate::plan::Plan;
+use crate::vocabulary::RequestKind;
 
 /// Identifies a named transaction that a database declares, like a stored procedure.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -107,7 +108,7 @@ impl Pairing {
     }
 }
 
-fn changes(plan: &Plan, procedure: Procedure) -> Vec<(u32, i64)> {
+pub(super) fn changes(plan: &Plan, procedure: Procedure) -> Vec<(u32, i64)> {
     let database = plan.settings[0].database(&plan.shape, procedure.node);
     database.map_or_else(Vec::new, |own| own.column_changes(procedure.index))
 }
@@ -128,32 +129,7 @@ fn affinity(plan: &Plan, compensation: Procedure, action: Procedure) -> Affinity
     }
 }
 
-/// The writing transactions that a call can run, itself or through any chain of services and load balancers.
+/// The writing transactions that a call can run.
 fn reachable(plan: &Plan, target: CallTarget, kind: RequestKind) -> BTreeSet<Procedure> {
-    let callee = |route: u16| plan.shape.routes[route as usize].to;
-    let procedure = |route, index| Procedure {
-        node: callee(route),
-        index,
-    };
-    let direct = target.transaction.into_iter();
-    let mut found: BTreeSet<_> = direct.map(|own| procedure(target.route, own)).collect();
-    let mut visited = BTreeSet::new();
-    let mut next = vec![(callee(target.route), target.endpoint)];
-    while let Some((node, endpoint)) = next.pop() {
-        if !visited.insert((node, endpoint)) {
-            continue;
-        }
-        let forwards = plan.shape.traits[node as usize].forwards;
-        let nodes = plan.settings.iter().map(|all| &all.nodes[node as usize]);
-        for op in nodes.flat_map(|own| own.handlers.at(endpoint, Verb::Write, kind).ops()) {
-            if let Op::Transaction { route, number, .. } = *op {
-                found.insert(procedure(route, number));
-            } else if !matches!(op, Op::Read(_) | Op::Publish { .. }) {
-                let endpoint = op.endpoint().unwrap_or(if forwards { endpoint } else { 0 });
-                next.extend(op.routes().iter().map(|route| (callee(*route), endpoint)));
-            }
-        }
-    }
-    found.retain(|own| !changes(plan, *own).is_empty());
-    found
+    Footprint::of_call(plan, target, kind).procedures
 }

@@ -41,3 +41,16 @@ pub(crate) fn feeds_group(node: &netsplit_engine::plan::NodeSettings, route: usi
         all.any(|own| usize::from(own.route) == route && own.group.is_some())
     })
 }
+
+/// The routes on which a broker delivers a topic.
+pub(super) fn subscriber_routes(
+    node: &netsplit_engine::plan::NodeSettings,
+    topic: netsplit_engine::vocabulary::RequestKind,
+) -> impl Iterator<Item = u16> {
+    let all = node
+        .machine_as::<plan::Settings>()
+        .into_iter()
+        .flat_map(|broker| &broker.subscriptions);
+    all.filter(move |subscription| subscription.topic == topic)
+        .map(|subscription| subscription.route)
+}

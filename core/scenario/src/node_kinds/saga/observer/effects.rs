@@ -7,14 +7,15 @@
 //! | calls a service without transactions | the executions of its handlers |
 
 use netsplit_base::internal::{SortedMap, SortedSet};
-use netsplit_engine::internal::transaction_index;
+use netsplit_engine::internal::{repeats, transaction_index};
 use netsplit_engine::observer::Facts;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::protocols::saga::pairing::{Pairing, Pairings, Procedure, Scope, Undo};
 use netsplit_engine::recording::{Recording, SagaWrite};
-use netsplit_engine::vocabulary::{Observed, SagaChange};
+use netsplit_engine::vocabulary::{Observed, RequestKind, SagaChange, written_by};
 use netsplit_machines::transactions::saga::{Effect, Key, SagaOutcome};
 
+use super::untracked::{Untracked, lost_writes};
 use super::{Saga, SagaStep};
 use crate::node_kinds::database::{commute, surviving_commits};
 use crate::node_kinds::saga::params::Moves;
@@ -32,8 +33,23 @@ pub(super) enum Anomaly {
     Late,
     /// The compensation undid more than the step had done.
     Overcompensated,
+    /// The step cannot be checked.
+    Unknown(Doubt),
+}
+
+/// The reason why a step cannot be checked.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(super) enum Doubt {
+    /// The compensation makes the same change as the action, which is right only for a toggle or an audit record.
+    Repeated,
+    /// The compensation writes to another database than the action.
+    OtherDatabase,
+    /// A store has lost a plain write of the step. A retry may have written it again.
+    LostWrite,
+    /// The action or the compensation changes data through an event.
+    Event,
     /// The action committed in part, and the compensation has no exact inverse of that part.
-    Unknown,
+    Partial,
 }
 
 /// The effects of all saga steps in a run.
@@ -41,6 +57,9 @@ pub(super) struct Effects<'a> {
     plan: &'a Plan,
     recording: &'a Recording,
     pairings: Pairings,
+    /// By orchestrator process, step and request type.
+    untracked: SortedMap<(u32, u32, RequestKind), Untracked>,
+    lost_writes: SortedSet<(u16, u32)>,
     surviving: SortedSet<(u16, u32)>,
     executions: SortedMap<Key, Executions>,
 }
@@ -84,6 +103,8 @@ impl<'a> Effects<'a> {
             plan: facts.plan,
             recording: facts.recording,
             pairings: Pairings::default(),
+            untracked: SortedMap::new(),
+            lost_writes: lost_writes(facts),
             surviving: surviving_commits(facts),
             executions,
         }
@@ -98,6 +119,45 @@ impl<'a> Effects<'a> {
     }
 
     fn check(&mut self, saga: &Saga, step: u32) -> Option<Anomaly> {
+        let tracked = self.check_tracked(saga, step);
+        let Some(call) = self
+            .plan
+            .orchestrator(saga.process)
+            .and_then(|settings| settings.call(step))
+        else {
+            return tracked;
+        };
+        let kind = self
+            .recording
+            .kinds
+            .get(saga.request() as usize)
+            .copied()
+            .unwrap_or_default();
+        let untracked = self.untracked.entry((saga.process, step, kind));
+        let untracked = untracked.or_insert_with(|| Untracked::of(self.plan, call, kind));
+        let effect = saga.steps[step as usize].effect.map(|(effect, _)| effect);
+        // An event may supply the half that the tracked commits lack.
+        let undoes = untracked.undoes_by_event && effect == Some(Effect::Compensated);
+        let acts = untracked.acts_by_event && effect.is_some();
+        let is_lost = |store: &u16| {
+            self.lost_writes
+                .contains(&(*store, written_by(saga.request())))
+        };
+        let by_event = Some(Anomaly::Unknown(Doubt::Event));
+        match tracked {
+            Some(Anomaly::NotUndone) if undoes => by_event,
+            Some(Anomaly::Overcompensated) if acts => by_event,
+            None if acts || undoes => by_event,
+            None => untracked
+                .stores
+                .iter()
+                .any(is_lost)
+                .then_some(Anomaly::Unknown(Doubt::LostWrite)),
+            Some(_) => tracked,
+        }
+    }
+
+    fn check_tracked(&mut self, saga: &Saga, step: u32) -> Option<Anomaly> {
         let is_completed = saga.outcome() == Some(SagaOutcome::Completed);
         let by_state = check_state(&saga.steps[step as usize], is_completed);
         let orchestrator = self.plan.orchestrator(saga.process);
@@ -124,7 +184,11 @@ impl<'a> Effects<'a> {
             by_state.or(data.check_completed(is_pending))
         } else if !is_completed && (writes || !data.pairing.compensations.is_empty()) {
             let late = || data.is_late(self.plan).then_some(Anomaly::Late);
-            data.check_rolled_back().into_iter().chain(late()).min()
+            data.check_rolled_back()
+                .into_iter()
+                .chain(late())
+                .min()
+                .or_else(|| data.doubt(self.plan).map(Anomaly::Unknown))
         } else if call.idempotent {
             by_state
         } else if is_completed {
@@ -203,6 +267,28 @@ impl StepData<'_> {
         })
     }
 
+    /// Finds a committed transaction whose only compensations cannot be expected to undo it.
+    fn doubt(&self, plan: &Plan) -> Option<Doubt> {
+        let committed = self
+            .writes
+            .iter()
+            .filter(|write| !write.compensates && self.kept(write) > 0);
+        committed.map(|write| write.procedure).find_map(|action| {
+            let all = self.pairing.compensations.keys();
+            let mut local = all.filter(|undo| undo.node == action.node).peekable();
+            if local.peek().is_none() {
+                return Some(Doubt::OtherDatabase);
+            }
+            let mut paired = local.filter(|undo| {
+                let undo = &self.pairing.compensations[undo];
+                undo.scope != Scope::Auxiliary && undo.actions.contains(&action)
+            });
+            paired
+                .any(|undo| repeats(plan, *undo, action))
+                .then_some(Doubt::Repeated)
+        })
+    }
+
     fn has_lost_write(&self) -> bool {
         let mut writes = self.writes.iter();
         writes.any(|own| !own.commits.is_empty() && self.kept(own) == 0)
@@ -250,6 +336,6 @@ impl StepData<'_> {
         let is_interrupted = self.executions.done == 0 && done.len() < undo.actions.len();
         let is_partial = is_interrupted || done.iter().any(|count| *count != undone);
         let balance = check_balance(done.into_iter().max().unwrap_or(0), undone);
-        balance.or((undone > 0 && is_partial).then_some(Anomaly::Unknown))
+        balance.or((undone > 0 && is_partial).then_some(Anomaly::Unknown(Doubt::Partial)))
     }
 }

@@ -11,7 +11,7 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_machines::transactions::saga::SagaOutcome;
 
-use super::effects::{Anomaly, Effects};
+use super::effects::{Anomaly, Doubt, Effects};
 use super::{All, Saga, separated};
 use crate::node_kinds::saga::{OrchestratorSettings, ParticipantSettings};
 use crate::node_kinds::{ledger, two_phase};
@@ -81,7 +81,8 @@ pub fn all_or_compensated(facts: &Facts<'_>, sagas: &[Saga]) -> Judgement {
     let found = over
         .clone()
         .filter_map(|saga| Some((saga, effects.anomaly(saga)?)));
-    let (unknown, torn): (Vec<_>, Vec<_>) = found.partition(|(_, own)| own.0 == Anomaly::Unknown);
+    let (unknown, torn): (Vec<_>, Vec<_>) =
+        found.partition(|(_, (anomaly, _))| matches!(anomaly, Anomaly::Unknown(_)));
     if let Some(&(saga, anomaly)) = torn.first() {
         let says = format!(
             "Some saga steps were neither applied once nor fully undone (sagas affected: {} of {}).",
@@ -120,7 +121,19 @@ fn describe(plan: &Plan, saga: &Saga, (anomaly, step): (Anomaly, u32)) -> String
         Anomaly::NotUndone => "was not undone",
         Anomaly::Late => "took effect after its compensation, so it was not undone",
         Anomaly::Overcompensated => "was compensated more often than it took effect",
-        Anomaly::Unknown => {
+        Anomaly::Unknown(Doubt::Repeated) => {
+            "has a compensation that makes the same change again. Give the step an inverse"
+        }
+        Anomaly::Unknown(Doubt::OtherDatabase) => {
+            "is compensated in another database, so its commit remains. Check the data with `final_invariants`"
+        }
+        Anomaly::Unknown(Doubt::LostWrite) => {
+            "wrote to a store that lost the write. Use a transaction, so that this check can follow it"
+        }
+        Anomaly::Unknown(Doubt::Event) => {
+            "changes data through an event, which this check cannot follow. Check the data with `final_invariants`"
+        }
+        Anomaly::Unknown(Doubt::Partial) => {
             "had committed only some of its transactions. To check its compensation, give each transaction an inverse"
         }
     };

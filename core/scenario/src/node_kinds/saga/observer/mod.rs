@@ -7,6 +7,7 @@ pub(crate) mod guarantees;
 mod log_lines;
 mod reachability;
 mod table;
+mod untracked;
 
 pub use fold::{Saga, SagaStep, sagas};
 pub(in crate::node_kinds) use reachability::separated;

@@ -1,0 +1,88 @@
+//! The data that a saga step can change.
+
+use std::collections::BTreeSet;
+
+use super::CallTarget;
+use super::pairing::{Procedure, changes};
+use crate::plan::{Op, Plan};
+use crate::vocabulary::{RequestKind, Verb};
+
+/// Everything that a call can reach, itself or through any chain of services and load balancers.
+#[derive(Default)]
+pub struct Footprint {
+    /// The writing transactions.
+    pub procedures: BTreeSet<Procedure>,
+    /// The stores that it writes to without a transaction.
+    pub stores: Vec<u16>,
+    /// The brokers and topics that it publishes to.
+    pub topics: Vec<(u16, RequestKind)>,
+}
+
+impl Footprint {
+    /// The footprint of a step's action or compensation.
+    pub fn of_call(plan: &Plan, target: CallTarget, kind: RequestKind) -> Self {
+        let node = plan.shape.routes[target.route as usize].to;
+        let mut footprint = Self::walk(plan, (node, target.endpoint), Verb::Write, kind);
+        if let Some(index) = target.transaction {
+            footprint.stores.clear();
+            footprint.add(plan, Procedure { node, index });
+        }
+        footprint
+    }
+
+    /// The footprint of a subscriber's handler for a topic.
+    pub fn of_event(plan: &Plan, subscriber: u16, topic: RequestKind) -> Self {
+        Self::walk(plan, (subscriber, 0), Verb::Event, topic)
+    }
+
+    fn walk(plan: &Plan, start: (u16, u16), first_verb: Verb, kind: RequestKind) -> Self {
+        let callee = |route: u16| plan.shape.routes[route as usize].to;
+        let (mut found, mut visited, mut next) = (Self::default(), BTreeSet::new(), vec![start]);
+        while let Some((node, endpoint)) = next.pop() {
+            if !visited.insert((node, endpoint)) {
+                continue;
+            }
+            let traits = &plan.shape.traits[node as usize];
+            found.stores.extend(traits.is_store.then_some(node));
+            let verb = if (node, endpoint) == start {
+                first_verb
+            } else {
+                Verb::Write
+            };
+            let nodes = plan.settings.iter().map(|all| &all.nodes[node as usize]);
+            for op in nodes.flat_map(|node| node.handlers.at(endpoint, verb, kind).ops()) {
+                if let Op::Transaction { route, number, .. } = *op {
+                    found.add(
+                        plan,
+                        Procedure {
+                            node: callee(route),
+                            index: number,
+                        },
+                    );
+                } else if let Op::Publish { route, topic, .. } = *op {
+                    found.topics.push((callee(route), topic));
+                } else if !matches!(op, Op::Read(_)) {
+                    let endpoint =
+                        op.endpoint()
+                            .unwrap_or(if traits.forwards { endpoint } else { 0 });
+                    next.extend(op.routes().iter().map(|route| (callee(*route), endpoint)));
+                }
+            }
+        }
+        found
+    }
+
+    fn add(&mut self, plan: &Plan, procedure: Procedure) {
+        if !changes(plan, procedure).is_empty() {
+            self.procedures.insert(procedure);
+        }
+    }
+}
+
+/// True if a compensating transaction makes the same change as an action's.
+pub fn repeats(plan: &Plan, compensation: Procedure, action: Procedure) -> bool {
+    let done = changes(plan, action);
+    compensation.node == action.node
+        && done.iter().any(|(_, delta)| *delta != 0)
+        && done == changes(plan, compensation)
+}
