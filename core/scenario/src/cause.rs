@@ -126,6 +126,8 @@ pub enum Delay {
     Partition,
     /// Waiting for a call policy to admit an attempt.
     Admission,
+    /// Waiting for a connection to open or to become free.
+    Connection,
     /// Backoff before a retry.
     Backoff,
     /// An attempt that did not produce the response.

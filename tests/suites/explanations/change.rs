@@ -179,3 +179,38 @@ fn a_verdict_that_depends_on_the_seed_is_reported_and_never_cured() {
         ],
     );
 }
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn a_change_of_the_request_mix_is_not_a_shorter_wait() {
+    let found = explained("timeline-fanout", ("readers", "5.2/s"), "p50");
+    assert_says(&found, ["smaller share", "larger share"]);
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn a_queue_limit_comes_before_the_retries_that_it_causes() {
+    let found = explained("retry-jitter", ("queue", "none"), "availability");
+    assert_says(&found, ["can queue more", "can queue fewer"]);
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn connection_setup_is_named() {
+    let found = explained("fallacies", ("tls", "new connections"), "p50");
+    assert_says(
+        &found,
+        ["for a connection to Shop", "for a connection to Shop"],
+    );
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn a_lagging_follower_is_not_a_lost_quorum() {
+    let found = explained("raft-replication", ("batch", "64"), "availability");
+    assert_says(&found, ["time out waiting for", "time out waiting for"]);
+    assert!(
+        found.iter().all(|says| !says.contains("quorum")),
+        "{found:?}"
+    );
+}

@@ -6,12 +6,14 @@ use netsplit_base::internal::SortedMap;
 use netsplit_base::luck::{DrawKey, Entity, Luck, Purpose, Seed};
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::topology::NodeShape;
+use netsplit_engine::driver::Leadership;
 use netsplit_engine::internal::settings_at;
 use netsplit_engine::kernel::Effect;
 use netsplit_engine::observer::Facts;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{DecreeChange, Observed, Status};
+use netsplit_machines::resilience::BreakerSettings;
 use netsplit_model::internal::CoordinatorSettings;
 use netsplit_model::internal::cause::{Delay, vacancies};
 
@@ -150,6 +152,21 @@ impl<'a> Circumstances<'a> {
             .map(move |period| (period.0.max(from), period.1.min(to), period.2))
     }
 
+    /// Classifies a wait before an attempt. It is for a connection if no other policy of the route can make a call wait.
+    pub(super) fn admission(&self, route: u16, at: Instant) -> Delay {
+        let settings = &settings_at(self.plan, at).routes[usize::from(route)];
+        let queues = settings
+            .gates
+            .iter()
+            .flatten()
+            .filter(|gate| !gate.as_any().is::<BreakerSettings>());
+        if settings.has_pool && queues.count() == 1 {
+            Delay::Connection
+        } else {
+            Delay::Admission
+        }
+    }
+
     /// The reason why a process does not run at an instant.
     pub(super) fn outage(&self, process: u32, at: Instant) -> Option<Delay> {
         let mut all = self.outages[process as usize].iter();
@@ -202,8 +219,13 @@ impl<'a> Circumstances<'a> {
         let participant = routes
             .copied()
             .find_map(|route| self.unreachable(route, process, at));
+        let machine = self.plan.settings[0].nodes[node].machine.as_ref();
+        let needs_majority =
+            machine.and_then(|machine| machine.leadership()) == Some(Leadership::ByMajority);
         participant.or_else(|| match self.missing_peers(process, at) {
             (0, 0) => None,
+            // A majority is up, so the replica that is down does not explain the wait.
+            (0, down) if needs_majority && 2 * down < shape.topology.nodes[node].members() => None,
             (0, _) => Some((Delay::NoQuorum, Place::Process(process))),
             _ => Some((Delay::Partition, Place::Call(shape.peer_routes[node]?))),
         })

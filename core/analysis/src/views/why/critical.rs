@@ -233,7 +233,11 @@ impl Path<'_> {
                 (Some(wait), _) if wait.spent == Spent::Backoff => {
                     (Delay::Backoff, by_call, wait.from)
                 }
-                (Some(wait), _) => (Delay::Admission, by_call, wait.from),
+                (Some(wait), _) => (
+                    circumstances.admission(call.route, from),
+                    by_call,
+                    wait.from,
+                ),
                 (
                     None,
                     Some(&Attempt {
@@ -254,7 +258,7 @@ impl Path<'_> {
                     to.map_or(by_call, Place::Process),
                     *sent,
                 ),
-                (None, None) => (Delay::Admission, by_call, from),
+                (None, None) => (circumstances.admission(call.route, from), by_call, from),
             };
             self.unless_stalled(store, (delay, place), since.max(from), until);
             until = since;

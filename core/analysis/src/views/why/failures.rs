@@ -229,7 +229,8 @@ impl Followed<'_> {
         }
         // It ended while it waited for a permit, or never did.
         let outcome = (call.to != Instant::NEVER).then_some(Outcome::Timeout);
-        Root::of_wait(call, outcome, (Delay::Admission, Place::Call(call.route)))
+        let delay = self.circumstances.admission(call.route, call.from);
+        Root::of_wait(call, outcome, (delay, Place::Call(call.route)))
     }
 
     pub(super) fn root_of_attempt(

@@ -39,7 +39,7 @@ pub(super) fn category(delay: Delay) -> Spent {
         Delay::Queue => Spent::Queue,
         Delay::Work => Spent::Work,
         Delay::Network | Delay::Retransmission | Delay::Partition => Spent::Travel,
-        Delay::Admission => Spent::Gate,
+        Delay::Admission | Delay::Connection => Spent::Gate,
         Delay::Backoff => Spent::Backoff,
         Delay::FailedAttempt => Spent::InVain,
         Delay::Downtime | Delay::Pause => Spent::Standstill,
@@ -60,9 +60,8 @@ pub(super) fn category(delay: Delay) -> Spent {
 /// The label of a row in a latency breakdown.
 pub(super) fn label(delay: Delay, place: Place, shape: &Shape) -> String {
     match (delay, category(delay)) {
-        (Delay::Retransmission | Delay::Partition | Delay::Pause, _) | (_, Spent::Inside) => {
-            locate(&activity(delay), place, false, shape)
-        }
+        (Delay::Retransmission | Delay::Partition | Delay::Pause | Delay::Connection, _)
+        | (_, Spent::Inside) => locate(&activity(delay), place, false, shape),
         (_, spent) => spent.says(place, shape),
     }
 }
@@ -75,7 +74,8 @@ pub(super) fn activity(delay: Delay) -> String {
         Delay::Network => "on the network between ^",
         Delay::Retransmission => "waiting for lost packets between ^",
         Delay::Partition => "waiting on a network partition between ^",
-        Delay::Admission => "waiting for a permit to call @",
+        Delay::Admission => "waiting for a call policy to admit a call to @",
+        Delay::Connection => "waiting for a connection to @",
         Delay::Backoff => "in backoff between retries of calls to @",
         Delay::FailedAttempt => "on wasted attempts to call #",
         Delay::Downtime => "waiting for # while it is down",

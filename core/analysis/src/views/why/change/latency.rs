@@ -93,6 +93,11 @@ fn calls(run: &Profile, traces: &[&Trace], route: &str) -> f64 {
 
 /// The clause for the latency metric `id`.
 pub(super) fn clause(pair: Pair<'_>, band: Band<'_>, id: &str) -> Option<String> {
+    if band.kind.is_none()
+        && let Some(clause) = super::mix::clause(pair, band)
+    {
+        return Some(clause);
+    }
     let (good, bad) = (pair.good, pair.bad);
     let (fast, slow) = (
         band.traces(good, good.value(id)?),

@@ -12,6 +12,7 @@
 mod evidence;
 mod harms;
 mod latency;
+mod mix;
 mod profile;
 mod saturation;
 mod sentence;

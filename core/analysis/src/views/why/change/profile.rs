@@ -19,6 +19,7 @@ use super::super::attribution::awaited;
 use super::super::critical::{Followed, Piece};
 use super::super::groups::stratified;
 use super::super::{Place, words};
+use super::mix::Latency;
 use super::tally::Tally;
 use crate::experiment::again;
 
@@ -47,6 +48,8 @@ pub struct Profile {
     pub(super) plan: Arc<Plan>,
     pub(super) summary: Summary,
     kinds: Vec<RequestKind>,
+    /// Every measured request, fastest first; empty without request types.
+    pub(super) latencies: Vec<Latency>,
     pub(super) traces: Vec<Trace>,
     /// The parts of each harm, each with the place where the harm shows.
     pub(super) harms: SortedMap<Harm, Vec<(Part, Place)>>,
@@ -77,6 +80,7 @@ pub struct Profiler {
     summary: Summary,
     /// The requests of each of [`SAMPLES`].
     samples: [Vec<u32>; 3],
+    latencies: Vec<Latency>,
     /// Each harm with all its parts, and with the sample to trace.
     harms: Vec<(Harm, Vec<Part>, Vec<Part>)>,
     simulation: Simulation,
@@ -120,7 +124,16 @@ impl Profiler {
             }));
             harms.push((harm, parts, known));
         }
+        let latency = |id: &u32| {
+            let request = &operations[*id as usize];
+            Some(Latency {
+                seconds: request.latency_until(recording.end).as_secs(),
+                kind: *recording.kinds.get(*id as usize)?,
+                is_success: request.is_success(),
+            })
+        };
         Self {
+            latencies: all.iter().filter_map(latency).collect(),
             simulation: again(plan, recording, seed, &followed),
             lineage: Lineage::default(),
             plan: Arc::clone(plan),
@@ -200,6 +213,7 @@ impl Profiler {
                 .collect(),
             sampled: sampled.map(|(harm, ..)| *harm).collect(),
             violations,
+            latencies: self.latencies,
             retries: followed.amplification(uniform, &summary),
             thread_times: followed.thread_times(uniform),
             holding_times: recording

@@ -25,10 +25,49 @@ pub(super) fn with_reason(pair: Pair<'_>, growth: &Growth, phrase: &str) -> Stri
             | Mechanism::Failed(Outcome::Rejected)
     );
     let clause = growth.locate(phrase, &pair.bad.plan.shape);
-    match is_queue.then(|| reason(pair, growth)).flatten() {
+    match is_queue
+        .then(|| queue_limit(pair, growth).or_else(|| reason(pair, growth)))
+        .flatten()
+    {
         Some(reason) => format!("{reason}, so {clause}"),
         None => clause,
     }
+}
+
+/// A shorter queue rejects more requests, and a longer one makes them wait. Any change of load from retries follows from that.
+fn queue_limit(pair: Pair<'_>, queue: &Growth) -> Option<String> {
+    let limit = |run: &Profile| {
+        let node = usize::from(run.plan.shape.node(&queue.name)?);
+        Some(
+            run.plan.settings[0].nodes[node]
+                .pool
+                .queue
+                .unwrap_or(u32::MAX),
+        )
+    };
+    let (good, bad) = (limit(pair.good)?, limit(pair.bad)?);
+    let shorter = if bad < good { pair.bad } else { pair.good };
+    let rejected = |route: &usize| {
+        shorter.summary.routes[*route]
+            .outcomes
+            .get(Outcome::Rejected as usize)
+            > Some(&0)
+    };
+    let rejects = queue.cause.mechanism == Mechanism::Failed(Outcome::Rejected);
+    let applies = good != bad
+        && rejects == (bad < good)
+        && shorter.routes_to(&queue.name).iter().any(rejected);
+    let size = if pair.pick(bad < good, good < bad) {
+        "fewer"
+    } else {
+        "more"
+    };
+    applies.then(|| {
+        queue.locate(
+            &format!("@ can queue {size} requests"),
+            &pair.bad.plan.shape,
+        )
+    })
 }
 
 fn reason(pair: Pair<'_>, queue: &Growth) -> Option<String> {

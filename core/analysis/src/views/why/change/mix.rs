@@ -1,0 +1,93 @@
+//! Finds a change of latency that comes from the mix of request types, and not from any type becoming slower.
+
+use netsplit_engine::vocabulary::RequestKind;
+
+use super::Pair;
+use super::latency::Band;
+use super::profile::Profile;
+
+/// The mix explains a change if restoring it removes this ratio of the change.
+const MIN_RATIO: f64 = 0.75;
+
+/// The smallest change of a type's share. Less is chance, as when a percentile lies between two types.
+const MIN_SHIFT: f64 = 0.02;
+
+/// A measured request.
+#[derive(Debug)]
+pub(super) struct Latency {
+    pub(super) seconds: f64,
+    pub(super) kind: RequestKind,
+    pub(super) is_success: bool,
+}
+
+fn requests<'a>(
+    run: &'a Profile,
+    band: Band<'_>,
+) -> impl Iterator<Item = &'a Latency> + Clone + use<'a> {
+    let has_failures = !band.only_successes;
+    run.latencies
+        .iter()
+        .filter(move |request| request.is_success || has_failures)
+}
+
+/// The share of each request type.
+fn shares(run: &Profile, band: Band<'_>) -> Vec<f64> {
+    let mut shares = vec![0.0; run.plan.request_types.len() + 1];
+    let count = requests(run, band).count() as f64;
+    for request in requests(run, band) {
+        shares[usize::from(request.kind.0)] += 1.0 / count;
+    }
+    shares
+}
+
+/// The band's statistic, if the request types had these shares.
+fn reweighted(run: &Profile, band: Band<'_>, wanted: &[f64]) -> Option<f64> {
+    let actual = shares(run, band);
+    let weight = |request: &Latency| {
+        wanted[usize::from(request.kind.0)] / actual[usize::from(request.kind.0)]
+    };
+    let mut all = requests(run, band);
+    let total: f64 = all.clone().map(weight).sum();
+    let Some(digits) = band.statistic.strip_prefix('p') else {
+        return Some(
+            all.map(|request| weight(request) * request.seconds)
+                .sum::<f64>()
+                / total,
+        );
+    };
+    let mut left = total * format!("0.{digits}").parse::<f64>().ok()?;
+    let found = all.find(|request| {
+        left -= weight(request);
+        left <= 0.0
+    });
+    found.map(|request| request.seconds)
+}
+
+/// The clause for a latency of all request types, if the slower run would be about as fast with the other run's mix.
+pub(super) fn clause(pair: Pair<'_>, band: Band<'_>) -> Option<String> {
+    let (good, bad) = (pair.good, pair.bad);
+    if good.plan.request_types != bad.plan.request_types {
+        return None;
+    }
+    let (good_mix, bad_mix) = (shares(good, band), shares(bad, band));
+    let has_shifted = good_mix
+        .iter()
+        .zip(&bad_mix)
+        .any(|(old, new)| (old - new).abs() >= MIN_SHIFT);
+    let (low, high) = (
+        reweighted(good, band, &good_mix)?,
+        reweighted(bad, band, &bad_mix)?,
+    );
+    let removed = high - reweighted(bad, band, &good_mix)?;
+    (has_shifted && high > low && removed >= MIN_RATIO * (high - low)).then(|| {
+        let success = if band.only_successes {
+            "successful "
+        } else {
+            ""
+        };
+        format!(
+            "the slower request types make up a {} share of {success}requests",
+            pair.pick("larger", "smaller")
+        )
+    })
+}
