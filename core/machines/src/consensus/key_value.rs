@@ -124,7 +124,7 @@ mod tests {
     }
 
     #[test]
-    fn compare_and_set_writes_only_over_what_it_expects() {
+    fn compare_and_set_writes_only_if_the_value_matches() {
         let mut store = KeyValue::default();
         let refused = store.apply(&compare_and_set(Some(1), 2));
         assert_eq!(refused, CommandResult::Differs(None));

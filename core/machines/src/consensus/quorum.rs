@@ -77,7 +77,7 @@ mod tests {
     }
 
     #[test]
-    fn a_vote_is_open_until_the_rest_cannot_change_it() {
+    fn a_vote_is_pending_until_a_majority_is_reached_or_impossible() {
         let vote = |answers: &[Option<bool>]| vote(&answers.iter().copied());
         assert_eq!(vote(&[Some(true), Some(false), None]), Vote::Pending);
         assert_eq!(vote(&[Some(true), None]), Vote::Pending);

@@ -158,7 +158,7 @@ mod tests {
     }
 
     #[test]
-    fn without_a_stamp_a_retry_is_another_command() {
+    fn a_retry_without_a_deduplication_id_is_applied_again() {
         let mut store = Sessions::<KeyValue, CommandResult>::default();
         store.apply(None, &take(None));
         let again = store.apply(None, &take(None));

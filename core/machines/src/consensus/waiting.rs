@@ -47,7 +47,7 @@ impl<Q, R> Default for Waiting<Q, R> {
 }
 
 impl<Q, R> Waiting<Q, R> {
-    /// The present round, which every message to the others carries.
+    /// The current round, which every message to the others carries.
     pub(super) fn round(&self) -> u64 {
         self.round
     }

@@ -4,7 +4,8 @@ use netsplit_base::luck::Draw;
 use netsplit_base::time::Instant;
 
 use super::{
-    Detector, Input, Listener, NEXT_INTERVAL, Opinion, Output, Pace, Silence, begin, go_on, others,
+    Detector, Input, Listener, NEXT_INTERVAL, Opinion, Output, Pace, Silence, begin, others,
+    schedule_next_interval,
 };
 
 /// A heartbeat message, which shows that its sender is alive.
@@ -23,17 +24,17 @@ pub struct Heartbeat;
 #[derive(Clone, Debug)]
 pub struct Heartbeats<S: Silence> {
     pace: Pace,
-    own: u32,
+    me: u32,
     size: u32,
     listener: Listener<S>,
 }
 
 impl<S: Silence> Heartbeats<S> {
-    /// Creates the failure detector for member index `own` in a group of `size` members.
-    pub fn new(pace: Pace, settings: S::Settings, own: u32, size: u32) -> Self {
+    /// Creates the failure detector for member index `me` in a group of `size` members.
+    pub fn new(pace: Pace, settings: S::Settings, me: u32, size: u32) -> Self {
         Self {
             pace,
-            own,
+            me,
             size,
             listener: Listener::new(pace.grace, settings, size),
         }
@@ -45,13 +46,13 @@ impl<S: Silence> Heartbeats<S> {
         self.listener.configure(pace.grace, settings);
     }
 
-    fn beat(&self, doing: &mut Vec<Output<Heartbeat>>) {
+    fn send_heartbeats(&self, out: &mut Vec<Output<Heartbeat>>) {
         let beat = |to| Output::Send {
             to,
             message: Heartbeat,
         };
-        doing.extend(others(self.size, self.own).map(beat));
-        go_on(self.pace, doing);
+        out.extend(others(self.size, self.me).map(beat));
+        schedule_next_interval(self.pace, out);
     }
 }
 
@@ -63,20 +64,20 @@ impl<S: Silence> Detector for Heartbeats<S> {
         now: Instant,
         input: Input<Heartbeat>,
         _: Draw,
-        doing: &mut Vec<Output<Heartbeat>>,
+        out: &mut Vec<Output<Heartbeat>>,
     ) {
         match input {
             Input::Started => {
-                begin(self.pace, doing);
-                let others = others(self.size, self.own);
-                self.listener.listen(now, others, doing);
+                begin(self.pace, out);
+                let others = others(self.size, self.me);
+                self.listener.listen(now, others, out);
             }
             Input::Received { from, message } => {
                 let Heartbeat = message;
-                self.listener.heard(now, from, doing);
+                self.listener.heard(now, from, out);
             }
-            Input::Woken(NEXT_INTERVAL) => self.beat(doing),
-            Input::Woken(wake) => self.listener.woken(now, wake, doing),
+            Input::Woken(NEXT_INTERVAL) => self.send_heartbeats(out),
+            Input::Woken(wake) => self.listener.woken(now, wake, out),
         }
     }
 

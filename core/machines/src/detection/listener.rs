@@ -80,10 +80,10 @@ impl<S: Silence> Listener<S> {
         &mut self,
         now: Instant,
         to: impl Iterator<Item = u32>,
-        doing: &mut Vec<Output<M>>,
+        out: &mut Vec<Output<M>>,
     ) {
         self.suspicions.forget();
-        self.go_on(now, to, doing);
+        self.go_on(now, to, out);
     }
 
     /// Resumes monitoring the members in `to` after the monitor itself was down. Failed members stay failed; the others are marked as up and
@@ -93,7 +93,7 @@ impl<S: Silence> Listener<S> {
         &mut self,
         now: Instant,
         to: impl Iterator<Item = u32>,
-        doing: &mut Vec<Output<M>>,
+        out: &mut Vec<Output<M>>,
     ) {
         let heard = |_| Monitored {
             silence: S::begin(self.settings, now),
@@ -103,34 +103,34 @@ impl<S: Silence> Listener<S> {
         self.members = (0..self.size).map(heard).collect();
         for member in to {
             if self.opinion(member) != Opinion::Failed {
-                self.suspicions.change(member, Opinion::Up, doing);
-                self.arm_timer(now, member, doing);
+                self.suspicions.change(member, Opinion::Up, out);
+                self.arm_timer(now, member, out);
             }
         }
     }
 
     /// Records a heartbeat, and marks the member as up.
-    pub fn heard<M>(&mut self, now: Instant, member: u32, doing: &mut Vec<Output<M>>) {
+    pub fn heard<M>(&mut self, now: Instant, member: u32, out: &mut Vec<Output<M>>) {
         self.members[member as usize].silence.heard(now);
-        self.suspicions.change(member, Opinion::Up, doing);
-        self.arm_timer(now, member, doing);
+        self.suspicions.change(member, Opinion::Up, out);
+        self.arm_timer(now, member, out);
     }
 
     /// Marks a member that left gracefully as failed, until its next heartbeat.
-    pub fn left<M>(&mut self, member: u32, doing: &mut Vec<Output<M>>) {
-        if let Some(own) = self.members.get_mut(member as usize) {
-            own.expires_at = None;
-            own.settings += 1;
+    pub fn left<M>(&mut self, member: u32, out: &mut Vec<Output<M>>) {
+        if let Some(monitored) = self.members.get_mut(member as usize) {
+            monitored.expires_at = None;
+            monitored.settings += 1;
         }
-        self.suspicions.change(member, Opinion::Failed, doing);
+        self.suspicions.change(member, Opinion::Failed, out);
     }
 
     /// Handles an expired timer.
-    pub fn woken<M>(&mut self, now: Instant, wake: Wake, doing: &mut Vec<Output<M>>) {
+    pub fn woken<M>(&mut self, now: Instant, wake: Wake, out: &mut Vec<Output<M>>) {
         match self.suspicions.member(wake) {
-            None => self.look(now, wake, doing),
+            None => self.check_timeout(now, wake, out),
             Some(member) if self.suspicions.is_over(member, wake) => {
-                self.suspicions.change(member, Opinion::Failed, doing);
+                self.suspicions.change(member, Opinion::Failed, out);
             }
             Some(_) => {}
         }
@@ -142,33 +142,36 @@ impl<S: Silence> Listener<S> {
     }
 
     /// Sets the member's timer, unless one already fires in time. An adaptive timeout may have become shorter.
-    fn arm_timer<M>(&mut self, now: Instant, member: u32, doing: &mut Vec<Output<M>>) {
-        let own = &mut self.members[member as usize];
-        let at = own.silence.suspects_at().max(now + MIN_TIMER);
-        if own.expires_at.is_some_and(|expires_at| expires_at <= at) {
+    fn arm_timer<M>(&mut self, now: Instant, member: u32, out: &mut Vec<Output<M>>) {
+        let monitored = &mut self.members[member as usize];
+        let at = monitored.silence.suspects_at().max(now + MIN_TIMER);
+        if monitored
+            .expires_at
+            .is_some_and(|expires_at| expires_at <= at)
+        {
             return;
         }
-        own.expires_at = Some(at);
-        own.settings += 1;
+        monitored.expires_at = Some(at);
+        monitored.settings += 1;
         let wake = Wake {
             reason: member,
-            setting: own.settings,
+            setting: monitored.settings,
         };
-        wake_after(at - now, wake, doing);
+        wake_after(at - now, wake, out);
     }
 
     /// Suspects an overdue member, or sets the timer again if a heartbeat has arrived since.
-    fn look<M>(&mut self, now: Instant, wake: Wake, doing: &mut Vec<Output<M>>) {
+    fn check_timeout<M>(&mut self, now: Instant, wake: Wake, out: &mut Vec<Output<M>>) {
         let member = wake.reason;
-        let own = &mut self.members[member as usize];
-        if wake.setting != own.settings {
+        let monitored = &mut self.members[member as usize];
+        if wake.setting != monitored.settings {
             return;
         }
-        own.expires_at = None;
-        if own.silence.suspects_at() > now {
-            self.arm_timer(now, member, doing);
+        monitored.expires_at = None;
+        if monitored.silence.suspects_at() > now {
+            self.arm_timer(now, member, out);
         } else {
-            self.suspicions.suspect(member, doing);
+            self.suspicions.suspect(member, out);
         }
     }
 }

@@ -125,13 +125,13 @@ pub trait Detector {
     /// Message between members.
     type Message: Clone + 'static;
 
-    /// Handles an input at the local time, and appends the outputs to `doing`. `draw` supplies this step's randomness.
+    /// Handles an input at the local time, and appends the outputs to `out`. `draw` supplies this step's randomness.
     fn step(
         &mut self,
         now: Instant,
         input: Input<Self::Message>,
         draw: Draw,
-        doing: &mut Vec<Output<Self::Message>>,
+        out: &mut Vec<Output<Self::Message>>,
     );
 
     /// The status of member `of`. A member always considers itself up.
@@ -144,19 +144,19 @@ const NEXT_INTERVAL: Wake = Wake {
     setting: 0,
 };
 
-/// All members except `own`.
-fn others(size: u32, own: u32) -> impl Iterator<Item = u32> + Clone {
-    (0..size).filter(move |member| *member != own)
+/// All members except `me`.
+fn others(size: u32, me: u32) -> impl Iterator<Item = u32> + Clone {
+    (0..size).filter(move |member| *member != me)
 }
 
 /// Schedules the first interval.
-fn begin<M>(pace: Pace, doing: &mut Vec<Output<M>>) {
+fn begin<M>(pace: Pace, out: &mut Vec<Output<M>>) {
     let longest = if pace.together {
         Span::ZERO
     } else {
         pace.interval
     };
-    doing.push(Output::Wake {
+    out.push(Output::Wake {
         wake: NEXT_INTERVAL,
         min: Span::ZERO,
         max: longest,
@@ -164,12 +164,12 @@ fn begin<M>(pace: Pace, doing: &mut Vec<Output<M>>) {
 }
 
 /// Schedules the next interval.
-fn go_on<M>(pace: Pace, doing: &mut Vec<Output<M>>) {
-    wake_after(pace.interval, NEXT_INTERVAL, doing);
+fn schedule_next_interval<M>(pace: Pace, out: &mut Vec<Output<M>>) {
+    wake_after(pace.interval, NEXT_INTERVAL, out);
 }
 
-fn wake_after<M>(span: Span, wake: Wake, doing: &mut Vec<Output<M>>) {
-    doing.push(Output::Wake {
+fn wake_after<M>(span: Span, wake: Wake, out: &mut Vec<Output<M>>) {
+    out.push(Output::Wake {
         wake,
         min: span,
         max: span,

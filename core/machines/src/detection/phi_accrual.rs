@@ -39,7 +39,7 @@ pub struct PhiAccrual {
     settings: PhiSettings,
     last: Instant,
     /// Recent intervals in microseconds. The sums below are integers, so they do not drift.
-    pauses: VecDeque<u64>,
+    intervals: VecDeque<u64>,
     sum: u64,
     squares: u128,
 }
@@ -47,22 +47,22 @@ pub struct PhiAccrual {
 impl PhiAccrual {
     /// Starts monitoring a member, as if a heartbeat had arrived at `now`.
     pub fn new(settings: PhiSettings, now: Instant) -> Self {
-        let mut own = Self {
+        let mut detector = Self {
             settings,
             last: now,
-            pauses: VecDeque::new(),
+            intervals: VecDeque::new(),
             sum: 0,
             squares: 0,
         };
         let expected = settings.expected.0 / 1000;
-        own.remember(expected - expected / 4);
-        own.remember(expected + expected / 4);
-        own
+        detector.record_interval(expected - expected / 4);
+        detector.record_interval(expected + expected / 4);
+        detector
     }
 
     /// Silence after which phi reaches the threshold.
     fn bound(&self) -> Span {
-        let count = self.pauses.len() as f64;
+        let count = self.intervals.len() as f64;
         let mean = self.sum as f64 / count;
         // Rounding can make the variance slightly negative.
         let variance = (self.squares as f64 / count - mean * mean).max(0.0);
@@ -73,12 +73,12 @@ impl PhiAccrual {
         Span((bound.max(0.0) * 1e3) as u64)
     }
 
-    fn remember(&mut self, pause: u64) {
-        self.pauses.push_back(pause);
+    fn record_interval(&mut self, pause: u64) {
+        self.intervals.push_back(pause);
         self.sum += pause;
         self.squares += u128::from(pause) * u128::from(pause);
-        while self.pauses.len() > self.settings.window.max(1) as usize {
-            let Some(oldest) = self.pauses.pop_front() else {
+        while self.intervals.len() > self.settings.window.max(1) as usize {
+            let Some(oldest) = self.intervals.pop_front() else {
                 return;
             };
             self.sum -= oldest;
@@ -99,7 +99,7 @@ impl Silence for PhiAccrual {
     }
 
     fn heard(&mut self, now: Instant) {
-        self.remember((now - self.last).0 / 1000);
+        self.record_interval((now - self.last).0 / 1000);
         self.last = now;
     }
 
@@ -122,13 +122,13 @@ mod tests {
             least_deviation: Span::from_millis(least),
             expected: EVERY,
         };
-        let mut own = PhiAccrual::new(settings, Instant::ZERO);
+        let mut detector = PhiAccrual::new(settings, Instant::ZERO);
         let mut now = Instant::ZERO;
-        for place in 0..1000_u64 {
-            now += Span::from_millis(if place % 2 == 0 { 800 } else { 1200 });
-            own.heard(now);
+        for index in 0..1000_u64 {
+            now += Span::from_millis(if index % 2 == 0 { 800 } else { 1200 });
+            detector.heard(now);
         }
-        (own.suspects_at() - now).as_millis()
+        (detector.suspects_at() - now).as_millis()
     }
 
     /// The expected values use the normal quantiles of 1.2816, 3.0902 and 5.6120 standard deviations.
@@ -149,12 +149,12 @@ mod tests {
             least_deviation: Span::from_millis(100),
             expected: EVERY,
         };
-        let mut own = PhiAccrual::new(settings, Instant::ZERO);
+        let mut detector = PhiAccrual::new(settings, Instant::ZERO);
         let mut now = Instant::ZERO;
         let mut hear = |pause: u64| {
             now += Span::from_millis(pause);
-            own.heard(now);
-            (own.suspects_at() - now).as_millis()
+            detector.heard(now);
+            (detector.suspects_at() - now).as_millis()
         };
         let calm = (0..10).map(|_| hear(1000)).last().unwrap();
         assert!((calm - 1561.2).abs() < 0.1, "{calm}");

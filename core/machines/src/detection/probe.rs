@@ -4,8 +4,8 @@ use netsplit_base::luck::Draw;
 use netsplit_base::time::{Instant, Span};
 
 use super::{
-    Detector, Input, NEXT_INTERVAL, Opinion, Output, Pace, Suspicions, Wake, begin, go_on, others,
-    wake_after,
+    Detector, Input, NEXT_INTERVAL, Opinion, Output, Pace, Suspicions, Wake, begin, others,
+    schedule_next_interval, wake_after,
 };
 
 /// The timeout and the failure and success thresholds of health probes.
@@ -35,7 +35,7 @@ impl ProbeSettings {
 pub struct Probe {
     is_ready: bool,
     /// Number of consecutive results that contradict the current state.
-    against: u32,
+    contrary_results: u32,
 }
 
 impl Probe {
@@ -43,7 +43,7 @@ impl Probe {
     pub fn new(is_ready: bool) -> Self {
         Self {
             is_ready,
-            against: 0,
+            contrary_results: 0,
         }
     }
 
@@ -55,16 +55,16 @@ impl Probe {
     /// Records a probe result; `answered` is true for a success. Returns true if the target changed from healthy to unhealthy or back.
     pub fn ended(&mut self, settings: ProbeSettings, answered: bool) -> bool {
         if answered == self.is_ready {
-            self.against = 0;
+            self.contrary_results = 0;
             return false;
         }
-        self.against += 1;
+        self.contrary_results += 1;
         let needed = if self.is_ready {
             settings.failures
         } else {
             settings.successes
         };
-        let changes = self.against >= needed;
+        let changes = self.contrary_results >= needed;
         if changes {
             *self = Self::new(answered);
         }
@@ -98,7 +98,7 @@ pub enum ProbeMessage {
 pub struct Probes {
     pace: Pace,
     settings: ProbeSettings,
-    own: u32,
+    me: u32,
     /// The probe state of each member, including this one.
     members: Vec<Probed>,
     /// Number of rounds so far, across restarts.
@@ -117,8 +117,8 @@ struct Probed {
 const TIMEOUT: u32 = 0;
 
 impl Probes {
-    /// Creates the failure detector for member index `own` in a group of `size` members.
-    pub fn new(pace: Pace, settings: ProbeSettings, own: u32, size: u32) -> Self {
+    /// Creates the failure detector for member index `me` in a group of `size` members.
+    pub fn new(pace: Pace, settings: ProbeSettings, me: u32, size: u32) -> Self {
         let probed = Probed {
             probe: Probe::new(true),
             has_ended: false,
@@ -126,7 +126,7 @@ impl Probes {
         Self {
             pace,
             settings,
-            own,
+            me,
             members: vec![probed; size as usize],
             rounds: 0,
             suspicions: Suspicions::new(pace.grace, TIMEOUT + 1, size),
@@ -140,42 +140,42 @@ impl Probes {
         self.suspicions.configure(pace.grace);
     }
 
-    fn ask(&mut self, doing: &mut Vec<Output<ProbeMessage>>) {
+    fn send_probes(&mut self, out: &mut Vec<Output<ProbeMessage>>) {
         self.rounds += 1;
-        for to in others(self.members.len() as u32, self.own) {
+        for to in others(self.members.len() as u32, self.me) {
             self.members[to as usize].has_ended = false;
             let message = ProbeMessage::Ping(self.rounds);
-            doing.push(Output::Send { to, message });
+            out.push(Output::Send { to, message });
         }
         let wake = Wake {
             reason: TIMEOUT,
             setting: self.rounds,
         };
-        wake_after(self.settings.timeout, wake, doing);
-        go_on(self.pace, doing);
+        wake_after(self.settings.timeout, wake, out);
+        schedule_next_interval(self.pace, out);
     }
 
     /// Records the result of a probe.
-    fn ended(&mut self, member: u32, answered: bool, doing: &mut Vec<Output<ProbeMessage>>) {
+    fn ended(&mut self, member: u32, answered: bool, out: &mut Vec<Output<ProbeMessage>>) {
         let probed = &mut self.members[member as usize];
         probed.has_ended = true;
         if !probed.probe.ended(self.settings, answered) {
             return;
         }
         if answered {
-            self.suspicions.change(member, Opinion::Up, doing);
+            self.suspicions.change(member, Opinion::Up, out);
         } else {
-            self.suspicions.suspect(member, doing);
+            self.suspicions.suspect(member, out);
         }
     }
 
-    fn give_up_waiting(&mut self, round: u32, doing: &mut Vec<Output<ProbeMessage>>) {
+    fn time_out_probes(&mut self, round: u32, out: &mut Vec<Output<ProbeMessage>>) {
         if round != self.rounds {
             return;
         }
-        for member in others(self.members.len() as u32, self.own) {
+        for member in others(self.members.len() as u32, self.me) {
             if !self.members[member as usize].has_ended {
-                self.ended(member, false, doing);
+                self.ended(member, false, out);
             }
         }
     }
@@ -189,38 +189,35 @@ impl Detector for Probes {
         _: Instant,
         input: Input<ProbeMessage>,
         _: Draw,
-        doing: &mut Vec<Output<ProbeMessage>>,
+        out: &mut Vec<Output<ProbeMessage>>,
     ) {
         match input {
             Input::Started => {
                 let Self {
-                    pace,
-                    settings,
-                    own,
-                    ..
+                    pace, settings, me, ..
                 } = *self;
                 let rounds = self.rounds;
-                *self = Self::new(pace, settings, own, self.members.len() as u32);
+                *self = Self::new(pace, settings, me, self.members.len() as u32);
                 self.rounds = rounds;
-                begin(pace, doing);
+                begin(pace, out);
             }
             Input::Received { from, message } => match message {
-                ProbeMessage::Ping(round) => doing.push(Output::Send {
+                ProbeMessage::Ping(round) => out.push(Output::Send {
                     to: from,
                     message: ProbeMessage::Ack(round),
                 }),
                 // Late and duplicate acknowledgements are ignored.
                 ProbeMessage::Ack(round) => {
                     if round == self.rounds && !self.members[from as usize].has_ended {
-                        self.ended(from, true, doing);
+                        self.ended(from, true, out);
                     }
                 }
             },
-            Input::Woken(NEXT_INTERVAL) => self.ask(doing),
+            Input::Woken(NEXT_INTERVAL) => self.send_probes(out),
             Input::Woken(wake) => match self.suspicions.member(wake) {
-                None => self.give_up_waiting(wake.setting, doing),
+                None => self.time_out_probes(wake.setting, out),
                 Some(member) if self.suspicions.is_over(member, wake) => {
-                    self.suspicions.change(member, Opinion::Failed, doing);
+                    self.suspicions.change(member, Opinion::Failed, out);
                 }
                 Some(_) => {}
             },

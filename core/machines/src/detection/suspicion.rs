@@ -57,27 +57,27 @@ impl Suspicions {
     }
 
     /// Suspects a member, and starts its grace period. Has no effect unless the member is up.
-    pub fn suspect<M>(&mut self, member: u32, doing: &mut Vec<Output<M>>) {
+    pub fn suspect<M>(&mut self, member: u32, out: &mut Vec<Output<M>>) {
         if self.of(member) != Opinion::Up {
             return;
         }
-        self.change(member, Opinion::Suspected, doing);
+        self.change(member, Opinion::Suspected, out);
         if self.grace == Span::ZERO {
-            return self.change(member, Opinion::Failed, doing);
+            return self.change(member, Opinion::Failed, out);
         }
-        let own = &mut self.members[member as usize];
-        own.times += 1;
+        let suspicion = &mut self.members[member as usize];
+        suspicion.times += 1;
         let wake = Wake {
             reason: self.reason + member,
-            setting: own.times,
+            setting: suspicion.times,
         };
-        wake_after(self.grace, wake, doing);
+        wake_after(self.grace, wake, out);
     }
 
     /// True if the expired timer `wake` marks the end of `member`'s current grace period; false for a stale timer.
     pub fn is_over(&self, member: u32, wake: Wake) -> bool {
-        let own = self.members[member as usize];
-        own.opinion == Opinion::Suspected && own.times == wake.setting
+        let suspicion = self.members[member as usize];
+        suspicion.opinion == Opinion::Suspected && suspicion.times == wake.setting
     }
 
     /// If `wake` is a grace period timer, returns the index of the suspected member.
@@ -87,11 +87,11 @@ impl Suspicions {
     }
 
     /// Sets a member's status, and reports it if it changed.
-    pub fn change<M>(&mut self, member: u32, opinion: Opinion, doing: &mut Vec<Output<M>>) {
-        let own = &mut self.members[member as usize];
-        if own.opinion != opinion {
-            own.opinion = opinion;
-            doing.push(Output::Thinks {
+    pub fn change<M>(&mut self, member: u32, opinion: Opinion, out: &mut Vec<Output<M>>) {
+        let suspicion = &mut self.members[member as usize];
+        if suspicion.opinion != opinion {
+            suspicion.opinion = opinion;
+            out.push(Output::Thinks {
                 of: member,
                 opinion,
             });

@@ -5,8 +5,8 @@ use netsplit_base::luck::{Draw, mixed};
 use netsplit_base::time::{Instant, Span};
 
 use super::{
-    Detector, Input, NEXT_INTERVAL, Opinion, Output, Pace, Suspicions, Wake, begin, go_on, others,
-    wake_after,
+    Detector, Input, NEXT_INTERVAL, Opinion, Output, Pace, Suspicions, Wake, begin, others,
+    schedule_next_interval, wake_after,
 };
 
 /// Settings of the [`Swim`] failure detector.
@@ -81,23 +81,23 @@ pub enum SwimMessage {
 pub struct Swim {
     pace: Pace,
     settings: SwimSettings,
-    own: u32,
+    me: u32,
     size: u32,
     suspicions: Suspicions,
     /// The latest incarnation of each member that is known.
     incarnations: Vec<u32>,
     /// The target and sequence number of this period's probe, until it is acknowledged.
-    asked: Option<(u32, u32)>,
+    pending_probe: Option<(u32, u32)>,
     /// The remaining round-robin targets, in reverse order.
-    turns: Vec<u32>,
+    probe_order: Vec<u32>,
     /// The last sequence number used.
-    numbers: u32,
+    last_sequence: u32,
     /// Indirect pings by local sequence number: the requester and its sequence number.
     relays: SortedMap<u32, (u32, u32)>,
     /// The sequence number at the start of this period. Older relays are discarded when the period ends.
     last_period: u32,
     /// Updates still being gossiped, with their transmission counts.
-    rumours: Vec<(Fact, u32)>,
+    gossip_queue: Vec<(Fact, u32)>,
 }
 
 /// The timer for the direct ping timeout.
@@ -110,21 +110,21 @@ const MAX_UPDATES: usize = 8;
 const RETRANSMIT_MULTIPLIER: u32 = 4;
 
 impl Swim {
-    /// Creates the failure detector for member index `own` in a group of `size` members.
-    pub fn new(pace: Pace, settings: SwimSettings, own: u32, size: u32) -> Self {
+    /// Creates the failure detector for member index `me` in a group of `size` members.
+    pub fn new(pace: Pace, settings: SwimSettings, me: u32, size: u32) -> Self {
         Self {
             pace,
             settings,
-            own,
+            me,
             size,
             suspicions: Suspicions::new(pace.grace, TIMEOUT + 1, size),
             incarnations: vec![0; size as usize],
-            asked: None,
-            turns: Vec::new(),
-            numbers: 0,
+            pending_probe: None,
+            probe_order: Vec::new(),
+            last_sequence: 0,
             relays: SortedMap::new(),
             last_period: 0,
-            rumours: Vec::new(),
+            gossip_queue: Vec::new(),
         }
     }
 
@@ -136,111 +136,114 @@ impl Swim {
     }
 
     /// Ends the protocol period and starts the next.
-    fn next_period(&mut self, draw: Draw, doing: &mut Vec<Output<SwimMessage>>) {
-        if let Some((member, _)) = self.asked.take() {
-            self.suspect(member, doing);
+    fn next_period(&mut self, draw: Draw, out: &mut Vec<Output<SwimMessage>>) {
+        if let Some((member, _)) = self.pending_probe.take() {
+            self.suspect(member, out);
         }
         self.relays = self.relays.split_off(&self.last_period);
-        self.last_period = self.numbers;
-        let (luck, more_luck) = draw.two_below(u32::MAX, u32::MAX);
-        self.ping_failed_member(more_luck, doing);
-        if let Some(member) = self.choose(luck) {
-            self.numbers += 1;
-            self.asked = Some((member, self.numbers));
-            self.ping(member, self.numbers, doing);
+        self.last_period = self.last_sequence;
+        let (random, more_random) = draw.two_below(u32::MAX, u32::MAX);
+        self.ping_failed_member(more_random, out);
+        if let Some(member) = self.next_target(random) {
+            self.last_sequence += 1;
+            self.pending_probe = Some((member, self.last_sequence));
+            self.ping(member, self.last_sequence, out);
             let wake = Wake {
                 reason: TIMEOUT,
-                setting: self.numbers,
+                setting: self.last_sequence,
             };
-            wake_after(self.settings.timeout, wake, doing);
+            wake_after(self.settings.timeout, wake, out);
         }
-        go_on(self.pace, doing);
+        schedule_next_interval(self.pace, out);
     }
 
     /// Pings a random member if it is marked as failed. Without this, the two sides of a healed partition would never merge.
-    fn ping_failed_member(&mut self, luck: u32, doing: &mut Vec<Output<SwimMessage>>) {
-        let all = others(self.size, self.own).collect();
-        let any = pick(all, 1, luck).pop();
+    fn ping_failed_member(&mut self, random: u32, out: &mut Vec<Output<SwimMessage>>) {
+        let all = others(self.size, self.me).collect();
+        let any = pick(all, 1, random).pop();
         if let Some(lost) = any.filter(|any| self.suspicions.of(*any) == Opinion::Failed) {
-            self.numbers += 1;
-            self.ping(lost, self.numbers, doing);
+            self.last_sequence += 1;
+            self.ping(lost, self.last_sequence, out);
         }
     }
 
     /// The next probe target; `None` if all other members have failed.
-    fn choose(&mut self, luck: u32) -> Option<u32> {
+    fn next_target(&mut self, random: u32) -> Option<u32> {
         if !self.settings.in_turn {
-            return pick(self.present(), 1, luck).pop();
+            return pick(self.live_members(), 1, random).pop();
         }
         // Skip members that have failed since the shuffle.
-        while let Some(next) = self.turns.pop() {
+        while let Some(next) = self.probe_order.pop() {
             if self.suspicions.of(next) != Opinion::Failed {
                 return Some(next);
             }
         }
-        let all = self.present();
+        let all = self.live_members();
         let count = all.len();
-        self.turns = pick(all, count, luck);
-        self.turns.pop()
+        self.probe_order = pick(all, count, random);
+        self.probe_order.pop()
     }
 
     /// The other members that have not failed.
-    fn present(&self) -> Vec<u32> {
-        let others = others(self.size, self.own);
+    fn live_members(&self) -> Vec<u32> {
+        let others = others(self.size, self.me);
         others
             .filter(|member| self.suspicions.of(*member) != Opinion::Failed)
             .collect()
     }
 
-    fn ping(&mut self, to: u32, number: u32, doing: &mut Vec<Output<SwimMessage>>) {
+    fn ping(&mut self, to: u32, number: u32, out: &mut Vec<Output<SwimMessage>>) {
         let message = SwimMessage::Ping(number, self.news(to));
-        doing.push(Output::Send { to, message });
+        out.push(Output::Send { to, message });
     }
 
-    fn ack(&mut self, to: u32, number: u32, doing: &mut Vec<Output<SwimMessage>>) {
+    fn ack(&mut self, to: u32, number: u32, out: &mut Vec<Output<SwimMessage>>) {
         let message = SwimMessage::Ack(number, self.news(to));
-        doing.push(Output::Send { to, message });
+        out.push(Output::Send { to, message });
     }
 
     /// Requests indirect pings after the direct ping timed out.
-    fn ping_indirectly(&mut self, draw: Draw, doing: &mut Vec<Output<SwimMessage>>) {
-        let Some((member, number)) = self.asked else {
+    fn ping_indirectly(&mut self, draw: Draw, out: &mut Vec<Output<SwimMessage>>) {
+        let Some((member, number)) = self.pending_probe else {
             return;
         };
-        let mut others = self.present();
+        let mut others = self.live_members();
         others.retain(|other| *other != member);
-        let luck = draw.below(u32::MAX);
-        for to in pick(others, self.settings.helpers as usize, luck) {
+        let random = draw.below(u32::MAX);
+        for to in pick(others, self.settings.helpers as usize, random) {
             let message = SwimMessage::Ask {
                 member,
                 number,
                 news: self.news(to),
             };
-            doing.push(Output::Send { to, message });
+            out.push(Output::Send { to, message });
         }
     }
 
     /// Completes the local probe, or forwards the acknowledgement of an indirect ping.
-    fn answered(&mut self, number: u32, doing: &mut Vec<Output<SwimMessage>>) {
-        if self.asked.is_some_and(|(_, asked)| asked == number) {
-            self.asked = None;
+    fn handle_ack(&mut self, number: u32, out: &mut Vec<Output<SwimMessage>>) {
+        if self
+            .pending_probe
+            .is_some_and(|(_, pending_probe)| pending_probe == number)
+        {
+            self.pending_probe = None;
         } else if let Some((whose, number)) = self.relays.remove(&number) {
-            self.ack(whose, number, doing);
+            self.ack(whose, number, out);
         }
     }
 
     /// Suspects a member that acknowledged neither direct nor indirect pings.
-    fn suspect(&mut self, member: u32, doing: &mut Vec<Output<SwimMessage>>) {
+    fn suspect(&mut self, member: u32, out: &mut Vec<Output<SwimMessage>>) {
         if self.suspicions.of(member) == Opinion::Up {
-            self.suspicions.suspect(member, doing);
-            self.spread(member);
+            self.suspicions.suspect(member, out);
+            self.queue_gossip(member);
         }
     }
 
     /// Queues a member's status for gossip, replacing older updates about it.
-    fn spread(&mut self, of: u32) {
-        self.rumours.retain(|(fact, _)| fact.of != of);
-        self.rumours.push((self.fact(of), 0));
+    fn queue_gossip(&mut self, of: u32) {
+        self.gossip_queue.retain(|(fact, _)| fact.of != of);
+        self.gossip_queue.push((self.fact(of), 0));
     }
 
     fn fact(&self, of: u32) -> Fact {
@@ -255,41 +258,41 @@ impl Swim {
     fn news(&mut self, to: u32) -> News {
         let against = Some(self.fact(to)).filter(|fact| fact.opinion != Opinion::Up);
         let mut news: News = against.into_iter().collect();
-        netsplit_base::sort::by_key(&mut self.rumours, |(_, told)| *told);
+        netsplit_base::sort::by_key(&mut self.gossip_queue, |(_, told)| *told);
         let room = MAX_UPDATES - news.len();
-        for (fact, told) in self.rumours.iter_mut().take(room) {
+        for (fact, told) in self.gossip_queue.iter_mut().take(room) {
             *told += 1;
             if fact.of != to {
                 news.push(*fact);
             }
         }
         let most = RETRANSMIT_MULTIPLIER * (self.size.ilog10() + 1);
-        self.rumours.retain(|(_, told)| *told < most);
+        self.gossip_queue.retain(|(_, told)| *told < most);
         news
     }
 
-    fn hear(&mut self, news: &News, doing: &mut Vec<Output<SwimMessage>>) {
+    fn apply_updates(&mut self, news: &News, out: &mut Vec<Output<SwimMessage>>) {
         for fact in news {
-            if fact.of == self.own {
+            if fact.of == self.me {
                 self.refute(*fact);
-            } else if self.is_news(*fact) {
+            } else if self.is_newer(*fact) {
                 self.incarnations[fact.of as usize] = fact.incarnation;
                 match fact.opinion {
                     // Reset the status first, so that a newer incarnation gets a fresh grace period.
                     Opinion::Suspected => {
-                        self.suspicions.change(fact.of, Opinion::Up, doing);
-                        self.suspicions.suspect(fact.of, doing);
+                        self.suspicions.change(fact.of, Opinion::Up, out);
+                        self.suspicions.suspect(fact.of, out);
                     }
                     Opinion::Up | Opinion::Failed => {
-                        self.suspicions.change(fact.of, fact.opinion, doing);
+                        self.suspicions.change(fact.of, fact.opinion, out);
                     }
                 }
-                self.spread(fact.of);
+                self.queue_gossip(fact.of);
             }
         }
     }
 
-    fn is_news(&self, fact: Fact) -> bool {
+    fn is_newer(&self, fact: Fact) -> bool {
         let Fact {
             opinion,
             incarnation,
@@ -300,44 +303,44 @@ impl Swim {
 
     /// Refutes a suspicion or failure of this member by incrementing its incarnation.
     fn refute(&mut self, fact: Fact) {
-        let own = self.incarnations[self.own as usize];
-        if fact.opinion != Opinion::Up && fact.incarnation >= own {
-            self.incarnations[self.own as usize] = fact.incarnation + 1;
-            self.spread(self.own);
+        let local_incarnation = self.incarnations[self.me as usize];
+        if fact.opinion != Opinion::Up && fact.incarnation >= local_incarnation {
+            self.incarnations[self.me as usize] = fact.incarnation + 1;
+            self.queue_gossip(self.me);
         }
     }
 
-    fn receive(&mut self, from: u32, message: SwimMessage, doing: &mut Vec<Output<SwimMessage>>) {
+    fn receive(&mut self, from: u32, message: SwimMessage, out: &mut Vec<Output<SwimMessage>>) {
         match message {
             SwimMessage::Ping(number, news) => {
-                self.hear(&news, doing);
-                self.ack(from, number, doing);
+                self.apply_updates(&news, out);
+                self.ack(from, number, out);
             }
             SwimMessage::Ack(number, news) => {
-                self.hear(&news, doing);
-                self.answered(number, doing);
+                self.apply_updates(&news, out);
+                self.handle_ack(number, out);
             }
             SwimMessage::Ask {
                 member,
                 number,
                 news,
             } => {
-                self.hear(&news, doing);
-                self.numbers += 1;
-                self.relays.insert(self.numbers, (from, number));
-                self.ping(member, self.numbers, doing);
+                self.apply_updates(&news, out);
+                self.last_sequence += 1;
+                self.relays.insert(self.last_sequence, (from, number));
+                self.ping(member, self.last_sequence, out);
             }
         }
     }
 }
 
 /// Picks `count` random members by a partial Fisher-Yates shuffle.
-fn pick(mut members: Vec<u32>, count: usize, luck: u32) -> Vec<u32> {
+fn pick(mut members: Vec<u32>, count: usize, random: u32) -> Vec<u32> {
     let count = count.min(members.len());
-    for place in 0..count {
-        let left = (members.len() - place) as u64;
-        let other = ((mixed((u64::from(luck) << 32) | place as u64) >> 32) * left) >> 32;
-        members.swap(place, place + other as usize);
+    for index in 0..count {
+        let left = (members.len() - index) as u64;
+        let other = ((mixed((u64::from(random) << 32) | index as u64) >> 32) * left) >> 32;
+        members.swap(index, index + other as usize);
     }
     members.truncate(count);
     members
@@ -351,25 +354,28 @@ impl Detector for Swim {
         _: Instant,
         input: Input<SwimMessage>,
         draw: Draw,
-        doing: &mut Vec<Output<SwimMessage>>,
+        out: &mut Vec<Output<SwimMessage>>,
     ) {
         match input {
             Input::Started => {
-                let numbers = self.numbers;
-                *self = Self::new(self.pace, self.settings, self.own, self.size);
+                let last_sequence = self.last_sequence;
+                *self = Self::new(self.pace, self.settings, self.me, self.size);
                 // Keep the sequence number, so that acknowledgements from before the restart are ignored.
-                (self.numbers, self.last_period) = (numbers, numbers);
-                begin(self.pace, doing);
+                (self.last_sequence, self.last_period) = (last_sequence, last_sequence);
+                begin(self.pace, out);
             }
-            Input::Received { from, message } => self.receive(from, message, doing),
-            Input::Woken(NEXT_INTERVAL) => self.next_period(draw, doing),
+            Input::Received { from, message } => self.receive(from, message, out),
+            Input::Woken(NEXT_INTERVAL) => self.next_period(draw, out),
             Input::Woken(wake) => match self.suspicions.member(wake) {
-                None if self.asked.is_some_and(|(_, asked)| asked == wake.setting) => {
-                    self.ping_indirectly(draw, doing);
+                None if self
+                    .pending_probe
+                    .is_some_and(|(_, pending_probe)| pending_probe == wake.setting) =>
+                {
+                    self.ping_indirectly(draw, out);
                 }
                 Some(member) if self.suspicions.is_over(member, wake) => {
-                    self.suspicions.change(member, Opinion::Failed, doing);
-                    self.spread(member);
+                    self.suspicions.change(member, Opinion::Failed, out);
+                    self.queue_gossip(member);
                 }
                 None | Some(_) => {}
             },

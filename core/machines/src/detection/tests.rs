@@ -1,4 +1,4 @@
-//! Detectors in groups, on a network of a few lines.
+//! Groups of failure detectors on a minimal simulated network.
 
 use std::collections::BTreeMap;
 
@@ -40,7 +40,7 @@ struct Group<D: Detector> {
     down: Vec<u32>,
     is_lost: fn(u32, u32) -> bool,
     /// Every status change: time, observer, observed member and status.
-    thoughts: Vec<(Instant, u32, u32, Opinion)>,
+    status_changes: Vec<(Instant, u32, u32, Opinion)>,
 }
 
 impl<D: Detector> Group<D> {
@@ -54,7 +54,7 @@ impl<D: Detector> Group<D> {
             luck: Luck::new(Seed(1)),
             down: Vec::new(),
             is_lost: |_, _| false,
-            thoughts: Vec::new(),
+            status_changes: Vec::new(),
         }
     }
 
@@ -63,10 +63,10 @@ impl<D: Detector> Group<D> {
         self.luck.draw(Entity::named("group"), Purpose::Timer, key)
     }
 
-    fn later(&mut self, span: Span, whom: u32, input: Input<D::Message>) {
+    fn later(&mut self, span: Span, receiver: u32, input: Input<D::Message>) {
         self.steps += 1;
         self.queue
-            .insert((self.now + span, self.steps), (whom, input));
+            .insert((self.now + span, self.steps), (receiver, input));
     }
 
     /// Runs until this time, in seconds.
@@ -76,31 +76,31 @@ impl<D: Detector> Group<D> {
             if next.key().0 > end {
                 break;
             }
-            let ((now, _), (own, input)) = next.remove_entry();
+            let ((now, _), (me, input)) = next.remove_entry();
             self.now = now;
-            if !self.down.contains(&own) {
-                self.step(own, input);
+            if !self.down.contains(&me) {
+                self.step(me, input);
             }
         }
         self.now = end;
     }
 
-    fn step(&mut self, own: u32, input: Input<D::Message>) {
-        let (mut doing, draw) = (Vec::new(), self.draw());
-        self.members[own as usize].step(self.now, input, draw, &mut doing);
-        for output in doing {
+    fn step(&mut self, me: u32, input: Input<D::Message>) {
+        let (mut out, draw) = (Vec::new(), self.draw());
+        self.members[me as usize].step(self.now, input, draw, &mut out);
+        for output in out {
             match output {
-                Output::Send { to, message } if !(self.is_lost)(own, to) => {
-                    let message = Input::Received { from: own, message };
+                Output::Send { to, message } if !(self.is_lost)(me, to) => {
+                    let message = Input::Received { from: me, message };
                     self.later(Span::from_millis(10), to, message);
                 }
                 Output::Send { .. } => {}
                 Output::Wake { wake, min, max } => {
                     let span = min + (max - min).scaled(self.draw().second());
-                    self.later(span, own, Input::Woken(wake));
+                    self.later(span, me, Input::Woken(wake));
                 }
                 Output::Thinks { of, opinion } => {
-                    self.thoughts.push((self.now, own, of, opinion));
+                    self.status_changes.push((self.now, me, of, opinion));
                 }
             }
         }
@@ -112,7 +112,7 @@ impl<D: Detector> Group<D> {
 
     fn restart(&mut self, member: u32) {
         self.down.retain(|other| *other != member);
-        self.queue.retain(|_, (whom, _)| *whom != member);
+        self.queue.retain(|_, (receiver, _)| *receiver != member);
         self.later(Span::ZERO, member, Input::Started);
     }
 
@@ -127,8 +127,9 @@ impl<D: Detector> Group<D> {
 
     /// The time at which a member was first declared failed, in seconds.
     fn noticed(&self, member: u32) -> Option<f64> {
-        let mut thoughts = self.thoughts.iter();
-        let first = thoughts.find(|thought| (thought.2, thought.3) == (member, Opinion::Failed));
+        let mut status_changes = self.status_changes.iter();
+        let first =
+            status_changes.find(|thought| (thought.2, thought.3) == (member, Opinion::Failed));
         first.map(|thought| thought.0.as_secs())
     }
 }
@@ -137,7 +138,11 @@ impl<D: Detector> Group<D> {
 fn crash_and_return<D: Detector>(make: impl Fn(u32) -> D, longest: f64) {
     let mut group = Group::new(8, make);
     group.until(20.0);
-    assert_eq!(group.thoughts, [], "nobody is doubted without a reason");
+    assert_eq!(
+        group.status_changes,
+        [],
+        "nobody is doubted without a reason"
+    );
     group.crash(3);
     group.until(20.0 + longest);
     let noticed = group.noticed(3).expect("somebody has noticed it");
@@ -150,14 +155,14 @@ fn crash_and_return<D: Detector>(make: impl Fn(u32) -> D, longest: f64) {
         assert_eq!(group.opinions(member), [Opinion::Up; 7], "of {member}");
     }
     let wrong = |thought: &&(Instant, u32, u32, Opinion)| thought.2 != 3;
-    assert_eq!(group.thoughts.iter().find(wrong), None);
+    assert_eq!(group.status_changes.iter().find(wrong), None);
 }
 
 #[test]
-fn every_detector_notices_a_crash_and_a_return() {
+fn every_detector_notices_a_crash_and_a_recovery() {
     let timeout = Span::from_millis(3000);
     crash_and_return(
-        |own| Heartbeats::<FixedTimeout>::new(PACE, timeout, own, 8),
+        |me| Heartbeats::<FixedTimeout>::new(PACE, timeout, me, 8),
         3.1,
     );
     let phi = PhiSettings {
@@ -166,9 +171,9 @@ fn every_detector_notices_a_crash_and_a_return() {
         least_deviation: Span::from_millis(100),
         expected: SECOND,
     };
-    crash_and_return(|own| Heartbeats::<PhiAccrual>::new(PACE, phi, own, 8), 2.5);
-    crash_and_return(|own| Probes::new(PACE, PROBE, own, 8), 3.4);
-    crash_and_return(|own| Swim::new(PACE, SWIM, own, 8), 15.0);
+    crash_and_return(|me| Heartbeats::<PhiAccrual>::new(PACE, phi, me, 8), 2.5);
+    crash_and_return(|me| Probes::new(PACE, PROBE, me, 8), 3.4);
+    crash_and_return(|me| Swim::new(PACE, SWIM, me, 8), 15.0);
 }
 
 #[test]
@@ -179,16 +184,16 @@ fn silence_within_the_grace_period_is_no_failure() {
     };
     let timeout = Span::from_millis(2000);
     for (silent, alarms) in [(4.0, 0), (8.0, 4)] {
-        let mut group = Group::new(5, |own| {
-            Heartbeats::<FixedTimeout>::new(pace, timeout, own, 5)
+        let mut group = Group::new(5, |me| {
+            Heartbeats::<FixedTimeout>::new(pace, timeout, me, 5)
         });
         group.until(10.0);
         group.is_lost = |from, _| from == 2;
         group.until(10.0 + silent);
         group.is_lost = |_, _| false;
         group.until(30.0);
-        let thoughts = group.thoughts.iter();
-        let failed = thoughts.filter(|thought| thought.3 == Opinion::Failed);
+        let status_changes = group.status_changes.iter();
+        let failed = status_changes.filter(|thought| thought.3 == Opinion::Failed);
         assert_eq!(failed.count(), alarms, "silent for {silent} s");
         assert_eq!(group.opinions(2), [Opinion::Up; 4]);
     }
@@ -208,11 +213,11 @@ fn a_probe_fails_at_its_failure_threshold() {
 fn swim_pings_indirectly_before_it_suspects() {
     let group = |helpers| {
         let settings = SwimSettings { helpers, ..SWIM };
-        let mut group = Group::new(6, |own| Swim::new(PACE, settings, own, 6));
+        let mut group = Group::new(6, |me| Swim::new(PACE, settings, me, 6));
         // Only the link between members 0 and 1 loses messages.
         group.is_lost = |from, to| from + to == 1;
         group.until(60.0);
-        group.thoughts.len()
+        group.status_changes.len()
     };
     assert!(group(0) > 0);
     assert_eq!(group(1), 0);
@@ -224,7 +229,7 @@ fn a_suspected_member_refutes_the_suspicion() {
         grace: Span::from_millis(6000),
         ..PACE
     };
-    let mut group = Group::new(6, |own| Swim::new(pace, SWIM, own, 6));
+    let mut group = Group::new(6, |me| Swim::new(pace, SWIM, me, 6));
     group.is_lost = |_, to| to == 4;
     group.until(8.0);
     assert!(group.opinions(4).contains(&Opinion::Suspected));
@@ -235,7 +240,7 @@ fn a_suspected_member_refutes_the_suspicion() {
 
 #[test]
 fn a_group_merges_after_a_partition_heals() {
-    let mut group = Group::new(8, |own| Swim::new(PACE, SWIM, own, 8));
+    let mut group = Group::new(8, |me| Swim::new(PACE, SWIM, me, 8));
     group.is_lost = |from, to| (from < 4) != (to < 4);
     group.until(60.0);
     assert_eq!(group.opinions(0)[3..], [Opinion::Failed; 4]);
@@ -249,25 +254,25 @@ fn a_group_merges_after_a_partition_heals() {
 #[test]
 fn round_robin_probes_each_member_within_two_rounds() {
     for seed in 0..50 {
-        let mut own = Swim::new(PACE, SWIM, 0, 8);
+        let mut detector = Swim::new(PACE, SWIM, 0, 8);
         let mut last = [0; 8];
         for period in 1..200 {
             let key = DrawKey::ordinal(period);
             let draw = Luck::new(Seed(seed)).draw(Entity::named("swim"), Purpose::Timer, key);
-            let mut doing = Vec::new();
-            own.step(Instant::ZERO, Input::Woken(NEXT_INTERVAL), draw, &mut doing);
+            let mut out = Vec::new();
+            detector.step(Instant::ZERO, Input::Woken(NEXT_INTERVAL), draw, &mut out);
             let Some(Output::Send {
                 to,
                 message: SwimMessage::Ping(number, _),
-            }) = doing.first().cloned()
+            }) = out.first().cloned()
             else {
-                panic!("{doing:?}");
+                panic!("{out:?}");
             };
             assert!(period - last[to as usize] < 2 * 8);
             last[to as usize] = period;
             let message = SwimMessage::Ack(number, Vec::new());
             let answer = Input::Received { from: to, message };
-            own.step(Instant::ZERO, answer, draw, &mut doing);
+            detector.step(Instant::ZERO, answer, draw, &mut out);
         }
     }
 }

@@ -109,12 +109,12 @@ impl EventStore {
     ///
     /// The event's amount is multiplied by `times`. Pass 1, or another value to simulate a bug in the event handler.
     pub fn apply(&mut self, event: EntityEvent, times: i32) -> Entity {
-        let own = self.entities.entry(event.entity).or_default();
-        own.newest = event.id;
-        own.balance += event.amount * times;
+        let state = self.entities.entry(event.entity).or_default();
+        state.newest = event.id;
+        state.balance += event.amount * times;
         self.applied += 1;
         self.changed.insert(event.entity);
-        *own
+        *state
     }
 
     /// The state of an entity, or `None` if no event has been applied to it.
@@ -124,12 +124,14 @@ impl EventStore {
 
     /// All entities, each with its state.
     pub fn entities(&self) -> impl ExactSizeIterator<Item = (u32, Entity)> {
-        self.entities.iter().map(|(entity, own)| (*entity, *own))
+        self.entities
+            .iter()
+            .map(|(entity, state)| (*entity, *state))
     }
 
     /// True if the entity has an event that was appended but not yet applied, and so may not be durable.
     pub fn is_ahead(&self, entity: u32) -> bool {
-        let applied = self.entities.get(&entity).map(|own| own.newest);
+        let applied = self.entities.get(&entity).map(|state| state.newest);
         self.newest.get(&entity).copied() != applied
     }
 
@@ -221,7 +223,7 @@ mod tests {
     }
 
     fn balances(store: &EventStore) -> Vec<i32> {
-        store.entities().map(|(_, own)| own.balance).collect()
+        store.entities().map(|(_, state)| state.balance).collect()
     }
 
     #[test]
@@ -253,7 +255,7 @@ mod tests {
     }
 
     #[test]
-    fn a_restart_replays_only_what_came_after_the_last_whole_snapshot() {
+    fn a_restart_replays_only_events_after_the_last_complete_snapshot() {
         let (mut store, mut log) = (EventStore::default(), Vec::new());
         filled(&mut store, &mut log, 1..11);
         assert_eq!(store.begin_snapshot(), 2);

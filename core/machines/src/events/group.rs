@@ -114,19 +114,19 @@ impl Group {
     /// Handles a heartbeat from consumer `member`. A new consumer triggers a rebalance. During a rebalance, the heartbeat counts as the
     /// consumer rejoining.
     pub fn heard(&mut self, member: u16, changes: &mut Vec<GroupChange>) {
-        let own = &mut self.members[member as usize];
-        if !std::mem::replace(&mut own.is_up, true) {
-            own.has_joined = false;
+        let consumer = &mut self.members[member as usize];
+        if !std::mem::replace(&mut consumer.is_up, true) {
+            consumer.has_joined = false;
             match &mut self.missing {
                 Some(missing) => *missing += 1,
-                None => self.begin(changes),
+                None => self.start_rebalance(changes),
             }
         }
-        let own = &mut self.members[member as usize];
-        let Some(missing) = self.missing.as_mut().filter(|_| !own.has_joined) else {
+        let consumer = &mut self.members[member as usize];
+        let Some(missing) = self.missing.as_mut().filter(|_| !consumer.has_joined) else {
             return;
         };
-        own.has_joined = true;
+        consumer.has_joined = true;
         *missing -= 1;
         if self.rebalance == Rebalance::Eager {
             for partition in self.revoke_all(member) {
@@ -138,17 +138,17 @@ impl Group {
 
     /// Removes a member whose session timed out, and rebalances.
     pub fn failed(&mut self, member: u16, changes: &mut Vec<GroupChange>) {
-        let own = &mut self.members[member as usize];
-        if !std::mem::replace(&mut own.is_up, false) {
+        let consumer = &mut self.members[member as usize];
+        if !std::mem::replace(&mut consumer.is_up, false) {
             return;
         }
-        let was_missing = !own.has_joined;
+        let was_missing = !consumer.has_joined;
         for partition in self.revoke_all(member) {
             changes.push(GroupChange::Orphaned { partition });
         }
         match &mut self.missing {
             Some(missing) => *missing -= u32::from(was_missing),
-            None => self.begin(changes),
+            None => self.start_rebalance(changes),
         }
         self.end_if_complete(changes);
     }
@@ -156,22 +156,22 @@ impl Group {
     /// Handles a consumer that restarted with a new member ID. The rebalance waits until the old ID's session expires; the
     /// caller then reports the new member with [`Self::heard`].
     pub fn restarted(&mut self, member: u16, changes: &mut Vec<GroupChange>) {
-        let own = &mut self.members[member as usize];
-        if !own.is_up {
+        let consumer = &mut self.members[member as usize];
+        if !consumer.is_up {
             return;
         }
-        let had_joined = std::mem::take(&mut own.has_joined);
+        let had_joined = std::mem::take(&mut consumer.has_joined);
         for partition in self.revoke_all(member) {
             changes.push(GroupChange::Orphaned { partition });
         }
         match &mut self.missing {
             Some(missing) => *missing += u32::from(had_joined),
-            None => self.begin(changes),
+            None => self.start_rebalance(changes),
         }
     }
 
     /// Asks all members that are up to join.
-    fn begin(&mut self, changes: &mut Vec<GroupChange>) {
+    fn start_rebalance(&mut self, changes: &mut Vec<GroupChange>) {
         let mut missing = 0;
         for member in &mut self.members {
             member.has_joined = false;
@@ -199,16 +199,18 @@ impl Group {
 
     /// Assigns unowned partitions to the least loaded members, then moves partitions until the counts differ by at most one.
     fn assign_partitions(&mut self, changes: &mut Vec<GroupChange>) {
-        let up = (0..).zip(&self.members).filter(|(_, own)| own.is_up);
+        let up = (0..)
+            .zip(&self.members)
+            .filter(|(_, consumer)| consumer.is_up);
         let mut counts: SortedSet<(usize, u16)> = up
-            .map(|(place, own)| (own.partitions.len(), place))
+            .map(|(index, consumer)| (consumer.partitions.len(), index))
             .collect();
         for partition in 0..self.owners.len() as u16 {
             if self.owners[partition as usize].is_none() {
                 let Some((count, fewest)) = counts.pop_first() else {
                     return;
                 };
-                self.give(partition, fewest, changes);
+                self.assign(partition, fewest, changes);
                 counts.insert((count + 1, fewest));
             }
         }
@@ -217,14 +219,14 @@ impl Group {
             && let Some(partition) = self.members[from as usize].partitions.pop_last()
         {
             changes.push(GroupChange::GivenUp { partition });
-            self.give(partition, to, changes);
+            self.assign(partition, to, changes);
             counts.remove(&(few, to));
             counts.remove(&(many, from));
             counts.extend([(few + 1, to), (many - 1, from)]);
         }
     }
 
-    fn give(&mut self, partition: u16, by: u16, changes: &mut Vec<GroupChange>) {
+    fn assign(&mut self, partition: u16, by: u16, changes: &mut Vec<GroupChange>) {
         self.owners[partition as usize] = Some(by);
         self.members[by as usize].partitions.insert(partition);
         changes.push(GroupChange::Owned { partition, by });
@@ -272,7 +274,7 @@ mod tests {
     }
 
     #[test]
-    fn a_cooperative_group_moves_only_what_a_failed_member_had() {
+    fn a_cooperative_rebalance_moves_only_the_failed_members_partitions() {
         let mut group = started(Rebalance::Cooperative, 6, 3);
         let orphaned = [1, 4].map(|partition| Orphaned { partition });
         assert_eq!(failed(&mut group, 1)[..2], orphaned);

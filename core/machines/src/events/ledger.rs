@@ -85,7 +85,7 @@ struct Order {
     taken: u32,
     is_refused: bool,
     /// Received events, by sequence number.
-    heard: SortedMap<u32, Meaning>,
+    received: SortedMap<u32, Meaning>,
     /// The highest sequence number received without a gap.
     complete: u32,
     /// Events buffered behind a gap.
@@ -119,13 +119,13 @@ impl Ledger {
         rule: Rule,
         transitions: &[Transition],
     ) -> Vec<Change> {
-        let own = self.orders.entry(order).or_default();
-        self.taken -= u64::from(own.taken);
-        self.buffered -= own.buffered.len() as u64;
-        let mut changes = own.hear(event, willing, rule, transitions);
-        changes.extend(own.release(willing, transitions));
-        self.taken += u64::from(own.taken);
-        self.buffered += own.buffered.len() as u64;
+        let order_state = self.orders.entry(order).or_default();
+        self.taken -= u64::from(order_state.taken);
+        self.buffered -= order_state.buffered.len() as u64;
+        let mut changes = order_state.hear(event, willing, rule, transitions);
+        changes.extend(order_state.release(willing, transitions));
+        self.taken += u64::from(order_state.taken);
+        self.buffered += order_state.buffered.len() as u64;
         changes
     }
 }
@@ -133,51 +133,59 @@ impl Ledger {
 impl Order {
     fn hear(
         &mut self,
-        (meaning, number): (Meaning, u32),
+        (event_type, number): (Meaning, u32),
         willing: bool,
         rule: Rule,
-        all: &[Transition],
+        transitions: &[Transition],
     ) -> Vec<Change> {
-        let is_known = self.heard.insert(number, meaning).is_some();
+        let is_known = self.received.insert(number, event_type).is_some();
         if is_known && rule != Rule::Trust {
             return Vec::new();
         }
         let next = match rule {
-            Rule::Trust | Rule::Deduplicate => all.iter().find(|one| one.on == meaning),
-            Rule::State => self.allowed(meaning, all),
+            Rule::Trust | Rule::Deduplicate => transitions
+                .iter()
+                .find(|transition| transition.on == event_type),
+            Rule::State => self.allowed(event_type, transitions),
             Rule::Sequence => {
                 self.buffered.insert(number);
                 None
             }
-            Rule::Replay => return self.replay(number, willing, all),
+            Rule::Replay => return self.replay(number, willing, transitions),
         };
-        next.map_or_else(Vec::new, |next| self.pass(*next, willing))
+        next.map_or_else(Vec::new, |next| self.apply_transition(*next, willing))
     }
 
     /// Processes buffered events whose predecessors have all arrived.
-    fn release(&mut self, willing: bool, all: &[Transition]) -> Vec<Change> {
+    fn release(&mut self, willing: bool, transitions: &[Transition]) -> Vec<Change> {
         let mut changes = Vec::new();
-        while let Some(&meaning) = self.heard.get(&(self.complete + 1)) {
+        while let Some(&event_type) = self.received.get(&(self.complete + 1)) {
             self.complete += 1;
             if self.buffered.remove(&self.complete) {
-                changes.extend(self.when_allowed(meaning, willing, all));
+                changes.extend(self.apply_when_allowed(event_type, willing, transitions));
             }
         }
         changes
     }
 
     /// The transition for an event whose guard holds, if there is one.
-    fn allowed<'a>(&self, meaning: Meaning, all: &'a [Transition]) -> Option<&'a Transition> {
-        let holds = |one: &&Transition| one.on == meaning && one.from & 1 << self.state != 0;
-        all.iter().find(holds)
+    fn allowed<'a>(
+        &self,
+        event_type: Meaning,
+        transitions: &'a [Transition],
+    ) -> Option<&'a Transition> {
+        let holds = |transition: &&Transition| {
+            transition.on == event_type && transition.from & 1 << self.state != 0
+        };
+        transitions.iter().find(holds)
     }
 
-    fn pass(&mut self, transition: Transition, willing: bool) -> Vec<Change> {
+    fn apply_transition(&mut self, transition: Transition, willing: bool) -> Vec<Change> {
         self.state = transition.into;
         let mut changes = vec![Change::Entered(self.state)];
         changes.extend(transition.does.and_then(|effect| match effect {
             Effect::Take => Some(self.take(willing)),
-            Effect::Return => self.give_back(),
+            Effect::Return => self.release_unit(),
         }));
         changes
     }
@@ -192,47 +200,53 @@ impl Order {
         }
     }
 
-    fn give_back(&mut self) -> Option<Change> {
+    fn release_unit(&mut self) -> Option<Change> {
         self.taken = self.taken.checked_sub(1)?;
         Some(Change::Returned)
     }
 
     /// Queues an event, then applies queued events for as long as any guard holds.
-    fn when_allowed(&mut self, meaning: Meaning, willing: bool, all: &[Transition]) -> Vec<Change> {
-        self.waiting.push(meaning);
+    fn apply_when_allowed(
+        &mut self,
+        event_type: Meaning,
+        willing: bool,
+        transitions: &[Transition],
+    ) -> Vec<Change> {
+        self.waiting.push(event_type);
         let mut changes = Vec::new();
-        while let Some((place, next)) = self.due(all) {
-            self.waiting.remove(place);
-            changes.extend(self.pass(next, willing));
+        while let Some((index, next)) = self.next_enabled(transitions) {
+            self.waiting.remove(index);
+            changes.extend(self.apply_transition(next, willing));
         }
         changes
     }
 
     /// The index and transition of the first queued event whose guard holds.
-    fn due(&self, all: &[Transition]) -> Option<(usize, Transition)> {
+    fn next_enabled(&self, transitions: &[Transition]) -> Option<(usize, Transition)> {
         let mut waiting = self.waiting.iter().enumerate();
-        waiting.find_map(|(place, meaning)| Some((place, *self.allowed(*meaning, all)?)))
+        waiting
+            .find_map(|(index, event_type)| Some((index, *self.allowed(*event_type, transitions)?)))
     }
 
     /// Replays all events in sequence, and returns the net changes.
-    fn replay(&mut self, number: u32, willing: bool, all: &[Transition]) -> Vec<Change> {
+    fn replay(&mut self, number: u32, willing: bool, transitions: &[Transition]) -> Vec<Change> {
         let before = Self {
             state: self.state,
             taken: self.taken,
             is_refused: self.is_refused,
             ..Self::default()
         };
-        let heard = std::mem::take(&mut self.heard);
+        let received = std::mem::take(&mut self.received);
         // An in-order event continues the previous replay.
         let continues_replay =
-            self.replayed + 1 == heard.len() && heard.keys().next_back() == Some(&number);
+            self.replayed + 1 == received.len() && received.keys().next_back() == Some(&number);
         if !continues_replay {
             *self = Self::default();
         }
-        for (_, meaning) in heard.range(if continues_replay { number } else { 0 }..) {
-            self.when_allowed(*meaning, willing, all);
+        for (_, event_type) in received.range(if continues_replay { number } else { 0 }..) {
+            self.apply_when_allowed(*event_type, willing, transitions);
         }
-        (self.replayed, self.heard) = (heard.len(), heard);
+        (self.replayed, self.received) = (received.len(), received);
         self.since(&before)
     }
 
@@ -327,7 +341,7 @@ mod tests {
     }
 
     #[test]
-    fn a_sequence_waits_for_ever_for_an_event_that_is_lost() {
+    fn a_lost_event_stalls_the_resequencer() {
         let found = changes(Rule::Sequence, &[CREATED, REFUNDED], true);
         assert_eq!(found, (vec![Entered(1), Taken], 1));
     }

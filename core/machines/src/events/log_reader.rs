@@ -28,9 +28,9 @@ pub struct LogReader {
 enum Stage {
     /// Sleeping, or waiting for a fetch response.
     #[default]
-    Waits,
+    Idle,
     /// Processing `count` events. `more` is true if the log has further events.
-    Works { count: u32, more: bool },
+    Processing { count: u32, more: bool },
 }
 
 /// An input to a [`LogReader`].
@@ -79,24 +79,24 @@ impl LogReader {
 
     /// True while a batch is being processed.
     pub fn is_at_work(&self) -> bool {
-        matches!(self.stage, Stage::Works { .. })
+        matches!(self.stage, Stage::Processing { .. })
     }
 
     /// Handles an input, and returns the next action. Returns `None` for a stale input, such as a duplicate response.
     pub fn step(&mut self, input: ReaderInput) -> Option<ReaderOutput> {
         match (self.stage, input) {
-            (Stage::Waits, ReaderInput::Wakes) => Some(ReaderOutput::Ask(self.position)),
-            (Stage::Waits, ReaderInput::Received { after, count, more }) => {
+            (Stage::Idle, ReaderInput::Wakes) => Some(ReaderOutput::Ask(self.position)),
+            (Stage::Idle, ReaderInput::Received { after, count, more }) => {
                 if after != self.position {
                     return None;
                 }
                 if count == 0 {
                     return Some(ReaderOutput::Sleep);
                 }
-                self.stage = Stage::Works { count, more };
+                self.stage = Stage::Processing { count, more };
                 Some(ReaderOutput::Work)
             }
-            (Stage::Works { count, more }, ReaderInput::Worked) => {
+            (Stage::Processing { count, more }, ReaderInput::Worked) => {
                 *self = Self::at(self.position + count);
                 Some(if more {
                     ReaderOutput::Ask(self.position)
@@ -104,8 +104,8 @@ impl LogReader {
                     ReaderOutput::Sleep
                 })
             }
-            (Stage::Waits, ReaderInput::Worked)
-            | (Stage::Works { .. }, ReaderInput::Wakes | ReaderInput::Received { .. }) => None,
+            (Stage::Idle, ReaderInput::Worked)
+            | (Stage::Processing { .. }, ReaderInput::Wakes | ReaderInput::Received { .. }) => None,
         }
     }
 }
@@ -138,7 +138,7 @@ mod tests {
     }
 
     #[test]
-    fn an_answer_that_comes_late_or_twice_changes_nothing() {
+    fn late_and_duplicate_fetch_responses_are_ignored() {
         let mut reader = LogReader::at(5);
         reader.step(Wakes);
         assert_eq!(reader.step(Wakes), Some(Ask(5)), "the answer was lost");

@@ -52,29 +52,29 @@ impl Outbox {
         self.waiting.len()
     }
 
-    /// Handles an input, and appends the outputs to `doing`.
-    pub fn step(&mut self, input: OutboxInput, doing: &mut Vec<OutboxOutput>) {
+    /// Handles an input, and appends the outputs to `out`.
+    pub fn step(&mut self, input: OutboxInput, out: &mut Vec<OutboxOutput>) {
         match input {
             OutboxInput::Committed(event) => {
                 self.waiting.push_back(event);
                 if !std::mem::replace(&mut self.is_awake, true) {
-                    doing.push(OutboxOutput::LookLater);
+                    out.push(OutboxOutput::LookLater);
                 }
             }
-            OutboxInput::Looks => self.publish_next(doing),
+            OutboxInput::Looks => self.publish_next(out),
             OutboxInput::Published { confirmed: true } => {
                 let published = self.waiting.pop_front();
-                doing.extend(published.map(OutboxOutput::Forget));
-                self.publish_next(doing);
+                out.extend(published.map(OutboxOutput::Forget));
+                self.publish_next(out);
             }
-            OutboxInput::Published { confirmed: false } => doing.push(OutboxOutput::LookLater),
+            OutboxInput::Published { confirmed: false } => out.push(OutboxOutput::LookLater),
         }
     }
 
-    fn publish_next(&mut self, doing: &mut Vec<OutboxOutput>) {
+    fn publish_next(&mut self, out: &mut Vec<OutboxOutput>) {
         let next = self.waiting.front().copied();
         self.is_awake = next.is_some();
-        doing.extend(next.map(OutboxOutput::Publish));
+        out.extend(next.map(OutboxOutput::Publish));
     }
 }
 
@@ -84,32 +84,32 @@ mod tests {
     use OutboxInput::{Committed, Looks, Published};
     use OutboxOutput::{Forget, LookLater, Publish};
 
-    fn step(own: &mut Outbox, input: OutboxInput) -> Vec<OutboxOutput> {
-        let mut doing = Vec::new();
-        own.step(input, &mut doing);
-        doing
+    fn step(outbox: &mut Outbox, input: OutboxInput) -> Vec<OutboxOutput> {
+        let mut out = Vec::new();
+        outbox.step(input, &mut out);
+        out
     }
 
     #[test]
-    fn events_leave_one_by_one_in_the_order_of_their_transactions() {
-        let mut own = Outbox::default();
-        assert_eq!(step(&mut own, Committed(1)), [LookLater]);
-        assert_eq!(step(&mut own, Committed(2)), [], "it will look");
-        assert_eq!(step(&mut own, Looks), [Publish(1)]);
+    fn events_are_published_serially_in_commit_order() {
+        let mut outbox = Outbox::default();
+        assert_eq!(step(&mut outbox, Committed(1)), [LookLater]);
+        assert_eq!(step(&mut outbox, Committed(2)), [], "it will look");
+        assert_eq!(step(&mut outbox, Looks), [Publish(1)]);
         let confirmed = Published { confirmed: true };
-        assert_eq!(step(&mut own, confirmed), [Forget(1), Publish(2)]);
-        assert_eq!(step(&mut own, confirmed), [Forget(2)]);
-        assert_eq!(step(&mut own, Committed(3)), [LookLater], "it sleeps");
+        assert_eq!(step(&mut outbox, confirmed), [Forget(1), Publish(2)]);
+        assert_eq!(step(&mut outbox, confirmed), [Forget(2)]);
+        assert_eq!(step(&mut outbox, Committed(3)), [LookLater], "it sleeps");
     }
 
     #[test]
-    fn what_is_not_confirmed_is_published_again() {
-        let mut own = Outbox::default();
-        step(&mut own, Committed(1));
-        step(&mut own, Looks);
+    fn an_unacknowledged_event_is_published_again() {
+        let mut outbox = Outbox::default();
+        step(&mut outbox, Committed(1));
+        step(&mut outbox, Looks);
         let silence = Published { confirmed: false };
-        assert_eq!(step(&mut own, silence), [LookLater]);
-        assert_eq!(step(&mut own, Looks), [Publish(1)]);
-        assert_eq!(own.waiting(), 1);
+        assert_eq!(step(&mut outbox, silence), [LookLater]);
+        assert_eq!(step(&mut outbox, Looks), [Publish(1)]);
+        assert_eq!(outbox.waiting(), 1);
     }
 }

@@ -30,8 +30,8 @@ impl Sequences {
 
     /// Assigns a sequence number to an event that a broker has just accepted, separately for each consumer (reader) of `topic`.
     pub fn accept(&mut self, topic: u8, entity: u32, event: u32) {
-        for place in 0..self.followed.len() {
-            let (reader, followed) = self.followed[place];
+        for index in 0..self.followed.len() {
+            let (reader, followed) = self.followed[index];
             if followed == topic {
                 self.number(reader, entity, event);
             }

@@ -144,7 +144,7 @@ struct Lane {
     busy: u32,
     /// The event that was delivered last.
     last: u32,
-    gate: Gate,
+    gate: FlowControl,
     /// The number of waiting events that the consumer has already fetched.
     fetched: usize,
     /// True if `last` was fetched together with an earlier event.
@@ -157,7 +157,7 @@ const MAX_BATCH: usize = 1000;
 impl Lane {
     /// Stops deliveries. The consumer discards the rest of its batch.
     fn close(&mut self) {
-        (self.gate, self.fetched) = (Gate::Closed, 0);
+        (self.gate, self.fetched) = (FlowControl::Closed, 0);
     }
 
     /// Counts an event that has left `waiting` against the current batch, or starts a batch with it.
@@ -174,7 +174,7 @@ impl Lane {
 
 /// The flow control state of a lane.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-enum Gate {
+enum FlowControl {
     /// Push delivery, without a limit.
     #[default]
     Open,
@@ -184,9 +184,9 @@ enum Gate {
     Closed,
 }
 
-impl Gate {
+impl FlowControl {
     /// Takes the credit for one delivery. Returns false if there is none.
-    fn passes(&mut self) -> bool {
+    fn take_credit(&mut self) -> bool {
         match self {
             Self::Open => true,
             Self::Asked(0) | Self::Closed => false,
@@ -270,8 +270,8 @@ impl Subscription {
         self.open.len()
     }
 
-    /// Handles one input, and appends the resulting outputs to `doing`.
-    pub fn step(&mut self, input: Input, doing: &mut Vec<Output>) {
+    /// Handles one input, and appends the resulting outputs to `out`.
+    pub fn step(&mut self, input: Input, out: &mut Vec<Output>) {
         match input {
             Input::Published { event, key } => {
                 let lane = self.lane(key) as usize;
@@ -285,19 +285,19 @@ impl Subscription {
                     },
                 );
                 self.lanes[lane].waiting.push_back(event);
-                self.deliver_next(lane, doing);
+                self.deliver_next(lane, out);
             }
             Input::Ended {
                 event,
                 delivery,
                 end,
-            } => self.ended(event, delivery, end, doing),
-            Input::Waited(event) => self.waited(event, doing),
-            Input::Opened(lane) => self.open_lane(lane as usize, Gate::Open, doing),
+            } => self.handle_delivery_end(event, delivery, end, out),
+            Input::Waited(event) => self.handle_redelivery_timer(event, out),
+            Input::Opened(lane) => self.open_lane(lane as usize, FlowControl::Open, out),
             Input::Asked(lane) => {
                 let lane = lane as usize;
                 let waiting = self.lanes[lane].waiting.len() as u32;
-                self.open_lane(lane, Gate::Asked(waiting), doing);
+                self.open_lane(lane, FlowControl::Asked(waiting), out);
             }
             Input::Closed(lane) => self.lanes[lane as usize].close(),
             Input::TakenBack(lane) => {
@@ -308,21 +308,21 @@ impl Subscription {
                 let SubscriptionSettings { commits_first, .. } = self.settings;
                 match (is_in_flight, commits_first) {
                     (false, _) => {}
-                    (true, false) => self.take_back(last, doing),
+                    (true, false) => self.reclaim(last, out),
                     (true, true) => {
                         lane.busy -= 1;
                         self.open.remove(&last);
-                        doing.push(Output::Lost(last));
+                        out.push(Output::Lost(last));
                     }
                 }
             }
-            Input::Expired(event) => self.expire(event, doing),
+            Input::Expired(event) => self.expire(event, out),
         }
     }
 
-    fn open_lane(&mut self, lane: usize, gate: Gate, doing: &mut Vec<Output>) {
+    fn open_lane(&mut self, lane: usize, gate: FlowControl, out: &mut Vec<Output>) {
         self.lanes[lane].gate = gate;
-        self.deliver_next(lane, doing);
+        self.deliver_next(lane, out);
     }
 
     /// True if an event has reached the delivery limit.
@@ -332,19 +332,19 @@ impl Subscription {
     }
 
     /// The consumer of an event in a closed lane is gone. The event is delivered again, unless that was its last delivery.
-    fn take_back(&mut self, event: u32, doing: &mut Vec<Output>) {
+    fn reclaim(&mut self, event: u32, out: &mut Vec<Output>) {
         match self.open.get(&event).copied() {
             Some(open) if self.is_exhausted(open) => {
                 self.open.remove(&event);
                 self.lanes[open.lane].busy -= 1;
-                doing.extend([Output::Commit(event), Output::Dead(event)]);
+                out.extend([Output::Commit(event), Output::Dead(event)]);
             }
-            Some(_) | None => self.put_back(event, doing),
+            Some(_) | None => self.requeue(event, out),
         }
     }
 
     /// Returns an event that is in flight or awaiting redelivery to the head of its lane, unless it has expired.
-    fn put_back(&mut self, event: u32, doing: &mut Vec<Output>) {
+    fn requeue(&mut self, event: u32, out: &mut Vec<Output>) {
         let Some(open) = self.open.get_mut(&event) else {
             return;
         };
@@ -353,12 +353,12 @@ impl Subscription {
         lane.waiting.push_front(event);
         lane.busy -= 1;
         if is_expired {
-            self.expire(event, doing);
+            self.expire(event, out);
         }
     }
 
     /// Drops an event that is past its retention. A delivery in flight is allowed to finish first.
-    fn expire(&mut self, event: u32, doing: &mut Vec<Output>) {
+    fn expire(&mut self, event: u32, out: &mut Vec<Output>) {
         let Some(open) = self.open.get_mut(&event) else {
             return;
         };
@@ -366,38 +366,38 @@ impl Subscription {
         if open.is_in_flight {
             return;
         }
-        let place = open.lane;
-        let lane = &mut self.lanes[place];
-        if let Some(waits) = lane.waiting.iter().position(|one| *one == event) {
+        let index = open.lane;
+        let lane = &mut self.lanes[index];
+        if let Some(waits) = lane.waiting.iter().position(|queued| *queued == event) {
             lane.waiting.remove(waits);
             lane.fetched -= usize::from(waits < lane.fetched);
         } else {
-            // It awaits redelivery.
+            // The event awaits redelivery.
             lane.busy -= 1;
         }
         self.open.remove(&event);
-        doing.extend([Output::Commit(event), Output::Expired(event)]);
-        self.deliver_next(place, doing);
+        out.extend([Output::Commit(event), Output::Expired(event)]);
+        self.deliver_next(index, out);
     }
 
-    fn waited(&mut self, event: u32, doing: &mut Vec<Output>) {
+    fn handle_redelivery_timer(&mut self, event: u32, out: &mut Vec<Output>) {
         let lane = self.open.get(&event).map(|open| open.lane);
-        if lane.is_some_and(|lane| self.lanes[lane].gate == Gate::Closed) {
-            self.put_back(event, doing);
+        if lane.is_some_and(|lane| self.lanes[lane].gate == FlowControl::Closed) {
+            self.requeue(event, out);
         } else {
-            self.deliver(event, doing);
+            self.deliver(event, out);
         }
     }
 
     /// Delivers a lane's queued events, up to its concurrency limit and its credit.
-    fn deliver_next(&mut self, lane: usize, doing: &mut Vec<Output>) {
+    fn deliver_next(&mut self, lane: usize, out: &mut Vec<Output>) {
         let most = match self.settings.order {
             Order::ByKey => 1,
             Order::Free => self.settings.parallel,
         };
         while self.lanes[lane].busy < most && !self.lanes[lane].waiting.is_empty() {
             let lane = &mut self.lanes[lane];
-            let next = lane.gate.passes().then(|| lane.waiting.pop_front());
+            let next = lane.gate.take_credit().then(|| lane.waiting.pop_front());
             let Some(event) = next.flatten() else {
                 return;
             };
@@ -405,11 +405,11 @@ impl Subscription {
             if self.settings.order == Order::ByKey {
                 lane.fetch();
             }
-            self.deliver(event, doing);
+            self.deliver(event, out);
         }
     }
 
-    fn deliver(&mut self, event: u32, doing: &mut Vec<Output>) {
+    fn deliver(&mut self, event: u32, out: &mut Vec<Output>) {
         let Some(open) = self.open.get_mut(&event) else {
             return;
         };
@@ -418,20 +418,20 @@ impl Subscription {
         self.lanes[open.lane].last = event;
         let delivery = open.deliveries;
         if self.settings.commits_first {
-            doing.push(Output::Commit(event));
+            out.push(Output::Commit(event));
         }
-        doing.push(Output::Deliver { event, delivery });
+        out.push(Output::Deliver { event, delivery });
     }
 
-    fn ended(&mut self, event: u32, delivery: u32, end: End, doing: &mut Vec<Output>) {
+    fn handle_delivery_end(&mut self, event: u32, delivery: u32, end: End, out: &mut Vec<Output>) {
         if !self.awaits(event, delivery) {
             return;
         }
-        let Some(own) = self.open.get_mut(&event) else {
+        let Some(outstanding) = self.open.get_mut(&event) else {
             return;
         };
-        own.is_in_flight = false;
-        let open = *own;
+        outstanding.is_in_flight = false;
+        let open = *outstanding;
         let SubscriptionSettings {
             commits_first,
             pause,
@@ -439,27 +439,27 @@ impl Subscription {
         } = self.settings;
         let is_last = self.is_exhausted(open);
         match (end, commits_first) {
-            (End::Acknowledged, true) => doing.push(Output::Done(event)),
+            (End::Acknowledged, true) => out.push(Output::Done(event)),
             (End::Acknowledged, false) => {
-                doing.extend([Output::Commit(event), Output::Done(event)]);
+                out.extend([Output::Commit(event), Output::Done(event)]);
             }
-            (End::Failed | End::Unreached, true) => doing.push(Output::Lost(event)),
+            (End::Failed | End::Unreached, true) => out.push(Output::Lost(event)),
             (End::Unreached, false) => {
                 self.lanes[open.lane].close();
-                return self.take_back(event, doing);
+                return self.reclaim(event, out);
             }
             (End::Failed, false) if is_last => {
-                doing.extend([Output::Commit(event), Output::Dead(event)]);
+                out.extend([Output::Commit(event), Output::Dead(event)]);
             }
-            // It expired while in flight, so it is not redelivered.
+            // The event expired while in flight, so it is not redelivered.
             (End::Failed, false) if open.is_expired => {
-                doing.extend([Output::Commit(event), Output::Expired(event)]);
+                out.extend([Output::Commit(event), Output::Expired(event)]);
             }
-            (End::Failed, false) => return doing.push(Output::Pause { event, pause }),
+            (End::Failed, false) => return out.push(Output::Pause { event, pause }),
         }
         self.open.remove(&event);
         self.lanes[open.lane].busy -= 1;
-        self.deliver_next(open.lane, doing);
+        self.deliver_next(open.lane, out);
     }
 }
 

@@ -129,7 +129,13 @@ impl Single {
                 if self.values.get(&record.key).copied() == expected {
                     self.write(durable, request, record, out);
                 } else {
-                    self.tell(durable, request, record.key, SingleReply::Differs, out);
+                    self.reply_when_durable(
+                        durable,
+                        request,
+                        record.key,
+                        SingleReply::Differs,
+                        out,
+                    );
                 }
             }
             Input::Synced { records } => self.note_synced(records),
@@ -138,11 +144,11 @@ impl Single {
 
     fn read<T>(&mut self, durable: bool, request: T, key: u32, out: &mut Vec<Output<T>>) {
         let answer = SingleReply::Value(self.values.get(&key).copied());
-        self.tell(durable, request, key, answer, out);
+        self.reply_when_durable(durable, request, key, answer, out);
     }
 
     /// Sends a reply that depends on a key's value. If `durable`, the reply waits until that value is on disk.
-    fn tell<T>(
+    fn reply_when_durable<T>(
         &self,
         durable: bool,
         request: T,
@@ -219,7 +225,7 @@ mod tests {
     }
 
     #[test]
-    fn a_read_never_shows_what_a_crash_could_undo() {
+    fn a_read_returns_only_durable_values() {
         let mut store = Single::default();
         step(
             &mut store,
@@ -244,7 +250,7 @@ mod tests {
     }
 
     #[test]
-    fn the_disk_has_records_in_the_order_in_which_they_were_made() {
+    fn records_become_durable_in_write_order() {
         let mut store = Single::default();
         for key in [7, 8, 9] {
             let record = Record { key, value: 42 };
@@ -262,7 +268,7 @@ mod tests {
     }
 
     #[test]
-    fn memory_confirms_first_and_loses_in_a_crash() {
+    fn a_non_durable_write_is_acknowledged_early_and_lost_in_a_crash() {
         let mut store = Single::default();
         let out = step(
             &mut store,
@@ -336,7 +342,7 @@ mod tests {
     }
 
     #[test]
-    fn compare_and_set_writes_over_what_it_expects_and_nothing_else() {
+    fn compare_and_set_writes_only_if_the_value_matches() {
         let mut store = Single::default();
         let refused = step(&mut store, true, compare_and_set(Some(1), 42));
         assert_eq!(refused, [reply(SingleReply::Differs)]);

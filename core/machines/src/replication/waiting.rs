@@ -34,36 +34,36 @@ impl<P, R> Default for Waiting<P, R> {
 
 impl<P: Ord + Copy, R> Waiting<P, R> {
     /// Queues a read with the deadline `until`. Returns true if the caller must start a timer.
-    pub(super) fn add(&mut self, until: Instant, place: P, read: R) -> bool {
-        let place = (place, self.number);
+    pub(super) fn add(&mut self, until: Instant, position: P, read: R) -> bool {
+        let position = (position, self.number);
         self.number += 1;
-        self.reads.insert(place, read);
-        self.deadlines.push_back((until, place));
+        self.reads.insert(position, read);
+        self.deadlines.push_back((until, position));
         self.deadlines.len() == 1
     }
 
-    /// Removes the read with the lowest position in `places`.
-    pub(super) fn take(&mut self, places: RangeInclusive<P>) -> Option<R> {
-        let places = (*places.start(), 0)..=(*places.end(), u64::MAX);
-        let place = *self.reads.range(places).next()?.0;
-        self.reads.remove(&place)
+    /// Removes the read with the lowest position in `positions`.
+    pub(super) fn take(&mut self, positions: RangeInclusive<P>) -> Option<R> {
+        let positions = (*positions.start(), 0)..=(*positions.end(), u64::MAX);
+        let position = *self.reads.range(positions).next()?.0;
+        self.reads.remove(&position)
     }
 
     /// Removes all reads, with their positions.
     pub(super) fn take_all(&mut self) -> impl Iterator<Item = (P, R)> + use<P, R> {
         let reads = std::mem::take(&mut self.reads).into_iter();
-        reads.map(|((place, _), read)| (place, read))
+        reads.map(|((position, _), read)| (position, read))
     }
 
     /// Removes the timed-out reads. Also returns the time until the next deadline, if any.
     pub(super) fn take_late(&mut self, now: Instant) -> (Vec<R>, Option<Span>) {
         let mut late = Vec::new();
-        while let Some((until, place)) = self.deadlines.front().copied() {
+        while let Some((until, position)) = self.deadlines.front().copied() {
             if until > now {
                 return (late, Some(until - now));
             }
             self.deadlines.pop_front();
-            late.extend(self.reads.remove(&place));
+            late.extend(self.reads.remove(&position));
         }
         (late, None)
     }

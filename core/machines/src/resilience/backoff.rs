@@ -99,9 +99,9 @@ fn exponential(base: Span, cap: Span, factor: f64, attempt: u32) -> Span {
     base.scaled(times).min(cap)
 }
 
-/// Uniform between two waits.
-fn between(least: Span, most: Span, draw: Draw) -> Span {
-    least + (most - least).scaled(draw.uniform())
+/// A uniformly random delay in a range.
+fn between(min: Span, max: Span, draw: Draw) -> Span {
+    min + (max - min).scaled(draw.uniform())
 }
 
 #[cfg(test)]
@@ -180,7 +180,7 @@ mod tests {
     #[test]
     fn each_jitter_has_the_range_and_the_mean_of_its_formula() {
         let previous = Span::from_millis(40);
-        for (jitter, least, most) in [
+        for (jitter, min, max) in [
             (Jitter::None, 80.0, 80.0),
             (Jitter::Full, 0.0, 80.0),
             (Jitter::Equal, 40.0, 80.0),
@@ -191,12 +191,12 @@ mod tests {
             let waits = (0..4000).map(|key| backoff.wait(4, previous, draw(key)).as_millis());
             let waits: Vec<f64> = waits.collect();
             assert!(
-                waits.iter().all(|wait| (least..=most).contains(wait)),
+                waits.iter().all(|wait| (min..=max).contains(wait)),
                 "{jitter:?}"
             );
             let mean = waits.iter().sum::<f64>() / 4000.0;
             assert!(
-                (mean - f64::midpoint(least, most)).abs() < 2.0,
+                (mean - f64::midpoint(min, max)).abs() < 2.0,
                 "{jitter:?}: {mean} ms"
             );
         }
@@ -213,7 +213,7 @@ mod tests {
     }
 
     #[test]
-    fn no_growth_is_no_wait_and_a_late_attempt_is_no_overflow() {
+    fn disabled_backoff_is_zero_and_high_attempts_do_not_overflow() {
         for jitter in JITTERS {
             let none = Backoff {
                 growth: Growth::None,

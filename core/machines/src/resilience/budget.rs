@@ -126,11 +126,11 @@ mod tests {
 
     /// Number of retries, if all requests fail.
     fn retried(budget: &mut RetryBudget, requests: u64, every: u64) -> u64 {
-        let one = |request| {
+        let fail_and_retry = |request| {
             budget.deposit(at(request * every));
             u64::from(budget.try_withdraw(at(request * every)))
         };
-        (0..requests).map(one).sum()
+        (0..requests).map(fail_and_retry).sum()
     }
 
     #[test]
@@ -151,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn the_minimum_holds_over_time_and_no_more_than_it() {
+    fn the_reserve_sustains_exactly_the_minimum_retry_rate() {
         let mut steady = budget(0, 10);
         let passed = (0..60_000)
             .filter(|millis| steady.try_withdraw(at(*millis)))

@@ -98,8 +98,8 @@ impl<T: PartialEq> Bulkhead<T> {
 
     /// Removes a call from the queue. Returns false if it was not queued.
     pub fn give_up(&mut self, call: &T) -> bool {
-        let place = self.waiting.iter().position(|waiting| waiting == call);
-        place.and_then(|place| self.waiting.remove(place)).is_some()
+        let index = self.waiting.iter().position(|waiting| waiting == call);
+        index.and_then(|index| self.waiting.remove(index)).is_some()
     }
 
     /// Number of permits in use.
@@ -130,8 +130,8 @@ mod tests {
 
     #[test]
     fn calls_take_permits_then_queue_then_are_rejected() {
-        let mut own = bulkhead(2, 1);
-        let entries: Vec<_> = (0..4).map(|call| own.enter(call)).collect();
+        let mut bulkhead = bulkhead(2, 1);
+        let entries: Vec<_> = (0..4).map(|call| bulkhead.enter(call)).collect();
         assert_eq!(
             entries,
             [
@@ -141,49 +141,49 @@ mod tests {
                 Entry::Full
             ]
         );
-        assert_eq!((own.under_way(), own.waiting()), (2, 1));
-        assert_eq!(own.enter_next(), None);
-        own.leave();
-        assert_eq!(own.enter_next(), Some(2));
-        assert_eq!((own.under_way(), own.waiting()), (2, 0));
+        assert_eq!((bulkhead.under_way(), bulkhead.waiting()), (2, 1));
+        assert_eq!(bulkhead.enter_next(), None);
+        bulkhead.leave();
+        assert_eq!(bulkhead.enter_next(), Some(2));
+        assert_eq!((bulkhead.under_way(), bulkhead.waiting()), (2, 0));
     }
 
     #[test]
     fn a_new_call_never_overtakes_the_queue() {
-        let mut own = bulkhead(1, 5);
-        own.enter(0);
-        own.enter(1);
-        own.leave();
-        assert_eq!(own.enter(2), Entry::Queued(WAIT));
-        assert_eq!(own.enter_next(), Some(1));
+        let mut bulkhead = bulkhead(1, 5);
+        bulkhead.enter(0);
+        bulkhead.enter(1);
+        bulkhead.leave();
+        assert_eq!(bulkhead.enter(2), Entry::Queued(WAIT));
+        assert_eq!(bulkhead.enter_next(), Some(1));
     }
 
     #[test]
     fn a_call_that_leaves_the_queue_gets_no_permit() {
-        let mut own = bulkhead(1, 5);
+        let mut bulkhead = bulkhead(1, 5);
         for call in 0..3 {
-            own.enter(call);
+            bulkhead.enter(call);
         }
-        assert!(own.give_up(&1) && !own.give_up(&1) && !own.give_up(&0));
-        own.leave();
-        assert_eq!(own.enter_next(), Some(2));
+        assert!(bulkhead.give_up(&1) && !bulkhead.give_up(&1) && !bulkhead.give_up(&0));
+        bulkhead.leave();
+        assert_eq!(bulkhead.enter_next(), Some(2));
     }
 
     #[test]
     fn lowering_the_limit_revokes_no_permit() {
-        let mut own = bulkhead(3, 2);
+        let mut bulkhead = bulkhead(3, 2);
         for call in 0..4 {
-            own.enter(call);
+            bulkhead.enter(call);
         }
-        own.configure(BulkheadSettings {
+        bulkhead.configure(BulkheadSettings {
             permits: 1,
             queue: 2,
             wait: WAIT,
         });
-        own.leave();
-        own.leave();
-        assert_eq!((own.under_way(), own.enter_next()), (1, None));
-        own.leave();
-        assert_eq!(own.enter_next(), Some(3));
+        bulkhead.leave();
+        bulkhead.leave();
+        assert_eq!((bulkhead.under_way(), bulkhead.enter_next()), (1, None));
+        bulkhead.leave();
+        assert_eq!(bulkhead.enter_next(), Some(3));
     }
 }

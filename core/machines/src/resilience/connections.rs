@@ -126,12 +126,12 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
     /// Acquires a free connection for which `accepts` returns true, bypassing the wait queue.
     pub fn lease_if(&mut self, accepts: impl Fn(C) -> bool) -> Option<C> {
         let (streams, mut idle) = (self.streams, self.idle.iter());
-        let place = if streams == 1 {
+        let index = if streams == 1 {
             idle.rposition(|(connection, _)| accepts(*connection))
         } else {
             idle.position(|(connection, _)| accepts(*connection))
         };
-        if let Some((connection, _)) = place.and_then(|place| self.idle.remove(place)) {
+        if let Some((connection, _)) = index.and_then(|index| self.idle.remove(index)) {
             self.busy += 1;
             self.in_use.extend((streams > 1).then_some((connection, 1)));
             return Some(connection);
@@ -175,12 +175,12 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
     /// Number of further connections needed.
     fn missing(&self) -> u32 {
         let needed = self.busy + self.waiting().div_ceil(self.streams);
-        let wanted = needed.max(self.kept()).min(self.settings.size);
+        let wanted = needed.max(self.min_open()).min(self.settings.size);
         wanted.saturating_sub(self.open() + self.opening)
     }
 
     /// Number of connections to keep open even when idle.
-    fn kept(&self) -> u32 {
+    fn min_open(&self) -> u32 {
         if self.is_starting {
             self.least()
                 .max(self.settings.initial.min(self.settings.size))
@@ -194,7 +194,7 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
         self.opening = self.opening.saturating_sub(1);
         self.was_refused = false;
         self.idle.push_back((connection, now));
-        self.is_starting &= self.open() < self.kept();
+        self.is_starting &= self.open() < self.min_open();
     }
 
     /// Records a refused or timed-out connection attempt, and starts the backoff.
@@ -229,10 +229,10 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
         if !reusable {
             return self.lose(connection);
         }
-        if let Some(place) = self.in_use.iter().position(|(own, _)| *own == connection) {
-            self.in_use[place].1 -= 1;
-            if self.in_use[place].1 == 0 {
-                self.in_use.remove(place);
+        if let Some(index) = self.in_use.iter().position(|(busy, _)| *busy == connection) {
+            self.in_use[index].1 -= 1;
+            if self.in_use[index].1 == 0 {
+                self.in_use.remove(index);
                 self.give_back(Some(connection), now);
             }
         }
@@ -260,17 +260,17 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
 
     /// Removes a call from the queue. Returns false if it was not queued.
     pub fn give_up(&mut self, call: &T) -> bool {
-        let place = self.waiting.iter().position(|waiting| waiting == call);
-        place.and_then(|place| self.waiting.remove(place)).is_some()
+        let index = self.waiting.iter().position(|waiting| waiting == call);
+        index.and_then(|index| self.waiting.remove(index)).is_some()
     }
 
     /// Removes a connection that the server closed. Has no effect on a busy, non-multiplexed connection; report that one when its call ends.
     pub fn lose(&mut self, connection: C) {
         // Search from the front: a callee that closes all connections starts with the oldest.
-        let place = self.idle.iter().position(|(idle, _)| *idle == connection);
-        place.and_then(|place| self.idle.remove(place));
-        if let Some(place) = self.in_use.iter().position(|(own, _)| *own == connection) {
-            self.in_use.remove(place);
+        let index = self.idle.iter().position(|(idle, _)| *idle == connection);
+        index.and_then(|index| self.idle.remove(index));
+        if let Some(index) = self.in_use.iter().position(|(busy, _)| *busy == connection) {
+            self.in_use.remove(index);
             self.busy -= 1;
         }
     }
@@ -286,7 +286,7 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
     /// When the next idle timeout expires.
     fn idle_until(&self) -> Option<Instant> {
         let (_, since) = self.idle.front()?;
-        (self.open() > self.kept()).then(|| *since + self.settings.idle)
+        (self.open() > self.min_open()).then(|| *since + self.settings.idle)
     }
 
     /// The time at which the caller should next poll the pool, to close idle connections or retry a failed connect; `None` if neither is
@@ -300,7 +300,7 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
 
     /// True once the pool has opened its initial connections.
     pub fn is_complete(&self) -> bool {
-        !self.is_starting || self.kept() == 0
+        !self.is_starting || self.min_open() == 0
     }
 
     /// Number of open connections.
@@ -333,7 +333,7 @@ mod tests {
     };
 
     /// A pool that has opened its first three connections, 0 to 2, at 0.
-    fn complete() -> ConnectionPool<u32, u32> {
+    fn warm_pool() -> ConnectionPool<u32, u32> {
         let mut pool = ConnectionPool::new(SETTINGS);
         assert_eq!(pool.open_more(Instant::ZERO), 3);
         for connection in 0..3 {
@@ -344,9 +344,9 @@ mod tests {
         pool
     }
 
-    /// The same, with calls 10 to 12 on its connections; one more is opened for call 13.
-    fn with_one_who_waits() -> ConnectionPool<u32, u32> {
-        let mut pool = complete();
+    /// A warm pool with calls 10 to 12 on its connections; one more is opened for call 13.
+    fn pool_with_waiter() -> ConnectionPool<u32, u32> {
+        let mut pool = warm_pool();
         for call in 10..14 {
             pool.lease(call);
         }
@@ -355,8 +355,8 @@ mod tests {
     }
 
     #[test]
-    fn one_more_is_opened_for_one_who_waits_as_far_as_the_size_allows() {
-        let mut pool = with_one_who_waits();
+    fn the_pool_opens_a_connection_per_waiter_up_to_its_size() {
+        let mut pool = pool_with_waiter();
         pool.lease(14);
         pool.configure(ConnectionSettings {
             size: 5,
@@ -366,8 +366,8 @@ mod tests {
     }
 
     #[test]
-    fn nobody_tries_again_for_a_connection_that_nobody_wants() {
-        let mut pool = with_one_who_waits();
+    fn a_failed_connect_is_not_retried_without_demand() {
+        let mut pool = pool_with_waiter();
         pool.refused(Instant(2));
         assert_eq!(pool.next_look(), Some(Instant(12)));
         assert!(pool.give_up(&13));
@@ -375,14 +375,14 @@ mod tests {
     }
 
     #[test]
-    fn the_last_used_is_used_next_and_one_more_is_opened_for_who_waits() {
-        let mut pool = complete();
+    fn connections_are_reused_lifo_and_opened_on_demand() {
+        let mut pool = warm_pool();
         let leases: Vec<_> = (10..15).map(|call| pool.lease(call)).collect();
         let queued = Lease::Queued(SETTINGS.wait);
         let connections = [2, 1, 0].map(Lease::Connection);
         assert_eq!(leases[..3], connections);
         assert_eq!(leases[3..], [queued, queued]);
-        // Two wait, and there is room for one.
+        // Two calls wait, and the pool has room for one more connection.
         assert_eq!(pool.open_more(Instant(1)), 1);
         assert_eq!(pool.open_more(Instant(1)), 0);
         pool.opened(3, Instant(2));
@@ -413,15 +413,15 @@ mod tests {
 
     #[test]
     fn a_call_can_ask_for_a_particular_connection_or_for_room_to_open_one() {
-        let mut pool = complete();
-        assert_eq!(pool.lease_if(|own| own == 1), Some(1));
-        assert_eq!(pool.lease_if(|own| own == 1), None);
+        let mut pool = warm_pool();
+        assert_eq!(pool.lease_if(|connection| connection == 1), Some(1));
+        assert_eq!(pool.lease_if(|connection| connection == 1), None);
         assert_eq!((pool.reserve(), pool.reserve()), (true, false));
         assert_eq!((pool.evict(), pool.reserve()), (Some(0), true));
     }
 
     #[test]
-    fn a_refusal_makes_it_pause() {
+    fn a_refused_connection_starts_the_backoff() {
         let mut pool = ConnectionPool::<u32, u32>::new(SETTINGS);
         assert_eq!(pool.open_more(Instant::ZERO), 3);
         pool.opened(0, Instant(5));
@@ -439,8 +439,8 @@ mod tests {
     }
 
     #[test]
-    fn what_is_idle_for_too_long_is_closed_but_for_the_least() {
-        let mut pool = complete();
+    fn idle_connections_time_out_down_to_the_minimum() {
+        let mut pool = warm_pool();
         assert_eq!(pool.lease(10), Lease::Connection(2));
         pool.give_back(Some(2), Instant(60));
         assert_eq!(pool.next_look(), Some(Instant(100)));
@@ -452,7 +452,7 @@ mod tests {
     }
 
     #[test]
-    fn who_has_been_up_for_long_has_what_it_keeps() {
+    fn a_warm_started_pool_has_its_minimum_connections() {
         let mut pool = ConnectionPool::<u32, u32>::new(SETTINGS);
         pool.resume([7], Instant::ZERO);
         assert!(pool.is_complete());
@@ -465,7 +465,7 @@ mod tests {
 
     #[test]
     fn a_connection_that_broke_is_replaced_if_it_is_needed() {
-        let mut pool = complete();
+        let mut pool = warm_pool();
         pool.lose(0);
         pool.lose(1);
         assert_eq!(pool.open_more(Instant(1)), 0);
@@ -475,7 +475,7 @@ mod tests {
     }
 
     #[test]
-    fn whoever_gives_up_gets_no_connection() {
+    fn a_call_that_leaves_the_queue_gets_no_connection() {
         let mut pool = ConnectionPool::new(SETTINGS);
         for call in 0..2 {
             pool.lease(call);

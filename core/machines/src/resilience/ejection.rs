@@ -175,7 +175,7 @@ impl Ejection {
 
     /// Records the result of a call. Returns the ejection time if this result ejects the process.
     pub fn ended(&mut self, now: Instant, process: u32, success: bool) -> Option<Span> {
-        let may = self.may_leave_out(now, process);
+        let may = self.may_eject(now, process);
         let (settings, rules) = (self.settings, self.rules);
         let record = &mut self.records[(process - self.first) as usize];
         if success {
@@ -204,12 +204,12 @@ impl Ejection {
 
     fn eject_until(&mut self, process: u32, until: Instant) {
         self.records[(process - self.first) as usize].back_at = until;
-        if let Err(place) = self.out.binary_search(&process) {
-            self.out.insert(place, process);
+        if let Err(index) = self.out.binary_search(&process) {
+            self.out.insert(index, process);
         }
     }
 
-    fn may_leave_out(&mut self, now: Instant, process: u32) -> bool {
+    fn may_eject(&mut self, now: Instant, process: u32) -> bool {
         let all = u64::from(self.listed);
         let share = all * u64::from(self.settings.most) / 1000;
         let kept = u64::from(self.rules.panic.is_none());
@@ -256,8 +256,8 @@ mod tests {
         Instant(seconds * 1_000_000_000)
     }
 
-    fn fail(own: &mut Ejection, process: u32, seconds: u64, times: u32) -> Option<u64> {
-        let ends = (0..times).filter_map(|_| own.ended(at(seconds), process, false));
+    fn fail(detector: &mut Ejection, process: u32, seconds: u64, times: u32) -> Option<u64> {
+        let ends = (0..times).filter_map(|_| detector.ended(at(seconds), process, false));
         ends.last().map(|span| span.0 / 1_000_000_000)
     }
 
@@ -270,87 +270,94 @@ mod tests {
     }
 
     #[test]
-    fn five_failures_in_a_row_leave_a_process_out_longer_each_time() {
-        let mut own = ejection(20, 100);
-        assert_eq!(fail(&mut own, 12, 0, 4), None);
-        assert_eq!(own.ended(at(0), 12, true), None);
-        assert_eq!(fail(&mut own, 12, 1, 5), Some(30));
-        assert_eq!(own.out(at(30)), [12]);
-        assert_eq!(own.out(at(31)), [0; 0]);
-        assert_eq!(fail(&mut own, 12, 40, 5), Some(60));
-        assert_eq!((own.out(at(99)).len(), own.out(at(100)).len()), (1, 0));
+    fn five_consecutive_failures_eject_a_process_for_longer_each_time() {
+        let mut detector = ejection(20, 100);
+        assert_eq!(fail(&mut detector, 12, 0, 4), None);
+        assert_eq!(detector.ended(at(0), 12, true), None);
+        assert_eq!(fail(&mut detector, 12, 1, 5), Some(30));
+        assert_eq!(detector.out(at(30)), [12]);
+        assert_eq!(detector.out(at(31)), [0; 0]);
+        assert_eq!(fail(&mut detector, 12, 40, 5), Some(60));
+        assert_eq!(
+            (detector.out(at(99)).len(), detector.out(at(100)).len()),
+            (1, 0)
+        );
     }
 
     #[test]
-    fn only_a_share_may_be_out_but_one_in_any_case() {
-        let mut own = ejection(20, 100);
+    fn ejections_are_capped_by_percentage_but_one_is_allowed() {
+        let mut detector = ejection(20, 100);
         let out: Vec<_> = (10..30)
-            .filter(|process| fail(&mut own, *process, 0, 9).is_some())
+            .filter(|process| fail(&mut detector, *process, 0, 9).is_some())
             .collect();
         assert_eq!(out, [10, 11]);
         let mut few = ejection(3, 100);
         assert_eq!(fail(&mut few, 10, 0, 5), Some(30));
         assert_eq!(fail(&mut few, 11, 0, 5), None);
-        let mut one = ejection(1, 1000);
-        assert_eq!(fail(&mut one, 10, 0, 50), None);
+        let mut single_host = ejection(1, 1000);
+        assert_eq!(fail(&mut single_host, 10, 0, 50), None);
     }
 
     fn with_rules(processes: u32, most: u32, change: fn(&mut EjectionRules)) -> Ejection {
-        let (mut own, mut rules) = (ejection(processes, most), EjectionRules::default());
+        let (mut detector, mut rules) = (ejection(processes, most), EjectionRules::default());
         change(&mut rules);
-        own.set_rules(rules);
-        own
+        detector.set_rules(rules);
+        detector
     }
 
     #[test]
     fn a_percentage_below_one_process_ejects_none_without_always_one() {
         let ejects = |processes| {
-            let mut own = with_rules(processes, 100, |rules| rules.always_one = false);
-            fail(&mut own, 10, 0, 5).is_some()
+            let mut detector = with_rules(processes, 100, |rules| rules.always_one = false);
+            fail(&mut detector, 10, 0, 5).is_some()
         };
         assert_eq!((ejects(9), ejects(10)), (false, true));
     }
 
     #[test]
     fn ejections_are_ignored_below_the_panic_threshold() {
-        let mut own = with_rules(2, 1000, |rules| rules.panic = Some(500));
-        fail(&mut own, 10, 0, 5);
-        assert_eq!(own.avoided(at(0)), [10]);
-        fail(&mut own, 11, 0, 5);
-        assert_eq!((own.out(at(0)).len(), own.avoided(at(0)).len()), (2, 0));
+        let mut detector = with_rules(2, 1000, |rules| rules.panic = Some(500));
+        fail(&mut detector, 10, 0, 5);
+        assert_eq!(detector.avoided(at(0)), [10]);
+        fail(&mut detector, 11, 0, 5);
+        assert_eq!(
+            (detector.out(at(0)).len(), detector.avoided(at(0)).len()),
+            (2, 0)
+        );
     }
 
     #[test]
     fn a_success_within_the_window_does_not_reset_the_count() {
         for (success_at, ejected) in [(9, Some(30)), (10, None)] {
-            let mut own = with_rules(3, 1000, |rules| rules.window = Span::from_millis(10_000));
-            fail(&mut own, 10, 0, 4);
-            own.ended(at(success_at), 10, true);
-            assert_eq!(fail(&mut own, 10, 11, 1), ejected);
+            let mut detector =
+                with_rules(3, 1000, |rules| rules.window = Span::from_millis(10_000));
+            fail(&mut detector, 10, 0, 4);
+            detector.ended(at(success_at), 10, true);
+            assert_eq!(fail(&mut detector, 10, 11, 1), ejected);
         }
     }
 
     #[test]
     fn a_half_open_process_gets_one_trial_request() {
-        let mut own = with_rules(3, 1000, |rules| rules.half_open = true);
-        fail(&mut own, 10, 0, 5);
-        assert_eq!(own.out(at(30)), [0; 0]);
-        own.sent(at(30), 10);
-        assert_eq!(own.out(at(30)), [10]);
-        assert_eq!(fail(&mut own, 10, 31, 1), Some(60));
-        own.sent(at(91), 10);
-        own.ended(at(92), 10, true);
-        own.sent(at(92), 10);
-        assert_eq!(own.out(at(92)), [0; 0]);
+        let mut detector = with_rules(3, 1000, |rules| rules.half_open = true);
+        fail(&mut detector, 10, 0, 5);
+        assert_eq!(detector.out(at(30)), [0; 0]);
+        detector.sent(at(30), 10);
+        assert_eq!(detector.out(at(30)), [10]);
+        assert_eq!(fail(&mut detector, 10, 31, 1), Some(60));
+        detector.sent(at(91), 10);
+        detector.ended(at(92), 10, true);
+        detector.sent(at(92), 10);
+        assert_eq!(detector.out(at(92)), [0; 0]);
     }
 
     #[test]
     fn an_interval_rounds_ejections_up_and_undoes_their_growth() {
-        let mut own = with_rules(3, 1000, |rules| {
+        let mut detector = with_rules(3, 1000, |rules| {
             rules.interval = Some(Span::from_millis(10_000));
         });
-        assert_eq!(fail(&mut own, 10, 3, 5), Some(37));
-        assert_eq!(fail(&mut own, 10, 41, 5), Some(69));
-        assert_eq!(fail(&mut own, 10, 130, 5), Some(30));
+        assert_eq!(fail(&mut detector, 10, 3, 5), Some(37));
+        assert_eq!(fail(&mut detector, 10, 41, 5), Some(69));
+        assert_eq!(fail(&mut detector, 10, 130, 5), Some(30));
     }
 }

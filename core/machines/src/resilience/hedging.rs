@@ -109,12 +109,12 @@ impl Hedging {
         if self.last.len() == MAX_SAMPLES
             && let Some(oldest) = self.last.pop_front()
         {
-            let place = self.sorted.partition_point(|known| *known < oldest);
-            self.sorted.remove(place);
+            let index = self.sorted.partition_point(|known| *known < oldest);
+            self.sorted.remove(index);
         }
         self.last.push_back(after);
-        let place = self.sorted.partition_point(|known| *known < after);
-        self.sorted.insert(place, after);
+        let index = self.sorted.partition_point(|known| *known < after);
+        self.sorted.insert(index, after);
     }
 }
 
@@ -135,52 +135,52 @@ mod tests {
 
     #[test]
     fn the_100th_percentile_is_the_highest_latency() {
-        let mut own = hedging(Some(1000), 50);
-        (0..MIN_SAMPLES as u64).for_each(|millis| own.answered(Span::from_millis(millis)));
+        let mut policy = hedging(Some(1000), 50);
+        (0..MIN_SAMPLES as u64).for_each(|millis| policy.answered(Span::from_millis(millis)));
         let longest = Span::from_millis(MIN_SAMPLES as u64 - 1);
-        assert_eq!(own.delay(Instant::ZERO), longest);
+        assert_eq!(policy.delay(Instant::ZERO), longest);
     }
 
     #[test]
     fn the_quantile_follows_recent_latencies() {
-        let mut own = hedging(Some(950), 50);
+        let mut policy = hedging(Some(950), 50);
         for millis in 0..19 {
-            own.answered(Span::from_millis(millis));
+            policy.answered(Span::from_millis(millis));
         }
-        assert_eq!(own.delay(Instant::ZERO), AFTER);
+        assert_eq!(policy.delay(Instant::ZERO), AFTER);
         for millis in 0..200 {
-            own.answered(Span::from_millis(199 - millis));
+            policy.answered(Span::from_millis(199 - millis));
         }
-        assert_eq!(own.delay(Instant::ZERO), Span::from_millis(190));
+        assert_eq!(policy.delay(Instant::ZERO), Span::from_millis(190));
         for _ in 0..200 {
-            own.answered(Span::from_millis(7));
+            policy.answered(Span::from_millis(7));
         }
-        assert_eq!(own.delay(Instant::ZERO), Span::from_millis(7));
-        assert_eq!((own.last.len(), own.sorted.len()), (200, 200));
+        assert_eq!(policy.delay(Instant::ZERO), Span::from_millis(7));
+        assert_eq!((policy.last.len(), policy.sorted.len()), (200, 200));
     }
 
     #[test]
     fn the_budget_limits_second_attempts() {
-        let mut own = hedging(None, 50);
-        let second = |own: &mut Hedging| {
-            own.delay(Instant::ZERO);
-            u32::from(own.try_second(true, Instant::ZERO))
+        let mut policy = hedging(None, 50);
+        let second = |policy: &mut Hedging| {
+            policy.delay(Instant::ZERO);
+            u32::from(policy.try_second(true, Instant::ZERO))
         };
-        let sent: u32 = (0..1000).map(|_| second(&mut own)).sum();
+        let sent: u32 = (0..1000).map(|_| second(&mut policy)).sum();
         assert_eq!(sent, 50);
     }
 
     #[test]
-    fn a_tied_attempt_follows_only_one_that_still_waits() {
-        let mut own = hedging(None, 1000);
-        own.configure(HedgingSettings {
+    fn a_tied_request_is_sent_only_while_the_first_is_queued() {
+        let mut policy = hedging(None, 1000);
+        policy.configure(HedgingSettings {
             tied: true,
-            ..own.settings
+            ..policy.settings
         });
-        own.delay(Instant::ZERO);
-        assert!(!own.try_second(true, Instant::ZERO));
+        policy.delay(Instant::ZERO);
+        assert!(!policy.try_second(true, Instant::ZERO));
         // The rejected hedge did not spend the budget.
-        assert!(own.try_second(false, Instant::ZERO));
-        assert!(!own.try_second(false, Instant::ZERO));
+        assert!(policy.try_second(false, Instant::ZERO));
+        assert!(!policy.try_second(false, Instant::ZERO));
     }
 }

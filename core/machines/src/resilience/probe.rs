@@ -68,17 +68,17 @@ pub struct StartupProbe {
     /// Number of restarts since the backoff was last reset.
     restarts: u32,
     /// When the process became ready, if it is.
-    serves_since: Option<Instant>,
+    ready_since: Option<Instant>,
 }
 
 /// The uptime after which the restart backoff resets.
-const FORGOTTEN: Span = Span::from_millis(600_000);
+const BACKOFF_RESET_AFTER: Span = Span::from_millis(600_000);
 
 impl StartupProbe {
     /// Records a process start, and returns the delay before the first probe.
     pub fn started(&mut self, now: Instant, settings: &ProbeSettings) -> Span {
-        let served = self.serves_since.take().map(|since| now - since);
-        if served.is_some_and(|served| served >= FORGOTTEN) {
+        let served = self.ready_since.take().map(|since| now - since);
+        if served.is_some_and(|served| served >= BACKOFF_RESET_AFTER) {
             self.restarts = 0;
         }
         self.failures = None;
@@ -88,7 +88,7 @@ impl StartupProbe {
     /// Records a probe result, and returns the next action.
     pub fn probed(&mut self, ready: bool, now: Instant, settings: &ProbeSettings) -> Probed {
         if ready {
-            self.serves_since = Some(now);
+            self.ready_since = Some(now);
             return Probed::Serves;
         }
         let thresholds = detection::ProbeSettings::failing_after(settings.failures);
@@ -103,15 +103,15 @@ impl StartupProbe {
 
     /// The process was killed after running for `uptime`, for example by a liveness probe. Returns the delay before its restart.
     pub fn killed(&mut self, uptime: Span, settings: &ProbeSettings) -> Span {
-        if uptime >= FORGOTTEN {
+        if uptime >= BACKOFF_RESET_AFTER {
             self.restarts = 0;
         }
-        self.serves_since = None;
+        self.ready_since = None;
         self.restarts += 1;
         self.wait(settings)
     }
 
-    /// The wait before the present restart.
+    /// The wait before the current restart.
     fn wait(&self, settings: &ProbeSettings) -> Span {
         let Some(doublings) = self.restarts.checked_sub(2) else {
             return Span::ZERO;

@@ -116,11 +116,11 @@ impl RetryLimits {
     /// Returns true if every enabled limit allows a retry, and if so counts the retry against them.
     pub fn try_retry(&mut self, now: Instant) -> bool {
         let tokens = self.settings.tokens;
-        let enough = tokens.is_none_or(|own| self.missing * 2 < own.most * 1000);
+        let enough = tokens.is_none_or(|bucket| self.missing * 2 < bucket.most * 1000);
         let active = self.settings.active;
-        let few = active.is_none_or(|own| {
-            let share = u64::from(self.calls) * u64::from(own.share) / 1000;
-            u64::from(self.retries) < share.max(u64::from(own.minimum))
+        let few = active.is_none_or(|limit| {
+            let share = u64::from(self.calls) * u64::from(limit.share) / 1000;
+            u64::from(self.retries) < share.max(u64::from(limit.minimum))
         });
         let allowed =
             enough && few && (self.settings.budget.is_none() || self.budget.try_withdraw(now));
@@ -149,53 +149,53 @@ mod tests {
             most: 10,
             ratio: 100,
         };
-        let mut own = limits(Some(tokens), None);
+        let mut limiter = limits(Some(tokens), None);
         for failures in 1..=10 {
-            own.attempt_ended(false, false);
-            assert_eq!(own.try_retry(NOW), failures < 5, "after {failures}");
+            limiter.attempt_ended(false, false);
+            assert_eq!(limiter.try_retry(NOW), failures < 5, "after {failures}");
         }
         // Each success adds 0.1 token, so 50 are needed to refill more than half of the bucket.
         for _ in 0..50 {
-            assert!(!own.try_retry(NOW));
-            own.attempt_ended(true, false);
+            assert!(!limiter.try_retry(NOW));
+            limiter.attempt_ended(true, false);
         }
-        own.attempt_ended(true, false);
-        assert!(own.try_retry(NOW));
+        limiter.attempt_ended(true, false);
+        assert!(limiter.try_retry(NOW));
     }
 
     #[test]
     fn retries_are_limited_to_a_ratio_of_the_requests_in_flight() {
-        let mut own = limits(None, Some(ActiveSettings::default()));
-        let at_once = |own: &mut RetryLimits| {
+        let mut limiter = limits(None, Some(ActiveSettings::default()));
+        let at_once = |limiter: &mut RetryLimits| {
             let mut retries = 0;
-            while own.try_retry(NOW) {
+            while limiter.try_retry(NOW) {
                 retries += 1;
             }
             retries
         };
-        assert_eq!(at_once(&mut own), 3);
+        assert_eq!(at_once(&mut limiter), 3);
         for _ in 0..50 {
-            own.call_begins(NOW);
+            limiter.call_begins(NOW);
         }
-        assert_eq!(at_once(&mut own), 7);
-        own.attempt_ended(false, true);
-        assert!(own.try_retry(NOW) && !own.try_retry(NOW));
+        assert_eq!(at_once(&mut limiter), 7);
+        limiter.attempt_ended(false, true);
+        assert!(limiter.try_retry(NOW) && !limiter.try_retry(NOW));
         for _ in 0..50 {
-            own.call_ends();
+            limiter.call_ends();
         }
-        own.attempt_ended(false, true);
-        assert!(!own.try_retry(NOW));
+        limiter.attempt_ended(false, true);
+        assert!(!limiter.try_retry(NOW));
     }
 
     #[test]
-    fn without_limits_all_is_retried() {
-        let mut own = limits(None, None);
-        assert!((0..1000).all(|_| own.try_retry(NOW)));
+    fn without_limits_every_retry_is_allowed() {
+        let mut limiter = limits(None, None);
+        assert!((0..1000).all(|_| limiter.try_retry(NOW)));
         let active = Some(ActiveSettings::default());
-        own.configure(RetryLimitSettings {
+        limiter.configure(RetryLimitSettings {
             active,
             ..RetryLimitSettings::default()
         });
-        assert!(!own.try_retry(NOW), "what is under way counts");
+        assert!(!limiter.try_retry(NOW), "what is under way counts");
     }
 }

@@ -309,7 +309,7 @@ mod tests {
     }
 
     #[test]
-    fn measured_attempts_are_the_expected() {
+    fn measured_attempts_match_the_closed_form() {
         for failure in [0.1, 0.5, 0.9] {
             let mut key = 0;
             let mut fails = || {

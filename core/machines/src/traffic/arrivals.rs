@@ -17,12 +17,12 @@ use netsplit_base::time::{Instant, Span};
 /// 1979, "Simulation of nonhomogeneous Poisson processes by thinning", section 1 (the inversion method).
 #[derive(Clone, PartialEq, Debug)]
 pub struct RateCurve {
-    pieces: Vec<Piece>,
+    segments: Vec<Segment>,
 }
 
 /// One linear segment. The last is constant and unbounded.
 #[derive(Clone, Copy, PartialEq, Debug)]
-struct Piece {
+struct Segment {
     /// Beginning, in seconds.
     from: f64,
     /// End, in seconds.
@@ -37,7 +37,7 @@ impl RateCurve {
     /// Creates a curve with a constant `rate`, in arrivals per second.
     pub fn steady(rate: f64) -> Self {
         Self {
-            pieces: vec![Piece {
+            segments: vec![Segment {
                 from: 0.0,
                 to: f64::INFINITY,
                 start: rate,
@@ -51,20 +51,20 @@ impl RateCurve {
     pub fn ramped(self, rate: f64, at: Span, over: Span) -> Self {
         let (at, end) = (at.as_secs(), (at + over).as_secs());
         let before = self.rate_at(at);
-        let ramp = Piece {
+        let ramp = Segment {
             from: at,
             to: end,
             start: before,
             slope: (rate - before) / (end - at),
         };
-        let after = Piece {
+        let after = Segment {
             from: end,
             to: f64::INFINITY,
             start: rate,
             slope: 0.0,
         };
         Self {
-            pieces: self.cut(0.0, at).chain([ramp, after]).collect(),
+            segments: self.cut(0.0, at).chain([ramp, after]).collect(),
         }
     }
 
@@ -72,38 +72,38 @@ impl RateCurve {
     #[must_use]
     pub fn spiked(self, rate: f64, at: Span, lasts: Span) -> Self {
         let (at, end) = (at.as_secs(), (at + lasts).as_secs());
-        let spike = Piece {
+        let spike = Segment {
             from: at,
             to: end,
             start: rate,
             slope: 0.0,
         };
-        let pieces = self
+        let segments = self
             .cut(0.0, at)
             .chain([spike])
             .chain(self.cut(end, f64::INFINITY))
             .collect();
-        Self { pieces }
+        Self { segments }
     }
 
-    /// The pieces between two moments.
-    fn cut(&self, from: f64, to: f64) -> impl Iterator<Item = Piece> {
-        let within = move |piece: &Piece| {
-            let (start, end) = (piece.from.max(from), piece.to.min(to));
-            (start < end).then(|| Piece {
+    /// The segments within a time range.
+    fn cut(&self, from: f64, to: f64) -> impl Iterator<Item = Segment> {
+        let within = move |segment: &Segment| {
+            let (start, end) = (segment.from.max(from), segment.to.min(to));
+            (start < end).then(|| Segment {
                 from: start,
                 to: end,
-                start: piece.rate_at(start),
-                slope: piece.slope,
+                start: segment.rate_at(start),
+                slope: segment.slope,
             })
         };
-        self.pieces.iter().filter_map(within)
+        self.segments.iter().filter_map(within)
     }
 
     /// The rate at a moment, in seconds since the start.
     fn rate_at(&self, at: f64) -> f64 {
-        let piece = self.pieces.iter().find(|piece| at < piece.to);
-        piece.map_or(0.0, |piece| piece.rate_at(at))
+        let segment = self.segments.iter().find(|segment| at < segment.to);
+        segment.map_or(0.0, |segment| segment.rate_at(at))
     }
 
     /// The time at which the expected number of arrivals since `now` reaches `count`; [`Instant::NEVER`] if it never does.
@@ -111,10 +111,10 @@ impl RateCurve {
         let mut left = count;
         let start = now.as_secs();
         let mut at = start;
-        for piece in self.pieces.iter().filter(|piece| start < piece.to) {
-            match piece.until(at, left) {
+        for segment in self.segments.iter().filter(|segment| start < segment.to) {
+            match segment.until(at, left) {
                 Ok(moment) => return Instant::from_secs(moment).max(now),
-                Err(used) => (left, at) = (left - used, piece.to),
+                Err(used) => (left, at) = (left - used, segment.to),
             }
         }
         Instant::NEVER
@@ -123,12 +123,12 @@ impl RateCurve {
     /// Expected number of arrivals between time zero and `end`.
     pub fn expected(&self, end: Instant) -> f64 {
         self.cut(0.0, end.as_secs())
-            .map(|piece| piece.area(piece.from, piece.to))
+            .map(|segment| segment.area(segment.from, segment.to))
             .sum()
     }
 }
 
-impl Piece {
+impl Segment {
     fn rate_at(&self, at: f64) -> f64 {
         self.start + self.slope * (at - self.from)
     }
@@ -166,7 +166,7 @@ pub struct Gaps {
     luck: Luck,
     entity: Entity,
     next: f64,
-    /// Ordinal of that gap.
+    /// Sequence number of the precomputed gap.
     ordinal: u32,
 }
 
@@ -267,11 +267,11 @@ mod tests {
         assert_eq!(arrivals(&curve, 2.000_001).len(), 40);
     }
     #[test]
-    fn a_ramp_begins_at_the_rate_of_its_moment() {
-        let [second, two] = [1_000, 2_000].map(Span::from_millis);
+    fn a_ramp_starts_from_the_current_rate() {
+        let [second, two_seconds] = [1_000, 2_000].map(Span::from_millis);
         let curve = RateCurve::steady(10.0)
             .spiked(100.0, second, second)
-            .ramped(30.0, two, second);
+            .ramped(30.0, two_seconds, second);
         let expected = |end| curve.expected(Instant::from_secs(end));
         assert_eq!(
             [1.0, 2.0, 3.0, 4.0].map(expected),
@@ -281,11 +281,11 @@ mod tests {
 
     #[test]
     fn the_rate_integral_up_to_an_arrival_equals_the_requested_count() {
-        let [one, two, three] = [1_000, 2_000, 3_000].map(Span::from_millis);
+        let [one_second, two_seconds, three_seconds] = [1_000, 2_000, 3_000].map(Span::from_millis);
         let curve = RateCurve::steady(5.0)
-            .ramped(40.0, one, three)
-            .spiked(90.0, two, one)
-            .ramped(8.0, three + three, two);
+            .ramped(40.0, one_second, three_seconds)
+            .spiked(90.0, two_seconds, one_second)
+            .ramped(8.0, three_seconds + three_seconds, two_seconds);
         for now in (0..10).map(|seconds| Instant::from_secs(f64::from(seconds) + 0.3)) {
             for count in [0.1, 1.0, 7.0, 150.0] {
                 let then = curve.after(now, count);

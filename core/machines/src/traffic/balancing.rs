@@ -83,7 +83,7 @@ impl LoadBalancer {
         self.draws_start = false;
         let avoid = self.avoidable(avoid);
         let allowed = self.outstanding.len() - avoid.len();
-        self.next = self.stepping_over(avoid, draw.below(allowed as u32));
+        self.next = self.nth_allowed(avoid, draw.below(allowed as u32));
         for group in &mut self.groups {
             group.rotate_left(draw.below(group.len() as u32) as usize);
         }
@@ -138,10 +138,10 @@ impl LoadBalancer {
         let count = self.outstanding.len() as u32;
         let avoid = self.avoidable(avoid);
         let chosen = match policy {
-            Policy::Random => self.stepping_over(avoid, draw.below(count - avoid.len() as u32)),
-            Policy::RoundRobin => self.in_turn(avoid),
+            Policy::Random => self.nth_allowed(avoid, draw.below(count - avoid.len() as u32)),
+            Policy::RoundRobin => self.round_robin(avoid),
             Policy::TwoChoices => self.better_of_two(draw, avoid),
-            Policy::LeastOutstanding => self.least(avoid),
+            Policy::LeastOutstanding => self.least_outstanding(avoid),
             Policy::Nearest => self.nearest(avoid),
         };
         self.count(chosen, 1);
@@ -184,8 +184,10 @@ impl LoadBalancer {
     pub fn distrust(&mut self, process: u32) {
         let process = process - self.first;
         self.preferred = self.preferred.filter(|&leader| leader != process);
-        let candidate = self.candidate.filter(|&(own, _)| own != process);
-        self.candidate = candidate.map(|(own, _)| (own, true));
+        let candidate = self
+            .candidate
+            .filter(|&(candidate, _)| candidate != process);
+        self.candidate = candidate.map(|(candidate, _)| (candidate, true));
     }
 
     /// Records an outstanding request to a backend that was chosen outside the balancer, for example by reusing a connection.
@@ -219,11 +221,11 @@ impl LoadBalancer {
     fn better_of_two(&self, draw: Draw, avoid: &[u32]) -> u32 {
         let allowed = (self.outstanding.len() - avoid.len()) as u32;
         if allowed == 1 {
-            return self.stepping_over(avoid, 0);
+            return self.nth_allowed(avoid, 0);
         }
         let (first, second) = draw.two_below(allowed, allowed - 1);
         let second = second + u32::from(second >= first);
-        let [first, second] = [first, second].map(|place| self.stepping_over(avoid, place));
+        let [first, second] = [first, second].map(|index| self.nth_allowed(avoid, index));
         if self.outstanding[second as usize] < self.outstanding[first as usize] {
             second
         } else {
@@ -231,7 +233,7 @@ impl LoadBalancer {
         }
     }
 
-    fn in_turn(&mut self, avoid: &[u32]) -> u32 {
+    fn round_robin(&mut self, avoid: &[u32]) -> u32 {
         let count = self.outstanding.len() as u32;
         let mut chosen = self.next;
         while avoid.contains(&(self.first + chosen)) {
@@ -250,10 +252,10 @@ impl LoadBalancer {
             group.push_back(chosen);
             Some(chosen)
         });
-        found.unwrap_or_else(|| self.in_turn(avoid))
+        found.unwrap_or_else(|| self.round_robin(avoid))
     }
 
-    fn least(&mut self, avoid: &[u32]) -> u32 {
+    fn least_outstanding(&mut self, avoid: &[u32]) -> u32 {
         let (count, first) = (self.outstanding.len() as u32, self.first);
         let outstanding = &self.outstanding;
         let fewest = self.fewest.get_or_insert_with(|| Minima::of(outstanding));
@@ -268,10 +270,10 @@ impl LoadBalancer {
         least
     }
 
-    /// The process at index `place` among those not in `avoid`.
-    fn stepping_over(&self, avoid: &[u32], place: u32) -> u32 {
-        avoid.iter().fold(place, |place, avoided| {
-            place + u32::from(place >= avoided - self.first)
+    /// The process at index `index` among those not in `avoid`.
+    fn nth_allowed(&self, avoid: &[u32], index: u32) -> u32 {
+        avoid.iter().fold(index, |index, avoided| {
+            index + u32::from(index >= avoided - self.first)
         })
     }
 }
@@ -287,7 +289,7 @@ mod tests {
 
     use super::*;
 
-    const EVERY: [Policy; 5] = [
+    const POLICIES: [Policy; 5] = [
         Policy::Random,
         Policy::RoundRobin,
         Policy::TwoChoices,
@@ -361,8 +363,8 @@ mod tests {
                 let avoid = (key % 5 == 0).then(|| draw(key).below(count));
                 let expected = (next..count)
                     .chain(0..next)
-                    .filter(|place| count == 1 || avoid != Some(*place))
-                    .min_by_key(|place| load_balancer.outstanding[*place as usize]);
+                    .filter(|index| count == 1 || avoid != Some(*index))
+                    .min_by_key(|index| load_balancer.outstanding[*index as usize]);
                 let chosen =
                     load_balancer.choose(Policy::LeastOutstanding, draw(key), avoid.as_slice());
                 assert_eq!(Some(chosen), expected, "of {count}");
@@ -376,7 +378,7 @@ mod tests {
     }
 
     #[test]
-    fn random_reaches_all_and_avoids_what_it_should() {
+    fn random_picks_every_backend_except_the_avoided() {
         let mut seen = picks(Policy::Random, &[], 100);
         seen.sort_unstable();
         seen.dedup();
@@ -389,7 +391,7 @@ mod tests {
     }
 
     #[test]
-    fn two_choices_never_take_the_busiest_and_leave_the_rest_to_chance() {
+    fn power_of_two_choices_never_picks_the_busiest_backend() {
         let mut load_balancer = LoadBalancer::new(0..3);
         load_balancer.outstanding = vec![2, 9, 1];
         let picks = |load_balancer: &LoadBalancer, avoid| -> Vec<u32> {
@@ -414,7 +416,7 @@ mod tests {
     }
 
     #[test]
-    fn two_choices_among_two_leave_the_other_when_one_is_avoided() {
+    fn power_of_two_choices_picks_the_only_allowed_backend() {
         for avoided in [0, 1] {
             let chosen = LoadBalancer::new(0..2).choose(Policy::TwoChoices, draw(0), &[avoided]);
             assert_eq!(chosen, 1 - avoided);
@@ -422,7 +424,7 @@ mod tests {
     }
 
     #[test]
-    fn numbers_need_not_begin_at_zero() {
+    fn backend_ids_need_not_start_at_zero() {
         let mut load_balancer = LoadBalancer::new(40..43);
         let turns = [(); 4].map(|()| load_balancer.choose(Policy::RoundRobin, draw(0), &[]));
         assert_eq!(turns, [40, 41, 42, 40]);
@@ -434,22 +436,22 @@ mod tests {
 
     #[test]
     fn a_single_process_is_never_avoided() {
-        for policy in EVERY {
+        for policy in POLICIES {
             assert_eq!(LoadBalancer::new(0..1).choose(policy, draw(0), &[0]), 0);
         }
     }
     #[test]
     fn a_request_counts_until_it_was_answered() {
-        for policy in EVERY {
+        for policy in POLICIES {
             let mut load_balancer = LoadBalancer::new(0..3);
             let chosen: Vec<u32> = (0..6)
                 .map(|key| load_balancer.choose(policy, draw(key), &[]))
                 .collect();
-            let asked = |process| chosen.iter().filter(|one| **one == process).count() as u32;
+            let asked = |process| chosen.iter().filter(|pick| **pick == process).count() as u32;
             let asked: Vec<u32> = (0..3).map(asked).collect();
             assert_eq!(load_balancer.outstanding, asked, "{policy:?}");
-            for one in chosen {
-                load_balancer.done(one, true);
+            for backend in chosen {
+                load_balancer.done(backend, true);
             }
             assert_eq!(load_balancer.outstanding, [0; 3], "{policy:?}");
         }
@@ -457,7 +459,7 @@ mod tests {
 
     #[test]
     fn the_leader_gets_all_requests_until_it_fails() {
-        for policy in EVERY {
+        for policy in POLICIES {
             let mut load_balancer = LoadBalancer::new(0..3);
             load_balancer.prefer(2);
             assert_eq!(
@@ -493,7 +495,7 @@ mod tests {
     }
 
     #[test]
-    fn among_equals_two_choices_take_the_first_drawn() {
+    fn power_of_two_choices_breaks_ties_by_draw_order() {
         for key in 0..20 {
             let (first, _) = draw(key).two_below(3, 2);
             let chosen = LoadBalancer::new(0..3).choose(Policy::TwoChoices, draw(key), &[]);
@@ -502,7 +504,7 @@ mod tests {
     }
 
     #[test]
-    fn among_equals_least_outstanding_takes_turns() {
+    fn least_outstanding_breaks_ties_round_robin() {
         let mut load_balancer = LoadBalancer::new(0..3);
         for expected in [0, 1, 2, 0, 1, 2] {
             let chosen = load_balancer.choose(Policy::LeastOutstanding, draw(0), &[]);
@@ -513,7 +515,7 @@ mod tests {
         assert_eq!(avoided, 1);
     }
     #[test]
-    fn the_nearest_take_turns_and_others_stand_in_for_them() {
+    fn the_nearest_backends_rotate_and_fail_over_to_farther_ones() {
         let mut load_balancer = LoadBalancer::new(10..14);
         load_balancer.place(&[2, 0, 1, 0]);
         let mut choose = |avoid: &[u32]| load_balancer.choose(Policy::Nearest, draw(0), avoid);

@@ -96,11 +96,11 @@ impl<T> Cache<T> {
         }
     }
 
-    /// Looks up `key` for the request `who`. `luck` is a uniform random number from 0 to 1, which decides whether to refresh the entry early.
-    pub fn look_up(&mut self, now: Instant, key: u32, luck: f64, who: T) -> Lookup {
+    /// Looks up `key` for the request `request`. `random` is a uniform random number from 0 to 1, which decides whether to refresh the entry early.
+    pub fn look_up(&mut self, now: Instant, key: u32, random: f64, request: T) -> Lookup {
         if let Some(entry) = self.entries.get(&key).copied()
             && now < entry.expires
-            && !self.refreshes(now, key, &entry, luck)
+            && !self.refreshes_early(now, key, &entry, random)
         {
             self.touch(key);
             return Lookup::Hit(entry.value);
@@ -108,7 +108,7 @@ impl<T> Cache<T> {
         if let Some(load) = self.loads.get_mut(&key)
             && self.settings.coalesce
         {
-            load.waiting.push(who);
+            load.waiting.push(request);
             return Lookup::Wait;
         }
         self.begin_load(now, key);
@@ -119,7 +119,7 @@ impl<T> Cache<T> {
         let number = self.next;
         self.next += 1;
         // Among concurrent loads, the first one measures the load time.
-        if !self.is_loaded(now, key) {
+        if !self.is_loading(now, key) {
             let load = Load {
                 number,
                 since: now,
@@ -130,38 +130,38 @@ impl<T> Cache<T> {
     }
 
     /// True if a load of the key is in flight and its lease has not expired.
-    fn is_loaded(&self, now: Instant, key: u32) -> bool {
+    fn is_loading(&self, now: Instant, key: u32) -> bool {
         let load = self.loads.get(&key);
         load.is_some_and(|load| now < load.since + self.settings.lease)
     }
 
     /// Decides on an early refresh, which is likelier near expiry and for slow loads.
-    fn refreshes(&self, now: Instant, key: u32, entry: &Entry, luck: f64) -> bool {
+    fn refreshes_early(&self, now: Instant, key: u32, entry: &Entry, random: f64) -> bool {
         let eagerness = self.settings.eagerness;
-        let ahead = || entry.took.as_secs() * eagerness * -ln(1.0 - luck);
-        eagerness > 0.0 && !self.is_loaded(now, key) && ahead() >= (entry.expires - now).as_secs()
+        let ahead = || entry.took.as_secs() * eagerness * -ln(1.0 - random);
+        eagerness > 0.0 && !self.is_loading(now, key) && ahead() >= (entry.expires - now).as_secs()
     }
 
-    /// Stores a loaded value, and returns the requests that waited for it. `luck` is a uniform random number from 0 to 1, used for TTL jitter.
+    /// Stores a loaded value, and returns the requests that waited for it. `random` is a uniform random number from 0 to 1, used for TTL jitter.
     ///
     /// With coalescing, the value is discarded as possibly stale if the key was invalidated during the load.
     #[doc(alias = "insert")]
-    pub fn keep(&mut self, now: Instant, key: u32, value: u32, luck: f64) -> Vec<T> {
+    pub fn keep(&mut self, now: Instant, key: u32, value: u32, random: f64) -> Vec<T> {
         let load = self.loads.remove(&key);
         if load.is_none() && self.settings.coalesce {
             return Vec::new();
         }
         let took = load.as_ref().map_or(Span::ZERO, |load| now - load.since);
-        self.put(now, key, value, (took, luck));
+        self.put(now, key, value, (took, random));
         load.map_or_else(Vec::new, |load| load.waiting)
     }
 
     /// Overwrites a key's value, cancels any fetch of it in flight, and returns the requests that waited for that fetch.
     ///
-    /// `luck` is a uniform random number from 0 to 1, used for TTL jitter.
-    pub fn replace(&mut self, now: Instant, key: u32, value: u32, luck: f64) -> Vec<T> {
+    /// `random` is a uniform random number from 0 to 1, used for TTL jitter.
+    pub fn replace(&mut self, now: Instant, key: u32, value: u32, random: f64) -> Vec<T> {
         let waiting = self.drop(key);
-        self.put(now, key, value, (Span::ZERO, luck));
+        self.put(now, key, value, (Span::ZERO, random));
         waiting
     }
 
@@ -172,8 +172,8 @@ impl<T> Cache<T> {
         self.settings.jitter = jitter;
     }
 
-    fn put(&mut self, now: Instant, key: u32, value: u32, (took, luck): (Span, f64)) {
-        let ttl = |ttl: Span| now + ttl.scaled(1.0 - self.settings.jitter * luck);
+    fn put(&mut self, now: Instant, key: u32, value: u32, (took, random): (Span, f64)) {
+        let ttl = |ttl: Span| now + ttl.scaled(1.0 - self.settings.jitter * random);
         let entry = Entry {
             value,
             used: 0,
@@ -370,7 +370,7 @@ mod tests {
     }
 
     #[test]
-    fn a_replaced_value_counts_at_once() {
+    fn a_replaced_value_is_visible_immediately() {
         let mut cache = warm(PLAIN);
         assert_eq!(cache.replace(at(20), 1, 8, 0.5), []);
         assert_eq!(cache.look_up(at(21), 1, 0.5, 'b'), Lookup::Hit(8));

@@ -58,20 +58,26 @@ impl CoDel {
         last: bool,
         settings: CoDelSettings,
     ) -> bool {
-        let stands = self.stands(now, waited, last, settings);
+        let stands = self.has_standing_queue(now, waited, last, settings);
         let due = stands && (!self.dropping || now >= self.next);
         if due && self.dropping {
             self.count += 1;
             self.next = self.after(self.next, settings.interval);
         } else if due {
-            self.begin(now, settings.interval);
+            self.start_dropping(now, settings.interval);
         }
         self.dropping = stands && (self.dropping || due);
         due
     }
 
     /// True if waits have been above the target for an interval.
-    fn stands(&mut self, now: Instant, waited: Span, last: bool, settings: CoDelSettings) -> bool {
+    fn has_standing_queue(
+        &mut self,
+        now: Instant,
+        waited: Span,
+        last: bool,
+        settings: CoDelSettings,
+    ) -> bool {
         if waited < settings.target || last {
             self.standing_from = None;
             return false;
@@ -81,7 +87,7 @@ impl CoDel {
     }
 
     /// Enters the dropping state, at the previous drop rate if that is recent.
-    fn begin(&mut self, now: Instant, interval: Span) {
+    fn start_dropping(&mut self, now: Instant, interval: Span) {
         let since = self.count - self.last_count;
         let lately = now - self.next < interval * RESUME_INTERVALS;
         self.count = if lately && since > 1 { since } else { 1 };
@@ -117,7 +123,7 @@ mod tests {
     }
 
     #[test]
-    fn the_sequence_of_the_control_law() {
+    fn drop_times_follow_the_control_law() {
         let times = dropped(&mut CoDel::default(), 0, 2100);
         let expected = [
             0.0, 100.0, 170.711, 228.446, 278.446, 323.167, 363.992, 401.788, 437.144, 470.477,

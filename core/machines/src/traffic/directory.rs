@@ -53,7 +53,7 @@ pub struct Directory<T> {
     /// Keys waiting to migrate.
     misplaced: VecDeque<u32>,
     /// Keys with requests in flight or a migration in progress.
-    busy: SortedMap<u32, Busy<T>>,
+    busy: SortedMap<u32, ActiveKey<T>>,
     /// Number of keys being migrated.
     moving: u32,
     /// Number of keys of each shard.
@@ -62,18 +62,18 @@ pub struct Directory<T> {
 
 /// The requests and migration state of an active key.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-struct Busy<T> {
+struct ActiveKey<T> {
     /// Number of requests in flight.
-    under_way: u32,
+    in_flight: u32,
     /// True if the key is draining or being copied.
     moves: bool,
     waiting: Vec<T>,
 }
 
-impl<T> Default for Busy<T> {
+impl<T> Default for ActiveKey<T> {
     fn default() -> Self {
         Self {
-            under_way: 0,
+            in_flight: 0,
             moves: false,
             waiting: Vec::new(),
         }
@@ -116,7 +116,7 @@ impl<T> Directory<T> {
             busy.waiting.push(request);
             return Asked::Waits;
         }
-        busy.under_way += 1;
+        busy.in_flight += 1;
         Asked::At(*shard)
     }
 
@@ -124,12 +124,12 @@ impl<T> Directory<T> {
     /// can now proceed.
     pub fn done(&mut self, key: u32) -> Option<Move> {
         let busy = self.busy.get_mut(&key)?;
-        busy.under_way = busy.under_way.saturating_sub(1);
-        let (is_free, moves) = (busy.under_way == 0, busy.moves);
+        busy.in_flight = busy.in_flight.saturating_sub(1);
+        let (is_free, moves) = (busy.in_flight == 0, busy.moves);
         if is_free && !moves {
             self.busy.remove(&key);
         }
-        (is_free && moves).then(|| self.way(key))
+        (is_free && moves).then(|| self.migration(key))
     }
 
     /// Starts the next queued migration by blocking new requests for its key. Returns the migration if the key can be copied immediately.
@@ -141,7 +141,7 @@ impl<T> Directory<T> {
         let busy = self.busy.entry(key).or_default();
         busy.moves = true;
         self.moving += 1;
-        (busy.under_way == 0).then(|| self.way(key))
+        (busy.in_flight == 0).then(|| self.migration(key))
     }
 
     /// Completes a migration. Returns the requests that waited for it.
@@ -166,13 +166,13 @@ impl<T> Directory<T> {
     pub fn freeze(&mut self, key: u32) -> bool {
         let busy = self.busy.entry(key).or_default();
         self.moving += u32::from(!std::mem::replace(&mut busy.moves, true));
-        busy.under_way == 0
+        busy.in_flight == 0
     }
 
     /// Unblocks a key after [`Self::freeze`], and records that it is now on `shard`, which may be its old shard. Returns the queued requests.
     pub fn thaw(&mut self, key: u32, shard: u16) -> Vec<T> {
         self.wanted[key as usize] = shard;
-        self.arrive(self.way(key))
+        self.arrive(self.migration(key))
     }
 
     /// True if any key is waiting to migrate.
@@ -201,13 +201,13 @@ impl<T> Directory<T> {
         }
         let busy = busy.unwrap_or_default();
         // A freeze can end before the key has drained.
-        if busy.under_way > 0 {
-            self.busy.entry(key).or_default().under_way = busy.under_way;
+        if busy.in_flight > 0 {
+            self.busy.entry(key).or_default().in_flight = busy.in_flight;
         }
         busy.waiting
     }
 
-    fn way(&self, key: u32) -> Move {
+    fn migration(&self, key: u32) -> Move {
         Move {
             key,
             from: self.places[key as usize],
@@ -229,7 +229,7 @@ mod tests {
     use super::*;
     use std::collections::BTreeSet;
 
-    fn way(key: u32, from: u16, to: u16) -> Move {
+    fn migration(key: u32, from: u16, to: u16) -> Move {
         Move { key, from, to }
     }
 
@@ -246,8 +246,8 @@ mod tests {
             Asked::At(0),
             "other keys do not wait"
         );
-        assert_eq!(directory.done(1), Some(way(1, 0, 2)));
-        assert_eq!(directory.arrive(way(1, 0, 2)), ['b']);
+        assert_eq!(directory.done(1), Some(migration(1, 0, 2)));
+        assert_eq!(directory.arrive(migration(1, 0, 2)), ['b']);
         assert_eq!(directory.ask(1, 'b'), Asked::At(2));
         assert!(!directory.is_unsettled());
         assert_eq!(directory.misplaced(), 0);
@@ -258,12 +258,12 @@ mod tests {
     fn a_failed_copy_leaves_the_key_in_place_and_is_retried() {
         let mut directory = Directory::new(vec![0]);
         directory.want(vec![1]);
-        assert_eq!(directory.choose(), Some(way(0, 0, 1)));
+        assert_eq!(directory.choose(), Some(migration(0, 0, 1)));
         assert_eq!(directory.ask(0, 'a'), Asked::Waits);
         assert_eq!(directory.stay(0), ['a']);
         assert_eq!(directory.ask(0, 'a'), Asked::At(0));
         assert_eq!(directory.choose(), None);
-        assert_eq!(directory.done(0), Some(way(0, 0, 1)));
+        assert_eq!(directory.done(0), Some(migration(0, 0, 1)));
     }
 
     #[test]
@@ -274,7 +274,7 @@ mod tests {
         directory.want(vec![2]);
         assert!(!directory.is_unsettled(), "it is on its way already");
         directory.arrive(first);
-        assert_eq!(directory.choose(), Some(way(0, 1, 2)));
+        assert_eq!(directory.choose(), Some(migration(0, 1, 2)));
     }
 
     #[test]

@@ -165,29 +165,41 @@ mod tests {
 
     #[test]
     fn a_caller_learns_lists_of_any_length() {
-        let mut own = Endpoints::new(at(0));
-        assert!(own.contains(999));
-        own.update(Some([999, 0, 31, 32].into_iter().collect()), at(1));
-        let listed: Vec<_> = (0..2000).filter(|place| own.contains(*place)).collect();
+        let mut endpoints = Endpoints::new(at(0));
+        assert!(endpoints.contains(999));
+        endpoints.update(Some([999, 0, 31, 32].into_iter().collect()), at(1));
+        let listed: Vec<_> = (0..2000)
+            .filter(|place| endpoints.contains(*place))
+            .collect();
         assert_eq!(listed, [0, 31, 32, 999]);
     }
 
     #[test]
     fn a_caller_keeps_a_stale_list_until_its_lookup_succeeds() {
-        let mut own = Endpoints::new(at(5));
+        let mut endpoints = Endpoints::new(at(5));
         assert_eq!(
-            (own.ask(at(4)), own.ask(at(5)), own.ask(at(6))),
+            (
+                endpoints.ask(at(4)),
+                endpoints.ask(at(5)),
+                endpoints.ask(at(6))
+            ),
             (None, Some(1), None)
         );
-        assert!(own.listed().has(7));
-        own.learn(Some(Listing(0b101)), at(10));
-        assert_eq!((own.ask(at(9)), own.ask(at(10))), (None, Some(2)));
+        assert!(endpoints.listed().has(7));
+        endpoints.learn(Some(Listing(0b101)), at(10));
+        assert_eq!(
+            (endpoints.ask(at(9)), endpoints.ask(at(10))),
+            (None, Some(2))
+        );
         for useless in [None, Some(Listing(0))] {
-            own.learn(useless, at(10));
-            assert_eq!(own.listed(), Listing(0b101));
+            endpoints.learn(useless, at(10));
+            assert_eq!(endpoints.listed(), Listing(0b101));
         }
-        assert_eq!(own.ask(at(10)), Some(3));
-        let mut own = own.restarted(at(11));
-        assert_eq!((own.listed(), own.ask(at(12))), (Listing(0b101), Some(4)));
+        assert_eq!(endpoints.ask(at(10)), Some(3));
+        let mut endpoints = endpoints.restarted(at(11));
+        assert_eq!(
+            (endpoints.listed(), endpoints.ask(at(12))),
+            (Listing(0b101), Some(4))
+        );
     }
 }

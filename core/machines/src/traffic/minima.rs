@@ -28,10 +28,10 @@ impl Minima {
         Self { nodes }
     }
 
-    /// Updates the number at index `place`. Not inlined, because the caller is on every request's path and few policies need this.
+    /// Updates the number at index `index`. Not inlined, because the caller is on every request's path and few policies need this.
     #[inline(never)]
-    pub(super) fn set(&mut self, place: u32, number: u32) {
-        let mut node = self.leaves() + place as usize;
+    pub(super) fn set(&mut self, index: u32, number: u32) {
+        let mut node = self.leaves() + index as usize;
         self.nodes[node] = number;
         while node > 1 {
             node /= 2;

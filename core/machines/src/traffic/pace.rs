@@ -66,8 +66,11 @@ mod tests {
         };
         let scripts = |users| {
             // The law counts pairs in both directions: n (n - 1) of them.
-            let own = f64::from(users);
-            89.995_2 * own / (1.0 + pace.linear * (own - 1.0) + pace.quadratic * own * (own - 1.0))
+            let concurrency = f64::from(users);
+            89.995_2 * concurrency
+                / (1.0
+                    + pace.linear * (concurrency - 1.0)
+                    + pace.quadratic * concurrency * (concurrency - 1.0))
         };
         assert!((scripts(72) - 1850.1).abs() < 1.0, "{}", scripts(72));
         assert!((throughput(&pace, 72) * 89.995_2 / scripts(72) - 1.0).abs() < 0.01);

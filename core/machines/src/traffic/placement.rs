@@ -52,7 +52,7 @@ impl Placement {
                 bound,
                 salt,
             } => {
-                let most = bound.map(|bound| most(keys, shards, bound));
+                let most = bound.map(|bound| shard_capacity(keys, shards, bound));
                 Ring::new(shards, *points, *salt).places(keys, most)
             }
             Self::Ranges(borders) if borders.is_empty() => (0..keys)
@@ -69,7 +69,7 @@ impl Placement {
 }
 
 /// A shard's capacity: `bound` times the mean, rounded up so that all keys fit.
-fn most(keys: u32, shards: &[u16], bound: f64) -> u32 {
+fn shard_capacity(keys: u32, shards: &[u16], bound: f64) -> u32 {
     let mean = f64::from(keys) / shards.len() as f64;
     (mean * bound.max(1.0)).ceil() as u32
 }
@@ -108,12 +108,12 @@ impl Ring {
         ];
         let mut places = Vec::with_capacity(keys as usize);
         for key in 0..keys {
-            let shard = self.next(place_of(key));
+            let shard = self.next(ring_position(key));
             places.push(shard);
             let count = &mut counts[shard as usize];
             *count += 1;
             if Some(*count) == most && places.len() < keys as usize {
-                self.0.retain(|(_, other)| *other != shard);
+                self.0.retain(|(_, new_shard)| *new_shard != shard);
             }
         }
         places
@@ -121,7 +121,7 @@ impl Ring {
 }
 
 /// A key's position on the ring. The top bit separates key hashes from virtual node hashes.
-fn place_of(key: u32) -> u64 {
+fn ring_position(key: u32) -> u64 {
     mixed(1 << 63 | u64::from(key))
 }
 
@@ -141,7 +141,7 @@ mod tests {
         let moved = before
             .iter()
             .zip(&after)
-            .filter(|(one, other)| one != other);
+            .filter(|(old_shard, new_shard)| old_shard != new_shard);
         moved.count() as f64 / f64::from(KEYS)
     }
 
@@ -188,7 +188,7 @@ mod tests {
     }
 
     #[test]
-    fn a_ring_moves_only_what_the_new_shard_takes() {
+    fn consistent_hashing_moves_keys_only_to_the_new_shard() {
         let ring = ring(100, 7);
         let [before, after] = [4, 5].map(|count| ring.places(KEYS, &shards(count)));
         for (old, new) in before.iter().zip(&after) {
@@ -199,7 +199,7 @@ mod tests {
     }
 
     #[test]
-    fn equal_ranges_move_by_half() {
+    fn adding_a_shard_to_equal_ranges_moves_half_the_keys() {
         for count in [1, 3, 10] {
             let found = moved(&Placement::Ranges(Vec::new()), count, count + 1);
             assert!((found - 0.5).abs() < 0.001, "{count}: {found}");
@@ -217,8 +217,8 @@ mod tests {
             });
             largest.sum::<f64>() / 400.0
         };
-        let (one, many) = (mean(1), mean(100));
-        assert!((one - 2.929).abs() < 0.15, "{one}");
+        let (single, many) = (mean(1), mean(100));
+        assert!((single - 2.929).abs() < 0.15, "{single}");
         assert!((1.1..1.3).contains(&many), "{many}");
     }
 
@@ -245,7 +245,7 @@ mod tests {
     }
 
     #[test]
-    fn one_shard_has_all() {
+    fn a_single_shard_owns_every_key() {
         for placement in [
             Placement::Modulo,
             ring(1, 0),

@@ -26,8 +26,8 @@ pub enum Order {
 }
 
 /// The weight of a priority class under [`Order::Shares`].
-fn weight(importance: usize) -> u64 {
-    (importance as u64).clamp(1, 10)
+fn weight(priority: usize) -> u64 {
+    (priority as u64).clamp(1, 10)
 }
 
 /// How long the queue must stay non-empty before [`Order::Adaptive`] switches to LIFO.
@@ -75,7 +75,7 @@ pub struct Pool<T> {
     /// The scheduler for [`Order::Shares`].
     turns: Turns,
     /// When the queue last became non-empty.
-    stands_since: Instant,
+    non_empty_since: Instant,
     codel: CoDel,
 }
 
@@ -108,19 +108,19 @@ impl<T> Default for Pool<T> {
             lanes: vec![VecDeque::new()],
             queued: 0,
             turns: Turns::default(),
-            stands_since: Instant::ZERO,
+            non_empty_since: Instant::ZERO,
             codel: CoDel::default(),
         }
     }
 }
 
 impl<T> Pool<T> {
-    /// Starts, queues or rejects a request. A higher `importance` means a higher priority.
+    /// Starts, queues or rejects a request. A higher `priority` means a higher priority.
     pub fn arrive(
         &mut self,
         request: T,
         now: Instant,
-        importance: u8,
+        priority: u8,
         settings: &PoolSettings,
     ) -> Admission<T> {
         if settings.slots.is_none_or(|slots| self.busy < slots) {
@@ -128,7 +128,7 @@ impl<T> Pool<T> {
             return Admission::Started;
         }
         let lane = match settings.order {
-            Order::Priority | Order::Shares => usize::from(importance),
+            Order::Priority | Order::Shares => usize::from(priority),
             Order::Fifo | Order::Lifo | Order::Adaptive => 0,
         };
         let full = settings.queue.is_some_and(|queue| self.queued >= queue);
@@ -146,7 +146,7 @@ impl<T> Pool<T> {
 
     fn wait(&mut self, request: T, now: Instant, lane: usize) {
         if self.queued == 0 {
-            self.stands_since = now;
+            self.non_empty_since = now;
         }
         if lane >= self.lanes.len() {
             self.lanes.resize_with(lane + 1, VecDeque::new);
@@ -196,7 +196,7 @@ impl<T> Pool<T> {
         let newest_first = match settings.order {
             Order::Fifo | Order::Priority | Order::Shares => false,
             Order::Lifo => true,
-            Order::Adaptive => now - self.stands_since >= STANDING,
+            Order::Adaptive => now - self.non_empty_since >= STANDING,
         };
         let shed = settings.codel.is_some_and(|codel| self.sheds(now, codel));
         self.queued -= 1;
@@ -264,11 +264,11 @@ mod tests {
     }
 
     /// A pool with one busy thread, and requests that were queued a millisecond apart.
-    fn waiting(importance: &[u8], settings: &PoolSettings) -> Pool<usize> {
+    fn waiting(priority: &[u8], settings: &PoolSettings) -> Pool<usize> {
         let mut pool = Pool::default();
         pool.arrive(99, at(0), 0, settings);
-        for (request, importance) in importance.iter().enumerate() {
-            pool.arrive(request, at(request as u64), *importance, settings);
+        for (request, priority) in priority.iter().enumerate() {
+            pool.arrive(request, at(request as u64), *priority, settings);
         }
         pool
     }
@@ -305,7 +305,7 @@ mod tests {
     }
 
     #[test]
-    fn without_limit_nothing_waits() {
+    fn an_unlimited_pool_queues_no_request() {
         let settings = PoolSettings {
             slots: None,
             queue: Some(0),
@@ -358,7 +358,7 @@ mod tests {
             ..SETTINGS
         };
         let mut pool = waiting(&[1, 0], &settings);
-        let mut arrive = |request, importance| pool.arrive(request, at(9), importance, &settings);
+        let mut arrive = |request, priority| pool.arrive(request, at(9), priority, &settings);
         assert_eq!(arrive(2, 0), Rejected);
         assert_eq!(arrive(3, 1), Displaced(1));
         assert_eq!(arrive(4, 1), Rejected);
@@ -374,7 +374,7 @@ mod tests {
             ..SETTINGS
         };
         let mut pool = waiting(&[1, 1, 1, 1], &settings);
-        let mut arrive = |request, importance| pool.arrive(request, at(9), importance, &settings);
+        let mut arrive = |request, priority| pool.arrive(request, at(9), priority, &settings);
         assert_eq!(arrive(4, 1), Rejected);
         assert_eq!(arrive(5, 3), Displaced(3));
         assert_eq!(arrive(6, 3), Displaced(2));

@@ -117,7 +117,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_key_runs_is_done_and_is_forgotten() {
+    fn a_key_executes_once_and_caches_its_response_until_expiry() {
         for (overlap, second, waiting) in [
             (Overlap::Wait, Waits, vec!['b']),
             (Overlap::Refuse, Busy, vec![]),

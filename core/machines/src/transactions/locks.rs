@@ -217,7 +217,7 @@ mod tests {
     const B: u32 = 20;
 
     #[test]
-    fn readers_share_and_a_writer_is_alone() {
+    fn read_locks_are_shared_and_write_locks_are_exclusive() {
         let mut locks = Locks::default();
         assert_eq!(locks.take(1, A, Shared), Taken::Granted);
         assert_eq!(locks.take(2, A, Shared), Taken::Granted);

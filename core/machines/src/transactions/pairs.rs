@@ -110,8 +110,8 @@ impl Work {
         match self {
             Self::Single(key) => ([key; 2], Mode::Shared),
             Self::Read(pair) | Self::Write(pair) => {
-                let [one, other] = pair.keys;
-                ([one.min(other), one.max(other)], Mode::Exclusive)
+                let [first, second] = pair.keys;
+                ([first.min(second), first.max(second)], Mode::Exclusive)
             }
         }
     }
@@ -143,15 +143,15 @@ impl<T: Copy> Pairs<T> {
         let (mut pairs, mut unfinished) = (Self::default(), SortedMap::new());
         for record in log {
             match *record {
-                Record::Committed(pair, found) => {
+                Record::Committed(pair, old_values) => {
                     pairs.committed.insert(pair);
-                    unfinished.insert(pair, found)
+                    unfinished.insert(pair, old_values)
                 }
                 Record::Ended(pair) => unfinished.remove(&pair),
             };
         }
-        for (pair, found) in unfinished {
-            pairs.enter(None, Work::Write(pair), found);
+        for (pair, old_values) in unfinished {
+            pairs.enter(None, Work::Write(pair), old_values);
         }
         pairs.wake(out);
         pairs
@@ -184,7 +184,9 @@ impl<T: Copy> Pairs<T> {
             && let Work::Write(pair) = open.work
         {
             let parts = pair.keys.into_iter().zip(open.found);
-            out.extend(parts.map(|(key, found)| Output::Swap(pair, Part { ticket, key }, found)));
+            out.extend(
+                parts.map(|(key, old_values)| Output::Swap(pair, Part { ticket, key }, old_values)),
+            );
         }
     }
 
@@ -200,12 +202,12 @@ impl<T: Copy> Pairs<T> {
         }
     }
 
-    fn enter(&mut self, request: Option<T>, work: Work, found: [u32; 2]) {
+    fn enter(&mut self, request: Option<T>, work: Work, old_values: [u32; 2]) {
         self.tickets += 1;
         let open = Open {
             request,
             work,
-            found,
+            found: old_values,
             is_half_done: false,
         };
         self.open.insert(self.tickets, open);
@@ -306,7 +308,7 @@ mod tests {
     }
 
     #[test]
-    fn a_restart_finishes_what_was_decided_first_and_once() {
+    fn recovery_redoes_committed_transactions_once_before_new_requests() {
         let out = &mut Vec::new();
         let mut pairs = Pairs::recover(&[DECIDED], out);
         pairs.begin('a', Work::Write(PAIR), out);

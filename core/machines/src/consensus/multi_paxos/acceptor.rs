@@ -19,7 +19,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         if ballot <= self.promised() {
             return self.refuse(from, out);
         }
-        self.follow(ballot, out);
+        self.become_follower(ballot, out);
         self.set_election_timer(out);
         self.save(Record::Promised(ballot), out);
         let message = MultiPaxosMessage::Promise {
@@ -49,15 +49,17 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
             chosen,
             round,
         } = accept;
+        // The higher ballot's leader has already read this log in phase one, and would miss entries accepted now.
         if ballot < self.promised() {
             return self.refuse(from, out);
         }
         if ballot > self.promised() {
-            self.follow(ballot, out);
+            self.become_follower(ballot, out);
             self.save(Record::Promised(ballot), out);
         }
         self.leader = Some(from);
         self.set_election_timer(out);
+        // An acknowledgement covers a whole prefix of the leader's log, so entries after a gap cannot be accepted.
         let gap = after > self.joined;
         let through = after + entries.len() as Index;
         if !gap && through > self.joined {
@@ -80,6 +82,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
             round,
         };
         out.push(Output::Send { to: from, message });
+        // Slots beyond the matching prefix may hold an earlier leader's values, which were not chosen.
         self.learn_chosen(chosen.min(self.joined), out);
     }
 }

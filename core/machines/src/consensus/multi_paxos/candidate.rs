@@ -10,12 +10,12 @@ use super::{Effects, Entry, Index, MultiPaxos, MultiPaxosMessage, Record, Role, 
 
 impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
     /// Phase 1a. The ballot is persisted before it is sent, so that it cannot be reused after a crash.
-    pub(super) fn stand(&mut self, out: &mut Effects<C, S::Reply, R>) {
+    pub(super) fn start_election(&mut self, out: &mut Effects<C, S::Reply, R>) {
         if self.role == Role::Leader {
             return;
         }
-        let ballot = self.promised().max(self.heard).next(self.me);
-        self.follow(ballot, out);
+        let ballot = self.promised().max(self.highest_seen).next(self.me);
+        self.become_follower(ballot, out);
         self.role = Role::Candidate;
         self.set_election_timer(out);
         self.save(Record::Promised(ballot), out);
@@ -38,10 +38,10 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
     }
 
     /// Handles a rejection. The next ballot of this replica will exceed `promised`.
-    pub(super) fn refused(&mut self, promised: Ballot, out: &mut Effects<C, S::Reply, R>) {
-        self.heard = self.heard.max(promised);
+    pub(super) fn handle_rejection(&mut self, promised: Ballot, out: &mut Effects<C, S::Reply, R>) {
+        self.highest_seen = self.highest_seen.max(promised);
         if promised > self.promised() && self.role != Role::Follower {
-            self.follow(promised, out);
+            self.become_follower(promised, out);
         }
     }
 
@@ -58,8 +58,8 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         }
         self.promises.insert(from, accepted);
         if self.promises.len() as u32 == self.parameters.election_quorum {
-            let entries = self.take_over();
-            self.lead(entries, out);
+            let entries = self.inherited_entries();
+            self.become_leader(entries, out);
         }
     }
 
@@ -67,14 +67,14 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
     ///
     /// An entry that follows one of a later leader becomes a no-op. That leader's election quorum did not have it, so it was never
     /// chosen, and applying it would put a deposed leader's command after its successor's.
-    fn take_over(&mut self) -> Arc<[Entry<C>]> {
+    fn inherited_entries(&mut self) -> Arc<[Entry<C>]> {
         let mut promises = std::mem::take(&mut self.promises);
         // Include the local log even if the quorum was reached without this replica's promise.
-        let own = self.accepted_after(self.applied_to);
-        promises.insert(self.me, own);
+        let local_slots = self.accepted_after(self.applied_to);
+        promises.insert(self.me, local_slots);
         let length = promises.values().map(|accepted| accepted.len()).max();
-        let at = |place: usize| {
-            let accepted = promises.values().filter_map(move |all| all.get(place));
+        let at = |index: usize| {
+            let accepted = promises.values().filter_map(move |all| all.get(index));
             highest(accepted).cloned()
         };
         let ballot = self.promised();

@@ -23,7 +23,7 @@ struct Progress {
 
 /// Volatile state of a leader.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Leading<Q, R> {
+pub(super) struct LeaderState<Q, R> {
     /// Progress of each replica, the leader included.
     progress: Vec<Progress>,
     /// The last index inherited from earlier ballots. Reads wait until it is applied.
@@ -32,7 +32,7 @@ pub(super) struct Leading<Q, R> {
     pub(super) waiting: Waiting<Q, R>,
 }
 
-impl<Q, R> Default for Leading<Q, R> {
+impl<Q, R> Default for LeaderState<Q, R> {
     fn default() -> Self {
         Self {
             progress: Vec::new(),
@@ -44,7 +44,11 @@ impl<Q, R> Default for Leading<Q, R> {
 
 impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
     /// Becomes leader, and proposes the inherited entries again.
-    pub(super) fn lead(&mut self, inherited: Arc<[Entry<C>]>, out: &mut Effects<C, S::Reply, R>) {
+    pub(super) fn become_leader(
+        &mut self,
+        inherited: Arc<[Entry<C>]>,
+        out: &mut Effects<C, S::Reply, R>,
+    ) {
         let progress = Progress {
             sent: self.applied_to,
             joined: 0,
@@ -52,7 +56,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         };
         self.role = Role::Leader;
         self.leader = Some(self.me);
-        self.leading = Leading {
+        self.leading = LeaderState {
             progress: vec![progress; self.parameters.replicas as usize],
             inherited: self.applied_to + inherited.len() as Index,
             waiting: Waiting::default(),
@@ -71,6 +75,12 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         out: &mut Effects<C, S::Reply, R>,
     ) {
         let ballot = self.promised();
+        debug_assert_eq!(self.role, Role::Leader, "phase two follows phase one");
+        debug_assert_eq!(ballot.proposer, self.me, "a ballot has one proposer");
+        debug_assert!(
+            after >= self.applied_to,
+            "a leader never replaces an entry that it has applied"
+        );
         let record = Record::Accepted {
             ballot,
             after,
@@ -96,7 +106,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         });
     }
 
-    pub(super) fn take_request(
+    pub(super) fn handle_request(
         &mut self,
         request: R,
         command: ClientCommand<C, S::Query>,
@@ -121,7 +131,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
 
     /// Serves a read locally if follower reads are enabled and index `seen` is applied; otherwise the leader serves it. Every replica
     /// applies a prefix of the same log, so follower reads are causally consistent.
-    pub(super) fn take_read(
+    pub(super) fn handle_read(
         &mut self,
         request: R,
         (query, seen): (S::Query, Index),
@@ -131,7 +141,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
             let answer = ClientReply::Done(self.state().query(&query));
             out.push(Output::Reply { request, answer });
         } else if self.role == Role::Leader {
-            self.take_request(request, ClientCommand::Read(query), out);
+            self.handle_request(request, ClientCommand::Read(query), out);
         } else {
             self.redirect(request, out);
         }
@@ -184,6 +194,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         round: u64,
         out: &mut Effects<C, S::Reply, R>,
     ) {
+        // A value is chosen only when a quorum accepts it in the same ballot.
         if self.role != Role::Leader || ballot != self.promised() {
             return;
         }
@@ -208,11 +219,11 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
     /// The latest round acknowledged by a commit quorum, counting the leader. That quorum intersects every election quorum, so no newer
     /// leader existed when the round began.
     fn confirmed_round(&self) -> u64 {
-        let own = self.leading.waiting.round();
+        let current_round = self.leading.waiting.round();
         let replicas = (0..).zip(&self.leading.progress);
         let rounds = replicas.map(|(replica, progress)| {
             if replica == self.me {
-                own
+                current_round
             } else {
                 progress.round
             }
@@ -235,6 +246,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
     }
 
     fn answer_confirmed_reads(&mut self, confirmed: u64, out: &mut Effects<C, S::Reply, R>) {
+        // An earlier leader may have acknowledged any inherited entry, so a read must reflect them all.
         if self.applied_to < self.leading.inherited {
             return;
         }

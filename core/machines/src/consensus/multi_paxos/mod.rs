@@ -45,7 +45,7 @@ use netsplit_base::machine::Output;
 
 use super::paxos::Ballot;
 use super::{ClientReply, Payload, Sessions, StateMachine};
-use leader::Leading;
+use leader::LeaderState;
 use std::sync::Arc;
 
 /// A log index. The first entry has index 1.
@@ -71,13 +71,13 @@ pub struct MultiPaxos<C, S: StateMachine<C>, R> {
     /// Leader of the highest ballot, once known.
     leader: Option<u32>,
     /// The highest ballot seen in any message.
-    heard: Ballot,
+    highest_seen: Ballot,
     /// The promises that this candidate has received, each with the acceptor's accepted entries.
     promises: SortedMap<u32, Arc<[Slot<C>]>>,
     applied: Sessions<S, S::Reply>,
     /// Replication progress and pending requests. Empty unless this replica leads.
-    leading: Leading<S::Query, R>,
-    /// `None` until it restarts in place.
+    leading: LeaderState<S::Query, R>,
+    /// `None` until the replica restarts in place.
     checkpoint: Option<Box<restart::Checkpoint<C, S>>>,
 }
 
@@ -106,10 +106,10 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
             apply_limit: None,
             joined: 0,
             leader: None,
-            heard: Ballot::default(),
+            highest_seen: Ballot::default(),
             promises: SortedMap::new(),
             applied: Sessions::default(),
-            leading: Leading::default(),
+            leading: LeaderState::default(),
             checkpoint: None,
         };
         replica.choose_up_to(replica.durable.chosen, out);
@@ -121,17 +121,17 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
     pub fn step(&mut self, input: Input<C, S::Query, R>, out: &mut Effects<C, S::Reply, R>) {
         match input {
             Input::Received { from, message } => self.receive(from, message, out),
-            Input::Timer(Timer::Election) => self.stand(out),
+            Input::Timer(Timer::Election) => self.start_election(out),
             Input::Timer(Timer::Heartbeat) => self.heartbeat_timeout(out),
             Input::Request { request, command } if self.role == Role::Leader => {
-                self.take_request(request, command, out);
+                self.handle_request(request, command, out);
             }
             Input::Request { request, .. } => self.redirect(request, out),
             Input::Read {
                 request,
                 query,
                 seen,
-            } => self.take_read(request, (query, seen), out),
+            } => self.handle_read(request, (query, seen), out),
             Input::Persisted { records } => self.unsynced -= records.min(self.unsynced),
         }
     }
@@ -154,12 +154,12 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
                 gap,
                 round,
             } => self.count_accepted(from, ballot, (joined, gap), round, out),
-            MultiPaxosMessage::Refused { promised } => self.refused(promised, out),
+            MultiPaxosMessage::Refused { promised } => self.handle_rejection(promised, out),
         }
     }
 
     /// Becomes a follower in a higher ballot.
-    fn follow(&mut self, ballot: Ballot, out: &mut Effects<C, S::Reply, R>) {
+    fn become_follower(&mut self, ballot: Ballot, out: &mut Effects<C, S::Reply, R>) {
         if self.role == Role::Leader {
             out.push(Output::CancelTimer(Timer::Heartbeat));
             self.set_election_timer(out);
@@ -167,7 +167,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         self.role = Role::Follower;
         self.leader = None;
         self.joined = self.applied_to;
-        self.heard = self.heard.max(ballot);
+        self.highest_seen = self.highest_seen.max(ballot);
         self.promises.clear();
         self.abandon_requests(out);
     }
@@ -185,9 +185,9 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
 
     /// A follower learns that the entries up to `index` are chosen.
     fn learn_chosen(&mut self, index: Index, out: &mut Effects<C, S::Reply, R>) {
-        let until = self.apply_limit.as_mut().map_or(index, |own| {
-            own.chosen = own.chosen.max(index);
-            own.chosen.min(own.limit)
+        let until = self.apply_limit.as_mut().map_or(index, |apply_limit| {
+            apply_limit.chosen = apply_limit.chosen.max(index);
+            apply_limit.chosen.min(apply_limit.limit)
         });
         self.choose_up_to(until, out);
     }
@@ -273,7 +273,7 @@ impl<C, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
 
     /// The last index known to be chosen. It exceeds [`Self::chosen`] while [`Self::limit_apply`] holds entries back.
     pub fn known_chosen(&self) -> Index {
-        let known = self.apply_limit.map_or(0, |own| own.chosen);
+        let known = self.apply_limit.map_or(0, |apply_limit| apply_limit.chosen);
         known.max(self.applied_to)
     }
 

@@ -3,7 +3,7 @@
 use super::super::{Sessions, StateMachine};
 use super::{Durable, Effects, Index, MultiPaxos, Record};
 
-/// The work of earlier recoveries.
+/// The state that earlier recoveries rebuilt, cached so that the next one replays only new records.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Checkpoint<C, S: StateMachine<C>> {
     /// The number of records in `disk`.
@@ -48,17 +48,20 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
     /// Drops the changes that the disk lacks. Returns an index up to which the log is unchanged. Only [`Self::restart`] may follow.
     #[doc(hidden)]
     pub fn crash(&mut self, records: &[Record<C>]) -> Index {
-        self.checkpoint.take_if(|own| records.len() < own.records);
+        self.checkpoint
+            .take_if(|checkpoint| records.len() < checkpoint.records);
         let checkpoint = self.checkpoint.get_or_insert_default();
         for record in &records[checkpoint.records..] {
             checkpoint.disk.write(record);
         }
         checkpoint.records = records.len();
-        let (own, disk) = (&mut self.durable, &checkpoint.disk);
+        let (memory, disk) = (&mut self.durable, &checkpoint.disk);
         let unchanged = std::mem::replace(&mut checkpoint.unchanged, disk.log.len() as Index);
-        own.log.truncate(unchanged as usize);
-        own.log.extend_from_slice(&disk.log[unchanged as usize..]);
-        (own.promised, own.chosen) = (disk.promised, disk.chosen);
+        memory.log.truncate(unchanged as usize);
+        memory
+            .log
+            .extend_from_slice(&disk.log[unchanged as usize..]);
+        (memory.promised, memory.chosen) = (disk.promised, disk.chosen);
         unchanged
     }
 

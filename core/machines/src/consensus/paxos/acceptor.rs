@@ -19,9 +19,15 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
         if decree < self.next() {
             return self.send_catch_up(from, decree, out);
         }
+        // Only undecided decrees get here. A decided one has no acceptor state left, and an empty promise would allow a second value.
         let message = match self.open.entry(decree).or_default().prepare(ballot) {
             Ok(accepted) => {
                 self.yield_to_higher_ballot(decree, ballot, out);
+                debug_assert!(
+                    accepted.as_ref().is_none_or(|last| last.ballot < ballot),
+                    "a promise reports only values of lower ballots"
+                );
+                // An acceptor that forgot its promise in a crash could help a lower ballot choose a second value.
                 out.push(Output::Persist(Record::Promised { decree, ballot }));
                 PaxosMessage::Promise {
                     decree,
@@ -54,6 +60,7 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
         let message = match open.accept(ballot, value.clone()) {
             Ok(()) => {
                 self.yield_to_higher_ballot(decree, ballot, out);
+                // This acceptor may be the only one that a later quorum shares with this one, so the value must survive a crash.
                 out.push(Output::Persist(Record::Accepted {
                     decree,
                     ballot,

@@ -96,7 +96,7 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
             }
             Record::Chosen { decree, value } => {
                 self.open.remove(&decree);
-                self.carry_out(&value, &mut Vec::new());
+                self.execute(&value, &mut Vec::new());
                 self.chosen.push(value);
             }
         }
@@ -112,7 +112,7 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
         match input {
             Input::Received { from, message } => self.receive(from, message, out),
             Input::Timer(Timer::Ballot) => self.begin_ballot(out),
-            Input::Request { request, command } => self.take_request(request, command, out),
+            Input::Request { request, command } => self.handle_request(request, command, out),
         }
     }
 

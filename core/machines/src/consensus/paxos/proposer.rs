@@ -19,23 +19,23 @@ pub(super) struct Proposer<C, Q, R> {
     /// Pending requests, oldest first.
     waiting: VecDeque<(R, ClientCommand<C, Q>)>,
     /// The current ballot; `None` while backing off or idle.
-    standing: Option<Ballot>,
+    current_ballot: Option<Ballot>,
     /// The ballots of the next decree in which this process proposed its pending requests.
-    own: Vec<Ballot>,
+    proposed_in: Vec<Ballot>,
     /// Acceptors that rejected the current ballot.
     refusals: SortedSet<u32>,
     /// The highest ballot reported in a rejection for the next decree.
-    heard: Ballot,
+    highest_seen: Ballot,
 }
 
 impl<C, Q, R> Default for Proposer<C, Q, R> {
     fn default() -> Self {
         Self {
             waiting: VecDeque::new(),
-            standing: None,
-            own: Vec::new(),
+            current_ballot: None,
+            proposed_in: Vec::new(),
             refusals: SortedSet::new(),
-            heard: Ballot::default(),
+            highest_seen: Ballot::default(),
         }
     }
 }
@@ -49,7 +49,7 @@ impl<C, Q, R> Proposer<C, Q, R> {
 impl<C: Clone, Q, R> Proposer<C, Q, R> {
     /// Builds a proposal from at most `limit` pending requests.
     fn propose(&mut self, ballot: Ballot, limit: u32) -> Proposal<C> {
-        self.own.push(ballot);
+        self.proposed_in.push(ballot);
         let payload = |(_, command): &(R, ClientCommand<C, Q>)| match command {
             ClientCommand::Read(_) => Payload::Noop,
             ClientCommand::Execute { stamp, command } => Payload::Command {
@@ -64,7 +64,7 @@ impl<C: Clone, Q, R> Proposer<C, Q, R> {
 }
 
 impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
-    pub(super) fn take_request(
+    pub(super) fn handle_request(
         &mut self,
         request: R,
         command: ClientCommand<C, S::Query>,
@@ -84,9 +84,9 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
         let decree = self.next();
         self.proposer.refusals.clear();
         let open = self.open.entry(decree).or_default();
-        let ballot = open.stand(self.me, self.proposer.heard);
+        let ballot = open.stand(self.me, self.proposer.highest_seen);
         let accepted = open.accepted().cloned();
-        self.proposer.standing = Some(ballot);
+        self.proposer.current_ballot = Some(ballot);
         out.push(Output::Persist(Record::Promised { decree, ballot }));
         for to in 0..self.parameters.acceptors {
             let message = if to == self.me {
@@ -102,13 +102,13 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
             out.push(Output::Send { to, message });
         }
         let patience = self.parameters.timeout;
-        out.push(wait(patience, patience));
+        out.push(ballot_timer(patience, patience));
     }
 
     /// Abandons the current ballot and backs off for a random time.
     fn back_off(&mut self, out: &mut Effects<C, S::Reply, R>) {
-        self.proposer.standing = None;
-        out.push(wait(Span::ZERO, self.parameters.backoff));
+        self.proposer.current_ballot = None;
+        out.push(ballot_timer(Span::ZERO, self.parameters.backoff));
     }
 
     /// Backs off if the local acceptor has promised another proposer's ballot.
@@ -118,8 +118,8 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
         to: Ballot,
         out: &mut Effects<C, S::Reply, R>,
     ) {
-        let stands = decree == self.next() && self.proposer.standing.is_some();
-        if stands && to.proposer != self.me {
+        let is_proposing = decree == self.next() && self.proposer.current_ballot.is_some();
+        if is_proposing && to.proposer != self.me {
             self.back_off(out);
         }
     }
@@ -134,9 +134,10 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
         out: &mut Effects<C, S::Reply, R>,
     ) {
         // Ignore promises for a ballot from before a restart: a value may already have been proposed in it.
-        if self.proposer.standing != Some(ballot) {
+        if self.proposer.current_ballot != Some(ballot) {
             return;
         }
+        debug_assert_eq!(ballot.proposer, self.me, "a ballot has one proposer");
         let (quorum, batch) = (self.quorum(), self.parameters.batch);
         let Some(open) = self.open.get_mut(&decree) else {
             return;
@@ -190,12 +191,12 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
         promised: Ballot,
         out: &mut Effects<C, S::Reply, R>,
     ) {
-        if decree != self.next() || self.proposer.standing != Some(ballot) {
+        if decree != self.next() || self.proposer.current_ballot != Some(ballot) {
             return;
         }
         let needed = self.quorum();
         let proposer = &mut self.proposer;
-        proposer.heard = proposer.heard.max(promised);
+        proposer.highest_seen = proposer.highest_seen.max(promised);
         proposer.refusals.insert(from);
         if self.parameters.acceptors - (proposer.refusals.len() as u32) < needed {
             self.back_off(out);
@@ -212,19 +213,19 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
         let mut won = false;
         for value in values {
             let decree = self.next();
-            won = self.proposer.own.contains(&value.ballot);
-            self.carry_out(value, out);
+            won = self.proposer.proposed_in.contains(&value.ballot);
+            self.execute(value, out);
             self.open.remove(&decree);
             self.chosen.push(value.clone());
-            self.proposer.own.clear();
-            self.proposer.heard = Ballot::default();
+            self.proposer.proposed_in.clear();
+            self.proposer.highest_seen = Ballot::default();
         }
         let first = self.next() - values.len() as Number;
         let records = (first..).zip(values.iter().cloned());
         out.extend(
             records.map(|(decree, value)| Output::Persist(Record::Chosen { decree, value })),
         );
-        self.proposer.standing = None;
+        self.proposer.current_ballot = None;
         if self.proposer.waiting.is_empty() {
             out.push(Output::CancelTimer(Timer::Ballot));
         } else if won {
@@ -235,14 +236,16 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
     }
 
     /// Applies a value's commands, and replies to their clients if this process proposed it.
-    pub(super) fn carry_out(&mut self, value: &Proposal<C>, out: &mut Effects<C, S::Reply, R>) {
-        let own = self.proposer.own.contains(&value.ballot);
+    pub(super) fn execute(&mut self, value: &Proposal<C>, out: &mut Effects<C, S::Reply, R>) {
+        let proposed_here = self.proposer.proposed_in.contains(&value.ballot);
         for payload in value.commands.iter() {
             let reply = match payload {
                 Payload::Noop => None,
                 Payload::Command { stamp, command } => self.applied.apply(*stamp, command),
             };
-            let asked = own.then(|| self.proposer.waiting.pop_front()).flatten();
+            let asked = proposed_here
+                .then(|| self.proposer.waiting.pop_front())
+                .flatten();
             if let Some((request, command)) = asked {
                 let reply = match command {
                     ClientCommand::Read(query) => Some(self.applied.machine().query(&query)),
@@ -256,7 +259,7 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
 }
 
 /// Sets a timer for a random time in this range, after which a ballot begins.
-const fn wait<M, P, R, V>(min: Span, max: Span) -> Output<M, P, Timer, R, V> {
+const fn ballot_timer<M, P, R, V>(min: Span, max: Span) -> Output<M, P, Timer, R, V> {
     let timer = Timer::Ballot;
     Output::SetTimer { timer, min, max }
 }

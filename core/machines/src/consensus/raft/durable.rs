@@ -97,7 +97,7 @@ impl<C: Clone, S: StateMachine<C>> Durable<C, S> {
             entries.for_each(|entry| self.log.push(entry));
         }
         if let Some(snapshot) = &record.snapshot {
-            self.keep(snapshot);
+            self.install_snapshot(snapshot);
         }
     }
 
@@ -105,12 +105,12 @@ impl<C: Clone, S: StateMachine<C>> Durable<C, S> {
     ///
     /// Entries since the previous snapshot are retained for slightly lagging followers. A log that does not contain the snapshot's last
     /// entry is discarded.
-    pub(super) fn keep(&mut self, snapshot: &Arc<Snapshot<C, S>>) {
+    pub(super) fn install_snapshot(&mut self, snapshot: &Arc<Snapshot<C, S>>) {
         let before = self.snapshot.replace(Arc::clone(snapshot));
         if self.log.position(snapshot.last.index) != Some(snapshot.last) {
             self.log = Log::after(snapshot.last, snapshot.configuration);
         } else if let Some(before) = before {
-            self.log.drop_until(before.last);
+            self.log.compact_through(before.last);
         }
     }
 
@@ -181,7 +181,7 @@ impl Disk {
     }
 
     /// Builds the record for this step's changes, and tracks it as unsynced.
-    pub(super) fn hand_out<C: Clone, S: StateMachine<C>>(
+    pub(super) fn issue_record<C: Clone, S: StateMachine<C>>(
         &mut self,
         state: &Durable<C, S>,
     ) -> Record<C, S> {
@@ -221,7 +221,7 @@ mod tests {
             term,
             content: Content::Payload(Payload::Noop),
         });
-        disk.hand_out(state)
+        disk.issue_record(state)
     }
 
     #[test]

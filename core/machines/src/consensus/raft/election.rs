@@ -9,7 +9,7 @@ use super::{Effects, Position, Raft, RaftMessage, Role, Term, Timer};
 
 impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     pub(super) fn election_timeout(&mut self, out: &mut Effects<C, S, R>) {
-        if !self.may_stand() {
+        if !self.may_campaign() {
             return;
         }
         if self.parameters.pre_vote {
@@ -21,13 +21,13 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
 
     /// Requests votes without raising the term. Pre-votes are not binding, so this replica's own needs no sync.
     fn start_pre_vote(&mut self, out: &mut Effects<C, S, R>) {
-        self.stand(Role::PreCandidate, out);
+        self.begin_campaign(Role::PreCandidate, out);
         let (term, last_log) = (self.term(), self.durable.log.last());
-        let ask = |to| Output::Send {
+        let request = |to| Output::Send {
             to,
             message: RaftMessage::PreVote { term, last_log },
         };
-        out.extend(self.others().map(ask));
+        out.extend(self.others().map(request));
         self.count_pre_vote(self.me, term, true, out);
     }
 
@@ -38,17 +38,17 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         self.durable.term += 1;
         self.durable.voted_for = Some(self.me);
         self.disk.mark();
-        self.stand(Role::Candidate, out);
+        self.begin_campaign(Role::Candidate, out);
         self.save(out);
         let (term, last_log) = (self.term(), self.durable.log.last());
-        let ask = |to| Output::Send {
+        let request = |to| Output::Send {
             to,
             message: RaftMessage::RequestVote { term, last_log },
         };
-        out.extend(self.others().map(ask));
+        out.extend(self.others().map(request));
     }
 
-    fn stand(&mut self, role: Role, out: &mut Effects<C, S, R>) {
+    fn begin_campaign(&mut self, role: Role, out: &mut Effects<C, S, R>) {
         self.volatile.role = role;
         self.volatile.leader = None;
         self.volatile.votes = vec![None; self.configuration().voters().bound()];
@@ -66,7 +66,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     ) {
         let term = self.term();
         let up_to_date = last_log >= self.durable.log.last();
-        let granted = asked >= term && up_to_date && !self.hears_leader(now);
+        let granted = asked >= term && up_to_date && !self.has_live_leader(now);
         out.push(Output::Send {
             to: from,
             message: RaftMessage::PreVoteReply {
@@ -78,7 +78,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     }
 
     /// True if this replica leads, or has heard from a leader within the minimum election timeout.
-    pub(super) fn hears_leader(&self, now: Instant) -> bool {
+    pub(super) fn has_live_leader(&self, now: Instant) -> bool {
         let recently = |at| now.since(at) < self.parameters.election_min;
         self.volatile.role == Role::Leader || self.volatile.heard_at.is_some_and(recently)
     }
@@ -92,9 +92,11 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         last_log: Position,
         out: &mut Effects<C, S, R>,
     ) {
-        let free = self.voted_for().is_none_or(|candidate| candidate == from);
+        // Two majorities share a voter, so one vote per term allows at most one leader per term.
+        let can_vote = self.voted_for().is_none_or(|candidate| candidate == from);
         let up_to_date = last_log >= self.durable.log.last();
-        if asked == self.term() && free && up_to_date {
+        // A committed entry is on a majority. Each of those replicas refuses a candidate that lacks it, so the winner has it.
+        if asked == self.term() && can_vote && up_to_date {
             self.grant_vote(from, out);
         } else {
             let term = self.term();
@@ -107,6 +109,10 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     }
 
     fn grant_vote(&mut self, candidate: u32, out: &mut Effects<C, S, R>) {
+        debug_assert!(
+            self.voted_for().is_none_or(|voted| voted == candidate),
+            "a replica votes for one candidate per term"
+        );
         if self.durable.voted_for.is_none() {
             self.durable.voted_for = Some(candidate);
             self.disk.mark();
@@ -117,6 +123,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
             term,
             granted: true,
         };
+        // A voter that forgot this vote in a crash could elect a second leader in the same term.
         self.send_durably(candidate, message, out);
     }
 
@@ -128,7 +135,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         out: &mut Effects<C, S, R>,
     ) {
         let counts = self.volatile.role == Role::PreCandidate && asked == self.term();
-        if counts && self.majority_with(from, granted) {
+        if counts && self.record_vote(from, granted) {
             self.start_election(out);
         }
     }
@@ -140,8 +147,9 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         granted: bool,
         out: &mut Effects<C, S, R>,
     ) {
+        // A vote from an earlier term binds the voter only in that term.
         let counts = self.volatile.role == Role::Candidate && term == self.term();
-        if counts && self.majority_with(from, granted) {
+        if counts && self.record_vote(from, granted) {
             self.become_leader(out);
         }
     }
@@ -154,7 +162,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     }
 
     /// Records a vote. Returns true once a majority has granted theirs.
-    fn majority_with(&mut self, from: u32, granted: bool) -> bool {
+    fn record_vote(&mut self, from: u32, granted: bool) -> bool {
         if let Some(answer) = self.volatile.votes.get_mut(from as usize) {
             *answer = Some(granted);
         }

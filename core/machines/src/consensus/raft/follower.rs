@@ -15,11 +15,14 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         append: &AppendEntries<C>,
         out: &mut Effects<C, S, R>,
     ) {
+        // A deposed leader must not overwrite entries that its successor has committed.
         if append.term < self.term() {
             return self.refuse(from, append.round, out);
         }
-        self.hear_leader(now, from, out);
+        self.record_leader_contact(now, from, out);
         let log = &self.durable.log;
+        // The consistency check: by induction, logs that agree at `previous` agree on every earlier entry. A compacted entry cannot
+        // be compared, but it is committed, so the leader has it too.
         let is_committed = append.previous.index < log.start().index;
         if is_committed || log.position(append.previous.index) == Some(append.previous) {
             self.accept_entries(from, append, out);
@@ -30,7 +33,12 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     }
 
     /// Records contact with the current leader, and resets the election timer unless the follower is sticky.
-    pub(super) fn hear_leader(&mut self, now: Instant, leader: u32, out: &mut Effects<C, S, R>) {
+    pub(super) fn record_leader_contact(
+        &mut self,
+        now: Instant,
+        leader: u32,
+        out: &mut Effects<C, S, R>,
+    ) {
         let had_leader = self.volatile.leader.replace(leader).is_some();
         self.volatile.heard_at = Some(now);
         if !(self.is_sticky && had_leader) {
@@ -43,9 +51,14 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         out.push(self.reply(from, round, Appended::Stale));
     }
 
-    /// Rules 3 to 5. The reply waits for the disk even if an earlier message brought the same entries, because the leader
+    /// Appends and commits (receiver rules 3 to 5). The reply waits for the disk even if an earlier message brought the same entries, because the leader
     /// counts this copy.
     fn accept_entries(&mut self, from: u32, append: &AppendEntries<C>, out: &mut Effects<C, S, R>) {
+        debug_assert_eq!(
+            append.term,
+            self.term(),
+            "only the current leader changes the log"
+        );
         let previous = append.previous.index;
         if let Some(after) = self.durable.log.merge(previous, &append.entries) {
             self.disk.mark_log(after);
@@ -53,6 +66,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         let index = previous + append.entries.len() as u64;
         let message = self.reply_message(append.round, Appended::Matched { index });
         self.send_durably(from, message, out);
+        // Entries beyond `index` have not been compared with the leader's log, and may be left over from a deposed leader.
         self.commit_up_to(append.leader_commit.min(index), out);
     }
 
@@ -60,11 +74,13 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     /// (end of section 5.3).
     fn conflict_at(&self, previous: Index) -> Appended {
         let log = &self.durable.log;
-        let own = log.position(previous);
+        let local = log.position(previous);
         Appended::Conflict {
             previous,
-            term: own.map(|own| own.term),
-            first: own.map_or(log.last().index + 1, |own| log.first_of_same_term(own)),
+            term: local.map(|position| position.term),
+            first: local.map_or(log.last().index + 1, |position| {
+                log.first_of_same_term(position)
+            }),
         }
     }
 

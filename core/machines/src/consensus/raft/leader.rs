@@ -4,7 +4,7 @@ use netsplit_base::machine::Output;
 
 use super::super::waiting::Waiting;
 use super::super::{Payload, StateMachine};
-use super::snapshots::Sending;
+use super::snapshots::SnapshotRetry;
 use super::{
     AppendEntries, Appended, Content, Effects, Entry, Index, Members, Raft, RaftMessage, Role,
     Term, Timer,
@@ -17,21 +17,21 @@ use std::sync::Arc;
 pub(super) struct Progress {
     /// Index of the next entry to send (`nextIndex`).
     next: Index,
-    /// Last index known to be durable there and to agree (`matchIndex`).
+    /// Last index at which the replica's durable log is known to match the leader's (`matchIndex`).
     matched: Index,
     /// True while the leader searches for the match index, one batch at a time. Otherwise entries are pipelined.
     probing: bool,
     /// True if the replica has replied since the last quorum check.
-    heard: bool,
+    recently_active: bool,
     /// The latest round that the replica acknowledged.
     round: u64,
     /// Retransmission state of the snapshot in flight.
-    sending: Sending,
+    snapshot_retry: SnapshotRetry,
 }
 
 /// Volatile state on leaders, reinitialized after election (figure 2). Empty on others.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Leading<Q, R> {
+pub(super) struct LeaderState<Q, R> {
     /// Progress of each replica, by its index; those of the leader itself and of replicas that never were members are unused.
     pub(super) progress: Vec<Progress>,
     /// Joining replicas, which receive the log but do not vote.
@@ -42,7 +42,7 @@ pub(super) struct Leading<Q, R> {
     pub(super) transfer_after: Option<Index>,
 }
 
-impl<Q, R> Default for Leading<Q, R> {
+impl<Q, R> Default for LeaderState<Q, R> {
     fn default() -> Self {
         Self {
             progress: Vec::new(),
@@ -53,17 +53,17 @@ impl<Q, R> Default for Leading<Q, R> {
     }
 }
 
-impl<Q, R> Leading<Q, R> {
+impl<Q, R> LeaderState<Q, R> {
     fn over(replicas: Members, next: Index) -> Self {
         let mut leading = Self::default();
-        leading.follow(replicas, next);
+        leading.track(replicas, next);
         leading
     }
 
     /// Starts tracking `replicas`, in the probing state.
-    pub(super) fn follow(&mut self, replicas: Members, next: Index) {
-        let places = replicas.bound().max(self.progress.len());
-        self.progress.resize(places, Progress::from(next));
+    pub(super) fn track(&mut self, replicas: Members, next: Index) {
+        let length = replicas.bound().max(self.progress.len());
+        self.progress.resize(length, Progress::from(next));
         for replica in replicas.iter() {
             self.progress[replica as usize] = Progress::from(next);
         }
@@ -76,37 +76,40 @@ impl Progress {
             next,
             matched: 0,
             probing: true,
-            heard: false,
+            recently_active: false,
             round: 0,
-            sending: Sending::default(),
+            snapshot_retry: SnapshotRetry::default(),
         }
     }
 
     /// True if the replica's pipeline has room for more entries.
-    fn takes_more(&self, in_flight: u64) -> bool {
+    fn has_pipeline_room(&self, in_flight: u64) -> bool {
         !self.probing && self.next - 1 - self.matched < in_flight.max(1)
     }
 
     /// Number of entries by which the replica lags `last`; `None` while probing.
-    pub(super) fn lacks(&self, last: Index) -> Option<u64> {
+    pub(super) fn lag(&self, last: Index) -> Option<u64> {
         (!self.probing).then(|| last.saturating_sub(self.matched))
     }
 
     /// Notes that the replica needs the snapshot ending at `index`, and probes from there. Returns true if the snapshot must be sent now.
-    pub(super) fn expects(&mut self, index: Index) -> bool {
+    pub(super) fn await_snapshot(&mut self, index: Index) -> bool {
         self.next = index + 1;
         self.probing = true;
-        self.sending.is_due()
+        self.snapshot_retry.is_due()
     }
 }
 
 impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     /// A new leader commits an entry of its own term as soon as possible, since that commits all entries before it.
     pub(super) fn become_leader(&mut self, out: &mut Effects<C, S, R>) {
+        debug_assert_eq!(self.volatile.role, Role::Candidate);
+        debug_assert_eq!(self.voted_for(), Some(self.me));
         self.volatile.role = Role::Leader;
         self.volatile.leader = Some(self.me);
         self.volatile.votes.clear();
-        self.leading = Leading::over(
+        // Match indices restart at 0: another leader may have overwritten entries that were acknowledged in an earlier term.
+        self.leading = LeaderState::over(
             self.configuration().voters(),
             self.durable.log.last().index + 1,
         );
@@ -119,7 +122,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     }
 
     /// Of the voters that have stored `index` and have been sent the rest, the one that has most of the log and has replied most recently.
-    /// Of equals it is the first, which a rollout restarts last.
+    /// Ties go to the lowest index, which a rollout restarts last.
     pub(super) fn best_follower(&self, index: Index) -> Option<u32> {
         let voters = self.configuration().voters().iter();
         let last = self.durable.log.last().index;
@@ -128,7 +131,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
             let rank = (
                 progress.matched,
                 progress.round,
-                progress.heard,
+                progress.recently_active,
                 Reverse(voter),
             );
             let has_caught_up =
@@ -166,7 +169,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     pub(super) fn replicate(&mut self, out: &mut Effects<C, S, R>) {
         let in_flight = u64::from(self.parameters.in_flight);
         self.send_entries_to(
-            |progress, last| progress.next <= last && progress.takes_more(in_flight),
+            |progress, last| progress.next <= last && progress.has_pipeline_room(in_flight),
             out,
         );
     }
@@ -185,7 +188,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
             if !wanted(progress, last) {
                 continue;
             }
-            if self.has_dropped(next) {
+            if self.is_compacted(next) {
                 self.send_snapshot(to, out);
             } else {
                 let entries = match shared.take() {
@@ -199,7 +202,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     }
 
     /// True if the entry at `index` has been compacted into a snapshot.
-    fn has_dropped(&self, index: Index) -> bool {
+    fn is_compacted(&self, index: Index) -> bool {
         index <= self.durable.log.start().index
     }
 
@@ -210,7 +213,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
 
     fn send_next_batch(&mut self, to: u32, out: &mut Effects<C, S, R>) {
         let next = self.leading.progress[to as usize].next;
-        if self.has_dropped(next) {
+        if self.is_compacted(next) {
             self.send_snapshot(to, out);
         } else {
             self.send_entries(to, self.batch(next), out);
@@ -222,6 +225,10 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     fn send_entries(&mut self, to: u32, entries: Arc<[Entry<C>]>, out: &mut Effects<C, S, R>) {
         let term = self.term();
         let progress = &mut self.leading.progress[to as usize];
+        debug_assert!(
+            progress.matched < progress.next,
+            "nextIndex stays above matchIndex"
+        );
         // `next` is at most one past the end of the log, so the entry is missing only if it was compacted.
         let Some(previous) = self.durable.log.position(progress.next - 1) else {
             return;
@@ -239,7 +246,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         out.push(Output::Send { to, message });
     }
 
-    pub(super) fn note_reply(
+    pub(super) fn handle_append_reply(
         &mut self,
         from: u32,
         term: Term,
@@ -252,13 +259,13 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
             return;
         }
         let progress = &mut self.leading.progress[from as usize];
-        progress.heard = true;
+        progress.recently_active = true;
         // A stale reply repeats a round of an earlier term, and rounds restart in each term.
         if appended != Appended::Stale {
             progress.round = progress.round.max(round);
         }
         match appended {
-            Appended::Matched { index } => self.note_match(from, index, out),
+            Appended::Matched { index } => self.handle_match(from, index, out),
             Appended::Conflict {
                 previous,
                 term,
@@ -271,14 +278,15 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         self.continue_transfer(out);
     }
 
-    /// If successful: update `nextIndex` and `matchIndex`, and send the remaining entries.
-    fn note_match(&mut self, from: u32, index: Index, out: &mut Effects<C, S, R>) {
+    /// Handles a successful `AppendEntries`: updates `nextIndex` and `matchIndex`, and sends the remaining entries.
+    fn handle_match(&mut self, from: u32, index: Index, out: &mut Effects<C, S, R>) {
         let last = self.durable.log.last().index;
         let progress = &mut self.leading.progress[from as usize];
+        // Replies can be reordered, so an older one must not lower the match index.
         progress.matched = progress.matched.max(index.min(last));
         progress.next = progress.next.max(progress.matched + 1);
         progress.probing = false;
-        progress.sending = Sending::default();
+        progress.snapshot_retry = SnapshotRetry::default();
         // Another copy of a committed entry changes nothing.
         if progress.matched > self.volatile.commit_index {
             self.advance_commit_index(out);
@@ -289,7 +297,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         }
         let in_flight = u64::from(self.parameters.in_flight);
         let progress = &self.leading.progress[from as usize];
-        if progress.next <= last && progress.takes_more(in_flight) {
+        if progress.next <= last && progress.has_pipeline_room(in_flight) {
             self.send_next_batch(from, out);
         }
         if self.leading.learners.contains(from) {
@@ -297,7 +305,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         }
     }
 
-    /// If it fails because of log inconsistency: go back to an index at which the logs may agree, and retry.
+    /// Handles a failed consistency check: rewinds to an index at which the logs may agree, and retries.
     ///
     /// Late refusals are ignored: those of entries that have matched since, or of an attempt other than the last.
     fn back_off(
@@ -314,8 +322,8 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         if late {
             return;
         }
-        let own = term.and_then(|term| self.durable.log.last_of_term(term));
-        let resume = own.map_or(first, |own| own + 1).min(previous);
+        let last_of_term = term.and_then(|term| self.durable.log.last_of_term(term));
+        let resume = last_of_term.map_or(first, |index| index + 1).min(previous);
         let progress = &mut self.leading.progress[from as usize];
         progress.next = resume.max(progress.matched + 1);
         progress.probing = true;
@@ -326,6 +334,8 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     pub(super) fn advance_commit_index(&mut self, out: &mut Effects<C, S, R>) {
         let index = self.reached_by_majority(self.disk.durable(), |progress| progress.matched);
         let position = self.durable.log.position(index);
+        // An entry of an earlier term can be on a majority and still be overwritten, by a candidate whose last entry has a higher
+        // term (figure 8). An entry of this term on a majority makes every such candidate lose.
         let of_this_term = position.is_some_and(|position| position.term == self.term());
         if index > self.volatile.commit_index && of_this_term {
             self.commit_up_to(index, out);
@@ -341,16 +351,16 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         }
     }
 
-    /// The highest value of `mark` that a majority has reached, using `own` for this replica.
+    /// The highest value of `mark` that a majority has reached, using `local_mark` for this replica.
     pub(super) fn reached_by_majority(
         &self,
-        own: u64,
+        local_mark: u64,
         mark: impl Fn(&Progress) -> u64 + Clone,
     ) -> u64 {
         let progress = &self.leading.progress;
         self.configuration().reached(|member| {
             if member == self.me {
-                own
+                local_mark
             } else {
                 mark(&progress[member as usize])
             }
@@ -365,19 +375,20 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     /// A leader that has not heard from a majority for an election timeout steps down (dissertation, section 6.2), so that
     /// its clients find the new leader sooner.
     pub(super) fn check_quorum(&mut self, out: &mut Effects<C, S, R>) {
-        let heard = self.reached_by_majority(1, |progress| u64::from(progress.heard));
-        if heard == 0 {
+        let recently_active =
+            self.reached_by_majority(1, |progress| u64::from(progress.recently_active));
+        if recently_active == 0 {
             self.volatile.leader = None;
             self.become_follower(out);
         } else {
             let progress = self.leading.progress.iter_mut();
-            progress.for_each(|progress| progress.heard = false);
+            progress.for_each(|progress| progress.recently_active = false);
             self.set_quorum_timer(out);
         }
     }
 
     fn set_quorum_timer(&self, out: &mut Effects<C, S, R>) {
-        let patience = self.parameters.election_max;
-        out.push(Output::timer(Timer::Quorum, patience));
+        let timeout = self.parameters.election_max;
+        out.push(Output::timer(Timer::Quorum, timeout));
     }
 }

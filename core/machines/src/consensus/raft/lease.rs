@@ -91,6 +91,6 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
                 ..
             }
         );
-        self.lease.is_some() && is_vote_request && self.hears_leader(now)
+        self.lease.is_some() && is_vote_request && self.has_live_leader(now)
     }
 }

@@ -130,7 +130,7 @@ impl<C> Log<C> {
     }
 
     /// Compacts the log up to and including `start`.
-    pub(super) fn drop_until(&mut self, start: Position) {
+    pub(super) fn compact_through(&mut self, start: Position) {
         let dropped = start.index.saturating_sub(self.start.index) as usize;
         self.entries.drain(..dropped.min(self.entries.len()));
         self.start = self.start.max(start);
@@ -191,7 +191,10 @@ impl<C: Clone> Log<C> {
     /// so the same everywhere. Returns the index after which the log has changed, if it has.
     pub(super) fn merge(&mut self, previous: Index, entries: &[Entry<C>]) -> Option<Index> {
         let same = |(index, entry): &(Index, &Entry<C>)| {
-            *index <= self.start.index || self.get(*index).is_some_and(|own| own.term == entry.term)
+            *index <= self.start.index
+                || self
+                    .get(*index)
+                    .is_some_and(|stored| stored.term == entry.term)
         };
         let known = (previous + 1..).zip(entries).take_while(same).count();
         let missing = &entries[known..];
@@ -235,22 +238,22 @@ mod tests {
     }
 
     #[test]
-    fn merging_drops_only_what_conflicts() {
+    fn merging_truncates_only_conflicting_entries() {
         let two = [entry(2), entry(2)];
-        for (own, previous, changed, length) in [
+        for (local_terms, previous, changed, length) in [
             (vec![1], 1, Some(1), 3),
             (vec![1, 1, 1, 1], 1, Some(1), 3),
             (vec![1, 2, 2, 2], 1, None, 4),
             (vec![1, 2, 1], 1, Some(2), 3),
         ] {
-            let mut merged = log(&own);
-            assert_eq!(merged.merge(previous, &two), changed, "{own:?}");
-            assert_eq!(merged.last().index, length, "{own:?}");
+            let mut merged = log(&local_terms);
+            assert_eq!(merged.merge(previous, &two), changed, "{local_terms:?}");
+            assert_eq!(merged.last().index, length, "{local_terms:?}");
         }
     }
 
     #[test]
-    fn terms_are_found_from_both_ends() {
+    fn the_first_and_last_index_of_a_term_are_found() {
         let log = log(&[1, 1, 4, 4, 4, 6]);
         let at = |index| log.position(index).unwrap();
         assert_eq!(
@@ -264,7 +267,7 @@ mod tests {
     #[test]
     fn compacted_entries_count_as_matching() {
         let mut log = log(&[1, 1, 2, 2, 2]);
-        log.drop_until(log.position(3).unwrap());
+        log.compact_through(log.position(3).unwrap());
         assert_eq!(
             (log.start(), log.last().index),
             (Position { term: 2, index: 3 }, 5)
@@ -287,7 +290,7 @@ mod tests {
     }
 
     #[test]
-    fn the_latest_configuration_goes_with_its_entry() {
+    fn truncating_a_configuration_entry_reverts_the_configuration() {
         let with = |count| Configuration::of(Members::first(count));
         let change = |count| Entry {
             term: 1,
@@ -302,13 +305,13 @@ mod tests {
         log.truncate(4);
         assert_eq!(log.configuration(), Some((4, with(4))));
         assert_eq!(log.configuration_at(3), Some((2, with(3))));
-        log.drop_until(log.position(3).unwrap());
+        log.compact_through(log.position(3).unwrap());
         assert_eq!(
             log.configuration_before(),
             Some(with(3)),
             "it held until then"
         );
-        log.drop_until(log.position(4).unwrap());
+        log.compact_through(log.position(4).unwrap());
         assert_eq!(
             (log.configuration(), log.configuration_before()),
             (Some((4, with(4))), None)

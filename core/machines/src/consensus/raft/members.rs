@@ -173,14 +173,14 @@ mod tests {
     #[test]
     fn only_a_joint_configuration_overlaps_with_both() {
         let (old, new) = (Members::first(3), Members::first(5));
-        let (one, other) = (members(&[0, 1]), members(&[2, 3, 4]));
-        assert!(Configuration::of(old).is_decided_by(one));
-        assert!(Configuration::of(new).is_decided_by(other));
+        let (old_majority, new_majority) = (members(&[0, 1]), members(&[2, 3, 4]));
+        assert!(Configuration::of(old).is_decided_by(old_majority));
+        assert!(Configuration::of(new).is_decided_by(new_majority));
         let joint = Configuration {
             members: new,
             outgoing: old,
         };
-        assert!(!joint.is_decided_by(one) && !joint.is_decided_by(other));
+        assert!(!joint.is_decided_by(old_majority) && !joint.is_decided_by(new_majority));
         assert!(joint.is_decided_by(members(&[1, 2, 3])));
     }
 

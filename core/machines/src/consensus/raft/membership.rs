@@ -16,19 +16,20 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     }
 
     /// True if the latest configuration is known to be committed.
-    fn is_settled(&self) -> bool {
+    fn is_configuration_committed(&self) -> bool {
         let latest = self.durable.log.configuration();
         latest.is_none_or(|(index, _)| index <= self.volatile.commit_index)
     }
 
     /// True if this replica may stand for election: it is a member, or it was one until a change that may yet be lost. Such a
     /// replica may be the only one whose log is long enough (dissertation, section 4.2.2).
-    pub(super) fn may_stand(&self) -> bool {
+    pub(super) fn may_campaign(&self) -> bool {
         let was_member = || {
             let before = self.durable.log.configuration_before();
             before.unwrap_or(self.initial).voters().contains(self.me)
         };
-        self.configuration().voters().contains(self.me) || (!self.is_settled() && was_member())
+        self.configuration().voters().contains(self.me)
+            || (!self.is_configuration_committed() && was_member())
     }
 
     /// Sets the target membership; `None` keeps the current members. A leader starts the change no later than its next commit. Use
@@ -51,7 +52,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     }
 
     /// Sets the target membership, and starts the change if this replica leads.
-    pub(super) fn want(&mut self, members: Members, out: &mut Effects<C, S, R>) {
+    pub(super) fn set_target_members(&mut self, members: Members, out: &mut Effects<C, S, R>) {
         self.parameters.members = Some(members);
         if self.volatile.role == Role::Leader {
             self.change_members(out);
@@ -65,7 +66,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         let is_done = now == Configuration::of(wanted) && wanted.contains(self.me);
         // Allow one change at a time, and none until this leader has committed an entry of its own term.
         let may_change = !self.parameters.own_entry_first || self.has_committed_in_term();
-        if is_done || !self.is_settled() || !may_change {
+        if is_done || !self.is_configuration_committed() || !may_change {
             return;
         }
         if now.is_joint() {
@@ -80,13 +81,13 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
 
     /// The members after the next step towards `wanted`. Single-server changes add before they remove, and remove the leader last.
     fn next_members(&self, members: Members, wanted: Members) -> Members {
-        let one = |replicas: Members| Members::from_iter(replicas.iter().next());
+        let first_of = |replicas: Members| Members::from_iter(replicas.iter().next());
         let (joining, leaving) = (wanted.without(members), members.without(wanted));
         let others = leaving.without(Members::from_iter([self.me]));
         match self.parameters.transition {
             Transition::Joint | Transition::Direct => wanted,
-            Transition::OneByOne if !joining.is_empty() => members.and(one(joining)),
-            Transition::OneByOne if !others.is_empty() => members.without(one(others)),
+            Transition::OneByOne if !joining.is_empty() => members.and(first_of(joining)),
+            Transition::OneByOne if !others.is_empty() => members.without(first_of(others)),
             Transition::OneByOne => members.without(leaving),
         }
     }
@@ -113,7 +114,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     /// Begins to send the log to replicas that join.
     fn admit(&mut self, joining: Members, out: &mut Effects<C, S, R>) {
         let next = self.durable.log.last().index + 1;
-        self.leading.follow(joining, next);
+        self.leading.track(joining, next);
         self.leading.learners = joining;
         if self.parameters.learners {
             self.broadcast(out);
@@ -123,7 +124,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     /// True if the learner lags by at most one batch.
     fn has_caught_up(&self, learner: u32) -> bool {
         let last = self.durable.log.last().index;
-        let lacks = self.leading.progress[learner as usize].lacks(last);
+        let lacks = self.leading.progress[learner as usize].lag(last);
         lacks.is_some_and(|entries| entries <= self.parameters.max_batch.max(1).into())
     }
 

@@ -66,7 +66,7 @@ use netsplit_base::time::Instant;
 
 use super::{ClientReply, Sessions, StateMachine};
 use durable::Disk;
-use leader::Leading;
+use leader::LeaderState;
 use lease::Lease;
 
 #[doc(hidden)]
@@ -135,12 +135,12 @@ pub struct Raft<C, S: StateMachine<C>, R> {
     /// Volatile: state after the commands up to `last_applied`.
     applied: Sessions<S, S::Reply>,
     /// Volatile state on leaders, reinitialized after election.
-    leading: Leading<S::Query, R>,
+    leading: LeaderState<S::Query, R>,
     /// `None` unless lease reads are enabled.
     lease: Option<Lease>,
     is_sticky: bool,
     announces_commits: bool,
-    /// `None` until it restarts in place.
+    /// `None` until the replica restarts in place.
     checkpoint: Option<Box<restart::Checkpoint<C, S>>>,
 }
 
@@ -170,7 +170,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
                 votes: Vec::new(),
             },
             applied: Sessions::default(),
-            leading: Leading::default(),
+            leading: LeaderState::default(),
             lease: None,
             is_sticky: false,
             announces_commits: false,
@@ -244,8 +244,8 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
                 request,
                 query,
                 seen,
-            } => self.take_read(request, (query, seen), out),
-            Input::Members(members) => self.want(members, out),
+            } => self.handle_read(request, (query, seen), out),
+            Input::Members(members) => self.set_target_members(members, out),
             Input::Persisted { records } => self.disk.sync(records),
         }
     }
@@ -291,8 +291,8 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
                 request,
                 query,
                 seen,
-            } => self.take_read(request, (query, seen), out),
-            Input::Members(members) => self.want(members, out),
+            } => self.handle_read(request, (query, seen), out),
+            Input::Members(members) => self.set_target_members(members, out),
             Input::Persisted { records } => {
                 self.disk.sync(records);
                 self.count_own_vote(out);
@@ -313,7 +313,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
                     term,
                     appended,
                     round,
-                } => self.note_reply(from, term, appended, round, out),
+                } => self.handle_append_reply(from, term, appended, round, out),
                 RaftMessage::AppendEntries(AppendEntries { round, .. })
                 | RaftMessage::InstallSnapshot { round, .. } => self.refuse(from, round, out),
                 RaftMessage::PreVoteReply { .. } | RaftMessage::RequestVoteReply { .. } => {}
@@ -321,13 +321,13 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
             Input::Timer(Timer::Heartbeat) => self.heartbeat_timeout(out),
             Input::Timer(Timer::Quorum) => self.check_quorum(out),
             Input::Timer(Timer::Election) => {}
-            Input::Request { request, command } => self.take_request(request, command, out),
+            Input::Request { request, command } => self.handle_request(request, command, out),
             Input::Read {
                 request,
                 query,
                 seen,
-            } => self.take_read(request, (query, seen), out),
-            Input::Members(members) => self.want(members, out),
+            } => self.handle_read(request, (query, seen), out),
+            Input::Members(members) => self.set_target_members(members, out),
             Input::Persisted { records } => {
                 self.disk.sync(records);
                 self.advance_commit_index(out);
@@ -339,6 +339,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     fn observe_term(&mut self, message: &RaftMessage<C, S>, out: &mut Effects<C, S, R>) {
         if let Some(term) = message.binding_term().filter(|term| *term > self.term()) {
             self.durable.term = term;
+            // Only a new term frees the vote. A replica that steps down within its term keeps it, or it could vote twice.
             self.durable.voted_for = None;
             self.disk.mark();
             self.volatile.leader = None;
@@ -356,6 +357,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
 
     /// Rules for all servers: applies committed entries, in order (section 5.3).
     fn commit_up_to(&mut self, index: Index, out: &mut Effects<C, S, R>) {
+        // A new leader or a delayed message can announce a lower index, but a commit is final.
         self.volatile.commit_index = self.volatile.commit_index.max(index);
         let mut until = self.volatile.commit_index;
         if self.volatile.role != Role::Leader {
@@ -365,6 +367,10 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
             self.replay(until, out);
         }
         self.apply_up_to(until, out);
+        debug_assert!(
+            self.volatile.last_applied <= self.volatile.commit_index,
+            "only committed entries are applied"
+        );
         self.take_snapshot_if_due();
     }
 
@@ -386,7 +392,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
 
     /// Persists the changes of the step.
     fn save(&mut self, out: &mut Effects<C, S, R>) {
-        out.push(Output::Persist(self.disk.hand_out(&self.durable)));
+        out.push(Output::Persist(self.disk.issue_record(&self.durable)));
     }
 
     /// Sends a message that relies on the durability of this replica's term, vote and log.

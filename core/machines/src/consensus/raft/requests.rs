@@ -5,7 +5,7 @@ use netsplit_base::machine::Output;
 use super::super::{ClientCommand, ClientReply, Payload, StateMachine};
 use super::{Content, Effect, Effects, Index, Raft, ReadMode, Role};
 
-impl<Q, R> super::leader::Leading<Q, R> {
+impl<Q, R> super::leader::LeaderState<Q, R> {
     /// Replies to the command at an index, if a client waits for it here.
     pub(super) fn answer_write<C, S: StateMachine<C>>(
         &mut self,
@@ -20,7 +20,7 @@ impl<Q, R> super::leader::Leading<Q, R> {
 }
 
 impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
-    pub(super) fn take_request(
+    pub(super) fn handle_request(
         &mut self,
         request: R,
         command: ClientCommand<C, S::Query>,
@@ -45,7 +45,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     }
 
     /// Serves a read locally if the read mode allows it; otherwise the leader must serve it.
-    pub(super) fn take_read(
+    pub(super) fn handle_read(
         &mut self,
         request: R,
         (query, seen): (S::Query, Index),
@@ -59,7 +59,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         if may_answer {
             out.push(self.answer_read(request, &query));
         } else if self.volatile.role == Role::Leader {
-            self.take_request(request, ClientCommand::Read(query), out);
+            self.handle_request(request, ClientCommand::Read(query), out);
         } else {
             self.redirect(request, out);
         }
@@ -93,6 +93,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     }
 
     fn answer_confirmed_reads(&mut self, confirmed: u64, out: &mut Effects<C, S, R>) {
+        // A new leader's commit index may lag its predecessor's, so its state may still lack acknowledged writes.
         if !self.has_committed_in_term() {
             return;
         }

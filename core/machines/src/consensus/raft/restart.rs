@@ -3,7 +3,7 @@
 use super::super::{Sessions, StateMachine};
 use super::{Disk, Durable, Effects, Index, Raft, Record};
 
-/// The work of earlier recoveries.
+/// The state that earlier recoveries rebuilt, cached so that the next one replays only new records.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Checkpoint<C, S: StateMachine<C>> {
     /// The number of records in `disk`.
@@ -32,28 +32,31 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     /// Drops the changes that the disk lacks. Returns the last unchanged index of the log. Only [`Self::restart`] may follow.
     #[doc(hidden)]
     pub fn crash(&mut self, records: &[Record<C, S>]) -> Index {
-        self.checkpoint.take_if(|own| records.len() < own.records);
+        self.checkpoint
+            .take_if(|checkpoint| records.len() < checkpoint.records);
         let checkpoint = self.checkpoint.get_or_insert_default();
         for record in &records[checkpoint.records..] {
             checkpoint.disk.write(record);
         }
         (checkpoint.records, checkpoint.is_replaying) = (records.len(), true);
-        let (own, disk) = (&mut self.durable, &checkpoint.disk);
+        let (memory, disk) = (&mut self.durable, &checkpoint.disk);
         let (mut unchanged, last) = (disk.log.start().index, disk.log.last().index);
-        if own.log.start() == disk.log.start() {
+        if memory.log.start() == disk.log.start() {
             unchanged = self.disk.durable().clamp(unchanged, last);
             while unchanged < last
-                && own.log.position(unchanged + 1) == disk.log.position(unchanged + 1)
+                && memory.log.position(unchanged + 1) == disk.log.position(unchanged + 1)
             {
                 unchanged += 1;
             }
-            own.log.truncate(unchanged);
-            own.log.merge(unchanged, &disk.log.slice(unchanged, last));
+            memory.log.truncate(unchanged);
+            memory
+                .log
+                .merge(unchanged, &disk.log.slice(unchanged, last));
         } else {
-            own.log = disk.log.clone();
+            memory.log = disk.log.clone();
         }
-        (own.term, own.voted_for) = (disk.term, disk.voted_for);
-        own.snapshot.clone_from(&disk.snapshot);
+        (memory.term, memory.voted_for) = (disk.term, disk.voted_for);
+        memory.snapshot.clone_from(&disk.snapshot);
         self.disk = Disk::holding(last);
         unchanged
     }
@@ -74,8 +77,8 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     #[cold]
     pub(super) fn replay(&mut self, until: Index, out: &mut Effects<C, S, R>) {
         let applied = self.volatile.last_applied;
-        let is_due = |own: &mut Box<Checkpoint<C, S>>| {
-            own.is_replaying && applied < until && own.applied <= until
+        let is_due = |checkpoint: &mut Box<Checkpoint<C, S>>| {
+            checkpoint.is_replaying && applied < until && checkpoint.applied <= until
         };
         let Some(mut checkpoint) = self.checkpoint.take_if(is_due) else {
             return;

@@ -44,21 +44,21 @@ pub struct Snapshot<C, S: StateMachine<C>> {
 
 /// Retransmission state of a snapshot. The follower rejects entries until the snapshot arrives.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
-pub(super) struct Sending {
+pub(super) struct SnapshotRetry {
     /// Rejections remaining until the next resend.
-    patience: u32,
+    rejections_left: u32,
     /// The current resend interval, in rejections; 0 before the first send.
-    given: u32,
+    resend_interval: u32,
 }
 
-impl Sending {
+impl SnapshotRetry {
     /// Counts a rejection. Returns true if the snapshot must be sent or resent now.
     pub(super) fn is_due(&mut self) -> bool {
-        self.patience = self.patience.saturating_sub(1);
-        let is_due = self.patience == 0;
+        self.rejections_left = self.rejections_left.saturating_sub(1);
+        let is_due = self.rejections_left == 0;
         if is_due {
-            self.given = self.given.saturating_mul(2).max(RESEND_AFTER);
-            self.patience = self.given;
+            self.resend_interval = self.resend_interval.saturating_mul(2).max(RESEND_AFTER);
+            self.rejections_left = self.resend_interval;
         }
         is_due
     }
@@ -67,13 +67,13 @@ impl Sending {
 impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     /// Takes a snapshot if enough was applied since the last one.
     pub(super) fn take_snapshot_if_due(&mut self) {
-        let Some(least) = self.parameters.snapshot_after else {
+        let Some(min_entries) = self.parameters.snapshot_after else {
             return;
         };
         let before = self.durable.snapshot.as_ref();
         let before = before.map_or(0, |snapshot| snapshot.last.index);
         // Only the state machine is copied. Counting sessions, which can grow as fast as the log, would postpone a snapshot forever.
-        let needed = self.state().size().max(least.max(1).into());
+        let needed = self.state().size().max(min_entries.max(1).into());
         if self.volatile.last_applied - before >= needed {
             self.take_snapshot();
         }
@@ -89,7 +89,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
             configuration: log.configuration_at(last.index),
             state: self.applied.clone(),
         };
-        self.durable.keep(&Arc::new(snapshot));
+        self.durable.install_snapshot(&Arc::new(snapshot));
         self.disk.mark_snapshot();
     }
 
@@ -98,7 +98,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         let Some(snapshot) = self.durable.snapshot.clone() else {
             return;
         };
-        if !self.leading.progress[to as usize].expects(snapshot.last.index) {
+        if !self.leading.progress[to as usize].await_snapshot(snapshot.last.index) {
             return;
         }
         let message = RaftMessage::InstallSnapshot {
@@ -121,8 +121,9 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         if term < self.term() {
             return self.refuse(from, round, out);
         }
-        self.hear_leader(now, from, out);
+        self.record_leader_contact(now, from, out);
         let index = snapshot.last.index;
+        // A delayed snapshot must not roll the state machine back.
         if index > self.volatile.commit_index {
             self.install(snapshot);
         }
@@ -135,7 +136,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         if self.durable.log.position(snapshot.last.index) != Some(snapshot.last) {
             self.disk.mark_log(self.volatile.commit_index);
         }
-        self.durable.keep(snapshot);
+        self.durable.install_snapshot(snapshot);
         self.disk.mark_snapshot();
         self.start_from(snapshot);
     }

@@ -71,7 +71,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         if self.is_sticky {
             self.volatile.leader = None;
         }
-        if is_successor && self.may_stand() {
+        if is_successor && self.may_campaign() {
             self.start_election(out);
         }
     }

@@ -47,7 +47,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
 
     /// At an election timeout: true if a sticky follower has heard from its leader recently. Otherwise it forgets that leader.
     pub(super) fn keeps_leader(&mut self, now: Instant) -> bool {
-        if self.is_sticky && !self.hears_leader(now) {
+        if self.is_sticky && !self.has_live_leader(now) {
             self.volatile.leader = None;
         }
         self.is_sticky && self.volatile.leader.is_some()

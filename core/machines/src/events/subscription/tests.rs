@@ -1,4 +1,4 @@
-//! A subscription, event by event; and all events of a random life.
+//! Scripted and randomised tests of event delivery.
 
 use netsplit_base::luck::{DrawKey, Entity, Luck, Purpose, Seed};
 
@@ -12,10 +12,10 @@ const SETTINGS: SubscriptionSettings = SubscriptionSettings {
     pause: Span(7),
 };
 
-fn step(own: &mut Subscription, input: Input) -> Vec<Output> {
-    let mut doing = Vec::new();
-    own.step(input, &mut doing);
-    doing
+fn step(subscription: &mut Subscription, input: Input) -> Vec<Output> {
+    let mut out = Vec::new();
+    subscription.step(input, &mut out);
+    out
 }
 
 fn deliver(event: u32, delivery: u32) -> Output {
@@ -41,10 +41,10 @@ fn delivery_ended(event: u32, delivery: u32, acknowledged: bool) -> Input {
 
 /// Publishes two events with one key and a third with another. Returns the outputs of each publish.
 fn published(settings: SubscriptionSettings) -> (Subscription, [Vec<Output>; 3]) {
-    let mut own = Subscription::new(settings);
-    let publish = |(event, key)| step(&mut own, Input::Published { event, key });
+    let mut subscription = Subscription::new(settings);
+    let publish = |(event, key)| step(&mut subscription, Input::Published { event, key });
     let done = [(1, 0), (2, 0), (3, 1)].map(publish);
-    (own, done)
+    (subscription, done)
 }
 
 #[test]
@@ -191,7 +191,7 @@ fn play(seed: u64, order: Order) {
         luck.draw(Entity::named("test"), Purpose::Timer, key)
             .below(below)
     };
-    let mut own = Subscription::new(SubscriptionSettings {
+    let mut subscription = Subscription::new(SubscriptionSettings {
         order,
         parallel: 4,
         deliveries: Some(3),
@@ -203,8 +203,8 @@ fn play(seed: u64, order: Order) {
     while ended.len() + expired.len() < EVENTS as usize {
         turn += 1;
         let pick = |count: usize| {
-            let place = draw(turn << 1, count as u32) as usize;
-            (count > 0).then_some(place)
+            let index = draw(turn << 1, count as u32) as usize;
+            (count > 0).then_some(index)
         };
         let input = match draw(turn << 1 | 1, 12) {
             0..=3 if next < EVENTS => {
@@ -215,16 +215,16 @@ fn play(seed: u64, order: Order) {
                 })
             }
             4 => {
-                let place = pick(pausing.len());
-                place.map(|place| Input::Waited(pausing.swap_remove(place)))
+                let index = pick(pausing.len());
+                index.map(|index| Input::Waited(pausing.swap_remove(index)))
             }
-            5 => pick(next as usize).map(|place| Input::Expired(place as u32 + 1)),
-            luck => pick(under_way.len()).map(|place| {
-                let (event, delivery) = under_way.swap_remove(place);
+            5 => pick(next as usize).map(|index| Input::Expired(index as u32 + 1)),
+            luck => pick(under_way.len()).map(|index| {
+                let (event, delivery) = under_way.swap_remove(index);
                 delivery_ended(event, delivery, luck % 2 == 0)
             }),
         };
-        for output in input.map_or_else(Vec::new, |input| step(&mut own, input)) {
+        for output in input.map_or_else(Vec::new, |input| step(&mut subscription, input)) {
             match output {
                 Output::Deliver { event, delivery } => under_way.push((event, delivery)),
                 Output::Pause { event, .. } => pausing.push(event),
@@ -235,7 +235,10 @@ fn play(seed: u64, order: Order) {
             }
         }
         assert!(under_way.len() <= 4, "{under_way:?}");
-        assert_eq!(own.backlog() + ended.len() + expired.len(), next as usize);
+        assert_eq!(
+            subscription.backlog() + ended.len() + expired.len(),
+            next as usize
+        );
     }
     let of_key = |key| ended.iter().filter(move |event| **event % 7 == key);
     let in_order = (0..7).all(|key| of_key(key).is_sorted());

@@ -13,7 +13,7 @@ pub struct Controller {
     election: Election,
     /// The failure detector of each replica.
     detectors: Vec<FixedTimeout>,
-    /// The replicas in a controlled shutdown, a bit each.
+    /// The replicas in a controlled shutdown, as a bit mask.
     leaving: u32,
 }
 
@@ -48,14 +48,14 @@ impl Controller {
         self.election
     }
 
-    /// Tells every replica what holds, after it has replaced a silent leader and removed silent followers from the ISR.
-    pub(super) fn ask<T, R>(&mut self, now: Instant, out: &mut Vec<Output<T, R>>) {
+    /// Replaces an unresponsive leader, removes unresponsive followers from the ISR, and announces the result to every replica.
+    pub(super) fn ping_replicas<T, R>(&mut self, now: Instant, out: &mut Vec<Output<T, R>>) {
         // After a start, give every replica a full timeout to respond.
         let detector = FixedTimeout::new(self.settings.timeout, now);
         self.detectors
             .resize(self.settings.replicas as usize, detector);
         if self.election.term == 0 {
-            self.decide(0, (1 << self.settings.replicas) - 1, out);
+            self.start_term(0, (1 << self.settings.replicas) - 1, out);
         } else if !self.is_present(now, self.election.leader) {
             self.replace_leader(now, out);
         }
@@ -83,7 +83,7 @@ impl Controller {
             return;
         }
         if remaining & 1 << leader == 0 {
-            self.decide(remaining.trailing_zeros(), remaining, out);
+            self.start_term(remaining.trailing_zeros(), remaining, out);
         } else {
             self.set_in_sync(remaining, out);
         }
@@ -94,10 +94,10 @@ impl Controller {
         detector.is_none_or(|detector| detector.is_up(now))
     }
 
-    /// The replicas whose session has not timed out, a bit each. Only these may be in the ISR.
+    /// The replicas whose session has not timed out, as a bit mask. Only these may be in the ISR.
     fn present(&self, now: Instant) -> u32 {
-        let present = (0..self.settings.replicas).filter(|one| self.is_present(now, *one));
-        present.fold(0, |bits, one| bits | 1 << one)
+        let present = (0..self.settings.replicas).filter(|replica| self.is_present(now, *replica));
+        present.fold(0, |bits, replica| bits | 1 << replica)
     }
 
     fn set_in_sync<T, R>(&mut self, in_sync: u32, out: &mut Vec<Output<T, R>>) {
@@ -109,18 +109,19 @@ impl Controller {
     /// Elects the first live replica in the ISR. If there is none, an unclean election takes any live replica.
     fn replace_leader<T, R>(&mut self, now: Instant, out: &mut Vec<Output<T, R>>) {
         let in_sync = self.election.in_sync & !(1 << self.election.leader);
-        let mut present = (0..self.settings.replicas).filter(|one| self.is_present(now, *one));
-        if let Some(next) = present.clone().find(|one| in_sync & 1 << one != 0) {
-            self.decide(next, in_sync, out);
+        let mut present =
+            (0..self.settings.replicas).filter(|replica| self.is_present(now, *replica));
+        if let Some(next) = present.clone().find(|replica| in_sync & 1 << replica != 0) {
+            self.start_term(next, in_sync, out);
         } else if self.settings.unclean
             && let Some(next) = present.next()
         {
-            self.decide(next, 1 << next, out);
+            self.start_term(next, 1 << next, out);
         }
     }
 
     /// Starts a new term. It is persisted before it is announced, so that it cannot be reused after a crash.
-    fn decide<T, R>(&mut self, leader: u32, in_sync: u32, out: &mut Vec<Output<T, R>>) {
+    fn start_term<T, R>(&mut self, leader: u32, in_sync: u32, out: &mut Vec<Output<T, R>>) {
         self.election = Election {
             term: self.election.term + 1,
             version: 0,
@@ -144,10 +145,11 @@ impl Controller {
             self.leaving &= !(1 << from);
         } else if matches!(message, Message::Alter(Election { term: 0, .. })) {
             self.leaving |= 1 << from;
-        } else if let Message::Alter(wanted) = message
-            && (wanted.term, wanted.version) == (self.election.term, self.election.version)
+        } else if let Message::Alter(proposed_isr) = message
+            && (proposed_isr.term, proposed_isr.version)
+                == (self.election.term, self.election.version)
         {
-            self.set_in_sync(wanted.in_sync & self.present(now), out);
+            self.set_in_sync(proposed_isr.in_sync & self.present(now), out);
             let message = Message::Ping(self.election);
             out.push(Output::Send { to: from, message });
         }

@@ -18,7 +18,7 @@ pub(super) struct Leader<T> {
     /// Progress by replica index. The leader's own slot is unused.
     followers: Vec<Progress>,
     /// The ISR proposed to the controller, until the controller responds.
-    wanted: Option<u32>,
+    proposed_isr: Option<u32>,
     /// The high watermark: the last index stored by the whole ISR.
     committed: u64,
     /// Requests awaiting acknowledgement, in index order.
@@ -28,15 +28,15 @@ pub(super) struct Leader<T> {
 /// Progress of a follower along the log.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 struct Progress {
-    /// The last index that was sent to it.
+    /// The last index sent to the follower.
     sent: u64,
-    /// The last index that it has on disk; `None` until it has answered.
+    /// The last index that the follower has persisted; `None` before its first reply.
     stored: Option<u64>,
     /// True if the follower has advanced since the last retransmission timer.
-    moved: bool,
+    has_advanced: bool,
     /// The last time at which the follower is known to have been caught up.
-    complete: Instant,
-    /// A later time and the log end at that time. Reaching that index advances `complete` to that time.
+    caught_up_at: Instant,
+    /// A later time and the log end at that time. Reaching that index advances `caught_up_at` to that time.
     mark: Option<(Instant, u64)>,
 }
 
@@ -53,23 +53,23 @@ impl<T> Leader<T> {
 
 impl<T: Clone, R: Copy> Replica<T, R> {
     /// Becomes leader, and probes each follower for its match index.
-    pub(super) fn lead(&mut self, now: Instant, out: &mut Vec<Output<T, R>>) {
+    pub(super) fn become_leader(&mut self, now: Instant, out: &mut Vec<Output<T, R>>) {
         let start = self.log.last().index;
         let progress = Progress {
             sent: self.log.durable(),
             stored: None,
-            moved: false,
-            complete: now,
+            has_advanced: false,
+            caught_up_at: now,
             mark: None,
         };
         self.role = Role::Leader(Leader {
             start,
             followers: vec![progress; self.settings.replicas as usize],
-            wanted: None,
+            proposed_isr: None,
             committed: 0,
             waiting: VecDeque::new(),
         });
-        self.repeat(now, out);
+        self.retransmit(now, out);
         out.push(Output::timer(Timer::Check, self.half_of_lag()));
         self.confirm(out);
     }
@@ -80,7 +80,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
 
     fn others(&self) -> impl Iterator<Item = u32> + use<T, R> {
         let me = self.me;
-        (0..self.settings.replicas).filter(move |one| *one != me)
+        (0..self.settings.replicas).filter(move |replica| *replica != me)
     }
 
     /// True if `Acknowledge::All` is set and the ISR is smaller than its minimum.
@@ -100,8 +100,8 @@ impl<T: Clone, R: Copy> Replica<T, R> {
         if self.settings.acknowledge == Acknowledge::None {
             let answer = Reply::Kept;
             out.push(Output::Reply { request, answer });
-        } else if let Role::Leader(led) = &mut self.role {
-            led.waiting.push_back((last, request));
+        } else if let Role::Leader(leader_state) = &mut self.role {
+            leader_state.waiting.push_back((last, request));
         }
     }
 
@@ -112,20 +112,20 @@ impl<T: Clone, R: Copy> Replica<T, R> {
     }
 
     /// Replicates the entries that have just become durable.
-    pub(super) fn has_written(&mut self, now: Instant, out: &mut Vec<Output<T, R>>) {
+    pub(super) fn replicate_durable(&mut self, now: Instant, out: &mut Vec<Output<T, R>>) {
         for to in self.others() {
-            self.feed(now, to, out);
+            self.send_next_batch(now, to, out);
         }
         self.confirm(out);
     }
 
     /// Sends a follower its next batch. Only one batch is in flight, as with Kafka's fetch requests.
-    fn feed(&mut self, now: Instant, to: u32, out: &mut Vec<Output<T, R>>) {
+    fn send_next_batch(&mut self, now: Instant, to: u32, out: &mut Vec<Output<T, R>>) {
         let durable = self.log.durable();
-        let Role::Leader(led) = &self.role else {
+        let Role::Leader(leader_state) = &self.role else {
             return;
         };
-        let follower = led.followers[to as usize];
+        let follower = leader_state.followers[to as usize];
         let is_waiting = follower.stored.is_none_or(|stored| stored == follower.sent);
         if follower.sent < durable && is_waiting {
             self.send(now, to, durable.min(follower.sent + BATCH), out);
@@ -135,14 +135,14 @@ impl<T: Clone, R: Copy> Replica<T, R> {
     /// Sends a follower its unsent entries up to `last`. An empty message serves as a heartbeat.
     fn send(&mut self, now: Instant, to: u32, last: u64, out: &mut Vec<Output<T, R>>) {
         let durable = self.log.durable();
-        let Role::Leader(led) = &mut self.role else {
+        let Role::Leader(leader_state) = &mut self.role else {
             return;
         };
-        let follower = &mut led.followers[to as usize];
+        let follower = &mut leader_state.followers[to as usize];
         let entries = self.log.between(follower.sent, last).to_vec();
         let message = Message::Entries {
             term: self.election.term,
-            start: led.start,
+            start: leader_state.start,
             after: self.log.at(follower.sent),
             entries,
         };
@@ -152,13 +152,13 @@ impl<T: Clone, R: Copy> Replica<T, R> {
     }
 
     /// Retransmits unacknowledged entries or sends heartbeats, and repeats a pending ISR change.
-    pub(super) fn repeat(&mut self, now: Instant, out: &mut Vec<Output<T, R>>) {
+    pub(super) fn retransmit(&mut self, now: Instant, out: &mut Vec<Output<T, R>>) {
         for to in self.others() {
-            let Role::Leader(led) = &mut self.role else {
+            let Role::Leader(leader_state) = &mut self.role else {
                 return;
             };
-            let follower = &mut led.followers[to as usize];
-            if !std::mem::replace(&mut follower.moved, false)
+            let follower = &mut leader_state.followers[to as usize];
+            if !std::mem::replace(&mut follower.has_advanced, false)
                 && let Some(stored) = follower.stored
             {
                 follower.sent = stored;
@@ -169,43 +169,44 @@ impl<T: Clone, R: Copy> Replica<T, R> {
             };
             self.send(now, to, last, out);
         }
-        if let Role::Leader(led) = &self.role
-            && let Some(wanted) = led.wanted
+        if let Role::Leader(leader_state) = &self.role
+            && let Some(proposed_isr) = leader_state.proposed_isr
         {
-            self.alter(wanted, out);
+            self.propose_isr(proposed_isr, out);
         }
         out.push(Output::timer(Timer::Repeat, self.settings.heartbeat));
     }
 
     /// Records that a follower has persisted the log up to `index`.
-    pub(super) fn stored(
+    pub(super) fn handle_ack(
         &mut self,
         now: Instant,
         from: u32,
         index: u64,
         out: &mut Vec<Output<T, R>>,
     ) {
-        let Role::Leader(led) = &mut self.role else {
+        let Role::Leader(leader_state) = &mut self.role else {
             return;
         };
-        let follower = &mut led.followers[from as usize];
+        let follower = &mut leader_state.followers[from as usize];
         let before = follower.stored;
         follower.stored = before.max(Some(index));
-        follower.moved |= before != follower.stored;
+        follower.has_advanced |= before != follower.stored;
         follower.sent = follower.sent.max(index);
         if let Some((at, _)) = follower.mark.take_if(|(_, end)| index >= *end) {
-            follower.complete = at;
+            follower.caught_up_at = at;
         }
-        let is_back = index >= led.committed.max(led.start) && led.wanted.is_none();
+        let is_back = index >= leader_state.committed.max(leader_state.start)
+            && leader_state.proposed_isr.is_none();
         if is_back && self.election.in_sync & 1 << from == 0 {
-            self.alter(self.election.in_sync | 1 << from, out);
+            self.propose_isr(self.election.in_sync | 1 << from, out);
         }
         self.confirm(out);
-        self.feed(now, from, out);
+        self.send_next_batch(now, from, out);
     }
 
     /// Handles a log mismatch by rewinding to the last entry that may match.
-    pub(super) fn differs(
+    pub(super) fn handle_mismatch(
         &mut self,
         now: Instant,
         from: u32,
@@ -213,8 +214,8 @@ impl<T: Clone, R: Copy> Replica<T, R> {
         out: &mut Vec<Output<T, R>>,
     ) {
         let common = last.index.min(self.log.up_to_term(last.term));
-        if let Role::Leader(led) = &mut self.role {
-            let follower = &mut led.followers[from as usize];
+        if let Role::Leader(leader_state) = &mut self.role {
+            let follower = &mut leader_state.followers[from as usize];
             follower.sent = common.max(follower.stored.unwrap_or(0));
             let sent = follower.sent;
             self.send(now, from, sent, out);
@@ -222,29 +223,29 @@ impl<T: Clone, R: Copy> Replica<T, R> {
     }
 
     /// Proposes removing followers from the ISR that have lagged for longer than `lag`.
-    pub(super) fn check(&mut self, now: Instant, out: &mut Vec<Output<T, R>>) {
-        let Role::Leader(led) = &self.role else {
+    pub(super) fn check_lag(&mut self, now: Instant, out: &mut Vec<Output<T, R>>) {
+        let Role::Leader(leader_state) = &self.role else {
             return;
         };
         let lag = self.settings.lag;
-        let behind = self.others().filter(|one| {
-            let follower = &led.followers[*one as usize];
-            now > follower.complete + lag
+        let behind = self.others().filter(|replica| {
+            let follower = &leader_state.followers[*replica as usize];
+            now > follower.caught_up_at + lag
         });
-        let behind = behind.fold(0, |bits, one| bits | 1 << one);
-        if led.wanted.is_none() && self.election.in_sync & behind != 0 {
-            self.alter(self.election.in_sync & !behind, out);
+        let behind = behind.fold(0, |bits, replica| bits | 1 << replica);
+        if leader_state.proposed_isr.is_none() && self.election.in_sync & behind != 0 {
+            self.propose_isr(self.election.in_sync & !behind, out);
         }
         out.push(Output::timer(Timer::Check, self.half_of_lag()));
     }
 
     /// Proposes a new ISR to the controller.
-    fn alter(&mut self, wanted: u32, out: &mut Vec<Output<T, R>>) {
-        if let Role::Leader(led) = &mut self.role {
-            led.wanted = Some(wanted);
+    fn propose_isr(&mut self, proposed_isr: u32, out: &mut Vec<Output<T, R>>) {
+        if let Role::Leader(leader_state) = &mut self.role {
+            leader_state.proposed_isr = Some(proposed_isr);
         }
         let message = Message::Alter(Election {
-            in_sync: wanted,
+            in_sync: proposed_isr,
             ..self.election
         });
         let to = self.settings.replicas;
@@ -252,9 +253,9 @@ impl<T: Clone, R: Copy> Replica<T, R> {
     }
 
     /// Handles an ISR change that the controller has applied.
-    pub(super) fn altered(&mut self, out: &mut Vec<Output<T, R>>) {
-        if let Role::Leader(led) = &mut self.role {
-            led.wanted = None;
+    pub(super) fn handle_isr_change(&mut self, out: &mut Vec<Output<T, R>>) {
+        if let Role::Leader(leader_state) = &mut self.role {
+            leader_state.proposed_isr = None;
         }
         self.confirm(out);
     }
@@ -263,21 +264,22 @@ impl<T: Clone, R: Copy> Replica<T, R> {
     fn confirm(&mut self, out: &mut Vec<Output<T, R>>) {
         let (durable, lacks) = (self.log.durable(), self.lacks_copies());
         let others = self.others();
-        let Role::Leader(led) = &mut self.role else {
+        let Role::Leader(leader_state) = &mut self.role else {
             return;
         };
-        let in_sync = self.election.in_sync | led.wanted.unwrap_or(0);
-        let others = others.filter(|one| in_sync & 1 << one != 0);
-        let stored = others.map(|one| led.followers[one as usize].stored.unwrap_or(0));
-        led.committed = led.committed.max(stored.fold(durable, u64::min));
+        let in_sync = self.election.in_sync | leader_state.proposed_isr.unwrap_or(0);
+        let others = others.filter(|replica| in_sync & 1 << replica != 0);
+        let stored =
+            others.map(|replica| leader_state.followers[replica as usize].stored.unwrap_or(0));
+        leader_state.committed = leader_state.committed.max(stored.fold(durable, u64::min));
         let (confirmed, answer) = match self.settings.acknowledge {
             Acknowledge::None | Acknowledge::Leader => (durable, Reply::Kept),
-            Acknowledge::All if lacks => (led.committed, Reply::TooFew),
-            Acknowledge::All => (led.committed, Reply::Kept),
+            Acknowledge::All if lacks => (leader_state.committed, Reply::TooFew),
+            Acknowledge::All => (leader_state.committed, Reply::Kept),
         };
-        while let Some((index, _)) = led.waiting.front()
+        while let Some((index, _)) = leader_state.waiting.front()
             && *index <= confirmed
-            && let Some((_, request)) = led.waiting.pop_front()
+            && let Some((_, request)) = leader_state.waiting.pop_front()
         {
             out.push(Output::Reply { request, answer });
         }
@@ -287,7 +289,9 @@ impl<T: Clone, R: Copy> Replica<T, R> {
     #[doc(alias = "high_watermark")]
     pub fn committed(&self) -> Option<u64> {
         match &self.role {
-            Role::Leader(led) => Some(led.committed).filter(|committed| *committed >= led.start),
+            Role::Leader(leader_state) => {
+                Some(leader_state.committed).filter(|committed| *committed >= leader_state.start)
+            }
             Role::Follower(_) => None,
         }
     }
@@ -298,7 +302,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
             (Role::Follower(_), _) => None,
             (Role::Leader(_), Acknowledge::None) => Some(self.log.last().index),
             (Role::Leader(_), Acknowledge::Leader) => Some(self.log.durable()),
-            (Role::Leader(led), Acknowledge::All) => Some(led.committed),
+            (Role::Leader(leader_state), Acknowledge::All) => Some(leader_state.committed),
         }
     }
 }

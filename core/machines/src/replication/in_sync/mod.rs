@@ -235,7 +235,9 @@ impl<T: Clone, R: Copy> InSync<T, R> {
             (Self::Controller(controller), Input::Received { from, message }) => {
                 controller.receive(now, from, &message, out);
             }
-            (Self::Controller(controller), Input::Timer(Timer::Ask)) => controller.ask(now, out),
+            (Self::Controller(controller), Input::Timer(Timer::Ask)) => {
+                controller.ping_replicas(now, out)
+            }
             (Self::Controller(_), Input::Append { request, .. }) => {
                 let answer = Reply::NotLeader { hint: None };
                 out.extend(request.map(|request| Output::Reply { request, answer }));

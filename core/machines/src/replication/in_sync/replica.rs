@@ -51,15 +51,15 @@ impl<T: Clone, R: Copy> Replica<T, R> {
                 None => self.confirm_to(request, out),
             },
             Input::Received { from, message } => self.receive(now, from, message, out),
-            Input::Timer(Timer::Repeat) => self.repeat(now, out),
-            Input::Timer(Timer::Check) => self.check(now, out),
+            Input::Timer(Timer::Repeat) => self.retransmit(now, out),
+            Input::Timer(Timer::Check) => self.check_lag(now, out),
             Input::Timer(Timer::Ask) => {}
             Input::Synced { records } => {
                 self.log.note_synced(records);
                 match self.role {
                     Role::Follower(matched) if matched > 0 => self.acknowledge(matched, out),
                     Role::Follower(_) => {}
-                    Role::Leader(_) => self.has_written(now, out),
+                    Role::Leader(_) => self.replicate_durable(now, out),
                 }
             }
         }
@@ -74,26 +74,26 @@ impl<T: Clone, R: Copy> Replica<T, R> {
     ) {
         match message {
             Message::Ping(election) => {
-                self.hear(now, election, out);
+                self.handle_election(now, election, out);
                 self.report_to_controller(out);
             }
-            // Otherwise it would rejoin the ISR.
+            // A replica that is shutting down must not catch up, or it would rejoin the ISR.
             Message::Entries { .. } if self.is_leaving && !self.is_in_sync() => {}
             Message::Entries {
                 term,
                 start,
                 after,
                 entries,
-            } => self.take_entries(from, (term, start), after, &entries, out),
+            } => self.handle_entries(from, (term, start), after, &entries, out),
             Message::Stored { term, index } if term == self.election.term => {
-                self.stored(now, from, index, out);
+                self.handle_ack(now, from, index, out);
             }
             Message::Differs { term, last } if term == self.election.term => {
-                self.differs(now, from, last, out);
+                self.handle_mismatch(now, from, last, out);
             }
             Message::Differs { term, .. } if term > self.election.term => {
                 let unknown = Election::default();
-                self.follow(Election { term, ..unknown }, out);
+                self.become_follower(Election { term, ..unknown }, out);
             }
             Message::Stored { .. }
             | Message::Differs { .. }
@@ -122,16 +122,16 @@ impl<T: Clone, R: Copy> Replica<T, R> {
         out.push(Output::Send { to, message });
     }
 
-    /// True if it is in the ISR, as far as it knows.
+    /// True if this replica is in the latest ISR that it knows.
     #[doc(hidden)]
     pub fn is_in_sync(&self) -> bool {
         self.election.in_sync & 1 << self.me != 0
     }
 
     /// Handles the leader and ISR announced in a controller ping.
-    fn hear(&mut self, now: Instant, election: Election, out: &mut Vec<Output<T, R>>) {
+    fn handle_election(&mut self, now: Instant, election: Election, out: &mut Vec<Output<T, R>>) {
         if election.term > self.election.term {
-            self.follow(election, out);
+            self.become_follower(election, out);
         }
         if election < self.election {
             return;
@@ -139,23 +139,23 @@ impl<T: Clone, R: Copy> Replica<T, R> {
         let is_new = election != self.election;
         self.election = election;
         match self.role {
-            Role::Follower(_) if election.leader == self.me => self.lead(now, out),
-            Role::Leader(_) if is_new => self.altered(out),
+            Role::Follower(_) if election.leader == self.me => self.become_leader(now, out),
+            Role::Leader(_) if is_new => self.handle_isr_change(out),
             Role::Follower(_) | Role::Leader(_) => {}
         }
     }
 
     /// Becomes a follower in a new term. A former leader fails its pending requests with `Deposed`.
-    fn follow(&mut self, election: Election, out: &mut Vec<Output<T, R>>) {
-        if let Role::Leader(led) = std::mem::replace(&mut self.role, Role::Follower(0)) {
-            led.depose(out);
+    fn become_follower(&mut self, election: Election, out: &mut Vec<Output<T, R>>) {
+        if let Role::Leader(leader_state) = std::mem::replace(&mut self.role, Role::Follower(0)) {
+            leader_state.depose(out);
             out.extend([Timer::Repeat, Timer::Check].map(Output::CancelTimer));
         }
         self.election = election;
     }
 
     /// Appends the leader's entries if the logs match at `after`.
-    fn take_entries(
+    fn handle_entries(
         &mut self,
         from: u32,
         (term, start): (u64, u64),
@@ -169,7 +169,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
                 leader: from,
                 ..Election::default()
             };
-            self.follow(election, out);
+            self.become_follower(election, out);
         }
         if term == self.election.term {
             // Entries of earlier terms beyond `start` are not in the new leader's log.

@@ -1,4 +1,4 @@
-//! Groups with disks and a network of a millisecond each, in which processes crash and links are cut.
+//! Replica groups under crashes and network partitions. Disk writes and messages each take 1 ms.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,17 +15,17 @@ enum Event {
     Timer(Timer, u32),
 }
 
-/// Three replicas and their controller. An entry is a number, and so is who waits for it.
+/// Three replicas and their controller. Entries and request IDs are numbers.
 struct Group {
     settings: InSyncSettings,
     now: Instant,
     processes: Vec<Option<InSync<u32, u32>>>,
     disks: Vec<Vec<Record<u32>>>,
-    /// Records of the present life.
+    /// Number of records written since the last restart.
     written: Vec<u64>,
     lives: Vec<u32>,
     timers: BTreeMap<(u32, Timer), u32>,
-    /// Events to come by their time, each with the process and its life.
+    /// Pending events by time, each with its process and incarnation.
     events: BTreeMap<(Instant, u32), (u32, u32, Event)>,
     count: u32,
     /// Pairs that cannot reach each other.
@@ -70,7 +70,7 @@ impl Group {
         self.perform(process, out);
     }
 
-    /// Drops all that is not on the disk yet.
+    /// Crashes a process, dropping its unsynced records.
     fn crash(&mut self, process: u32) {
         self.processes[process as usize] = None;
         self.lives[process as usize] += 1;
@@ -126,7 +126,7 @@ impl Group {
         }
     }
 
-    /// Lets so many milliseconds pass.
+    /// Runs for this many milliseconds.
     fn run(&mut self, millis: u64) {
         let end = self.now + Span::from_millis(millis);
         while let Some(entry) = self.events.first_entry()
@@ -135,16 +135,16 @@ impl Group {
             let ((at, _), (process, life, event)) = entry.remove_entry();
             self.now = at;
             if life == self.lives[process as usize] {
-                self.happen(process, event);
+                self.handle_event(process, event);
             }
         }
         self.now = end;
     }
 
-    fn happen(&mut self, process: u32, event: Event) {
+    fn handle_event(&mut self, process: u32, event: Event) {
         let input = match event {
             Event::Leave(output) => return self.leave(process, output),
-            Event::Arrive { from, .. } if self.is_cut(from, process) => return,
+            Event::Arrive { from, .. } if self.is_partitioned(from, process) => return,
             Event::Arrive { from, message } => Input::Received { from, message },
             Event::Synced(records) => Input::Synced { records },
             Event::Timer(timer, set) => {
@@ -157,8 +157,8 @@ impl Group {
         self.step(process, input);
     }
 
-    fn is_cut(&self, one: u32, other: u32) -> bool {
-        self.cut.contains(&(one, other)) || self.cut.contains(&(other, one))
+    fn is_partitioned(&self, from: u32, to: u32) -> bool {
+        self.cut.contains(&(from, to)) || self.cut.contains(&(to, from))
     }
 
     fn step(&mut self, process: u32, input: Input<u32, u32>) {
@@ -186,8 +186,11 @@ impl Group {
 
     /// The replica that leads the latest term.
     fn leader(&self) -> Option<u32> {
-        let leads = |one: &u32| self.replica(*one).is_some_and(Replica::leads);
-        let term = |one: &u32| self.replica(*one).map(|replica| replica.election().term);
+        let leads = |process: &u32| self.replica(*process).is_some_and(Replica::leads);
+        let term = |process: &u32| {
+            self.replica(*process)
+                .map(|replica| replica.election().term)
+        };
         (0..3).filter(leads).max_by_key(term)
     }
 
@@ -210,17 +213,17 @@ impl Group {
 const KEPT: Option<Reply> = Some(Reply::Kept);
 
 #[test]
-fn an_entry_is_kept_once_all_have_it() {
+fn an_entry_is_acknowledged_once_the_whole_isr_has_it() {
     let mut group = Group::new(SETTINGS);
     assert_eq!(group.leader(), Some(0));
     assert_eq!(group.append(0, 7), KEPT);
-    assert_eq!([0, 1, 2].map(|one| group.log(one)), [[7], [7], [7]]);
+    assert_eq!([0, 1, 2].map(|process| group.log(process)), [[7], [7], [7]]);
     let elsewhere = Reply::NotLeader { hint: Some(0) };
     assert_eq!(group.append(1, 8), Some(elsewhere));
 }
 
 #[test]
-fn who_is_silent_holds_up_the_others_until_it_is_out_of_sync() {
+fn an_unresponsive_follower_stalls_commits_until_it_leaves_the_isr() {
     let mut group = Group::new(SETTINGS);
     group.cut = [(0, 2)].into();
     assert_eq!(group.append(0, 7), None, "it waits for 2");
@@ -247,7 +250,7 @@ fn who_is_silent_holds_up_the_others_until_it_is_out_of_sync() {
 }
 
 #[test]
-fn only_who_is_in_sync_may_lead_unless_elections_are_unclean() {
+fn only_an_in_sync_replica_may_lead_unless_elections_are_unclean() {
     for (unclean, leader, log) in [(false, None, vec![7, 8]), (true, Some(1), vec![7])] {
         let mut group = Group::new(InSyncSettings {
             unclean,
@@ -267,14 +270,14 @@ fn only_who_is_in_sync_may_lead_unless_elections_are_unclean() {
         group.start(0);
         group.run(1_000);
         assert_eq!(
-            [0, 1, 2].map(|one| group.log(one)),
+            [0, 1, 2].map(|process| group.log(process)),
             [0; 3].map(|_| log.clone())
         );
     }
 }
 
 #[test]
-fn a_leader_that_is_cut_off_keeps_nothing_that_all_should_have() {
+fn a_partitioned_leader_acknowledges_nothing_under_acks_all() {
     for (acknowledge, reply) in [(Acknowledge::All, None), (Acknowledge::Leader, KEPT)] {
         let mut group = Group::new(InSyncSettings {
             acknowledge,
@@ -292,7 +295,7 @@ fn a_leader_that_is_cut_off_keeps_nothing_that_all_should_have() {
 }
 
 #[test]
-fn a_leader_that_is_soon_back_goes_on() {
+fn a_leader_that_restarts_within_the_timeout_keeps_leading() {
     let mut group = Group::new(SETTINGS);
     assert_eq!(group.append(0, 7), KEPT);
     group.crash(0);
@@ -304,8 +307,8 @@ fn a_leader_that_is_soon_back_goes_on() {
     assert_eq!(group.log(1), [7, 8]);
 }
 
-/// Processes crash, come back and are cut off at random, while somebody appends to whoever leads. Returns how many entries that were
-/// confirmed are missing in the end, when all are there again.
+/// Appends to the current leader under random crashes, restarts and partitions. Returns the number of acknowledged entries
+/// that are missing after every process has recovered.
 fn play(settings: InSyncSettings, seed: u64) -> usize {
     let luck = Luck::new(Seed(seed));
     let draw = |turn: u64, below| {
@@ -315,14 +318,14 @@ fn play(settings: InSyncSettings, seed: u64) -> usize {
     };
     let mut group = Group::new(settings);
     for turn in 0..150 {
-        let place = draw(turn << 2, 3);
+        let index = draw(turn << 2, 3);
         match draw(turn << 2 | 1, 12) {
-            0 | 1 if group.processes[place as usize].is_some() => group.crash(place),
-            0..=3 if group.processes[place as usize].is_none() => group.start(place),
-            4 => group.cut = [(place, draw(turn << 2 | 2, 4))].into(),
+            0 | 1 if group.processes[index as usize].is_some() => group.crash(index),
+            0..=3 if group.processes[index as usize].is_none() => group.start(index),
+            4 => group.cut = [(index, draw(turn << 2 | 2, 4))].into(),
             5 => group.cut.clear(),
             0..=3 | 6.. => {
-                let leads = |one: &u32| group.replica(*one).is_some_and(Replica::leads);
+                let leads = |process: &u32| group.replica(*process).is_some_and(Replica::leads);
                 if let Some(leader) = (0..3).find(leads) {
                     group.append(leader, 1_000 + turn as u32);
                 }
@@ -339,7 +342,10 @@ fn play(settings: InSyncSettings, seed: u64) -> usize {
     group.run(5_000);
     let leader = group.leader().expect("all are there");
     let log = group.log(leader);
-    assert!([0, 1, 2].iter().all(|one| group.log(*one) == log), "{seed}");
+    assert!(
+        [0, 1, 2].iter().all(|process| group.log(*process) == log),
+        "{seed}"
+    );
     let kept = group
         .replies
         .iter()
@@ -350,7 +356,7 @@ fn play(settings: InSyncSettings, seed: u64) -> usize {
 }
 
 #[test]
-fn nothing_that_all_in_sync_had_is_ever_lost() {
+fn acks_all_loses_no_acknowledged_entry() {
     for seed in 0..200 {
         assert_eq!(play(SETTINGS, seed), 0, "seed {seed}");
         let alone = InSyncSettings {
@@ -362,7 +368,7 @@ fn nothing_that_all_in_sync_had_is_ever_lost() {
 }
 
 #[test]
-fn fewer_copies_and_unclean_elections_lose_some() {
+fn weaker_acks_and_unclean_elections_lose_acknowledged_entries() {
     for weaker in [
         InSyncSettings {
             acknowledge: Acknowledge::None,

@@ -6,7 +6,7 @@ use netsplit_base::time::Instant;
 
 use super::leader::Leader;
 use super::log::Log;
-use super::reads::Follows;
+use super::reads::FollowerReads;
 use super::{
     Entry, Input, LeaderFollowerSettings, Message, Output, Position, Record, Request, Timer,
 };
@@ -31,7 +31,7 @@ pub struct Replica<T> {
     /// The last index known to match the leader's log.
     pub(super) matched: u64,
     /// Volatile: state for follower reads.
-    pub(super) follows: Follows<T>,
+    pub(super) follows: FollowerReads<T>,
     /// The last index that it may apply as a follower.
     pub(super) apply_limit: u64,
     /// The minimum number of replicas that store a write before it is acknowledged.
@@ -76,7 +76,7 @@ impl<T: Clone> Replica<T> {
             present: 0,
             lease: Instant::ZERO,
             matched: 0,
-            follows: Follows::default(),
+            follows: FollowerReads::default(),
             apply_limit: u64::MAX,
             min_in_sync: 1,
         }
@@ -84,23 +84,23 @@ impl<T: Clone> Replica<T> {
 
     pub(super) fn configure(&mut self, settings: LeaderFollowerSettings) {
         if std::mem::replace(&mut self.settings, settings).shows_only_confirmed() {
-            self.carry_out();
+            self.apply_entries();
         }
     }
 
     pub(super) fn step(&mut self, now: Instant, input: Input<T>, out: &mut Vec<Output<T>>) {
         if self.settings.fencing && self.leads() && now >= self.lease {
-            self.follow(self.term, None, out);
+            self.become_follower(self.term, None, out);
         }
         match input {
             Input::Request { request, what } => self.request(now, request, what, out),
             Input::Received { from, message } => self.receive(now, from, message, out),
             Input::Timer(Timer::Repeat) => {
-                self.forget_readers(now, out);
-                self.repeat(out);
+                self.expire_read_leases(now, out);
+                self.retransmit(out);
             }
             Input::Timer(Timer::Release) => self.release(now, out),
-            Input::Timer(Timer::Refer) => self.refer_late(now, out),
+            Input::Timer(Timer::Refer) => self.redirect_timed_out(now, out),
             Input::Timer(Timer::Ask) => {}
             Input::Synced { records } => self.synced(now, records, out),
         }
@@ -108,12 +108,12 @@ impl<T: Clone> Replica<T> {
 
     fn request(&mut self, now: Instant, request: T, what: Request, out: &mut Vec<Output<T>>) {
         if self.leads() {
-            return self.lead_request(now, request, what, out);
+            return self.handle_as_leader(now, request, what, out);
         }
         if let Request::Read { key, seen } = what {
-            return self.follow_read(now, request, (key, seen), out);
+            return self.handle_follower_read(now, request, (key, seen), out);
         }
-        let answer = self.refer();
+        let answer = self.redirect();
         out.push(Output::Reply { request, answer });
     }
 
@@ -128,7 +128,7 @@ impl<T: Clone> Replica<T> {
                 if term >= self.term {
                     self.set_present(present);
                     self.lease = heard.unwrap_or(now) + self.settings.timeout;
-                    self.hear_of_leader(term, leader, out);
+                    self.observe_leader(term, leader, out);
                     // A follower that held up acknowledgements may have become unreachable.
                     self.confirm(out);
                 }
@@ -140,14 +140,20 @@ impl<T: Clone> Replica<T> {
                 start,
                 after,
                 entries,
-            } => self.take_entries(from, (term, start), after, &entries, out),
-            Message::Stored { term, index } if term == self.term => self.stored(from, index, out),
-            Message::Differs { term, last } if term == self.term => self.differs(from, last, out),
-            Message::Differs { term, .. } if term > self.term => self.follow(term, None, out),
+            } => self.handle_entries(from, (term, start), after, &entries, out),
+            Message::Stored { term, index } if term == self.term => {
+                self.handle_ack(from, index, out)
+            }
+            Message::Differs { term, last } if term == self.term => {
+                self.handle_mismatch(from, last, out)
+            }
+            Message::Differs { term, .. } if term > self.term => {
+                self.become_follower(term, None, out)
+            }
             Message::Inquiry { at } if from == self.settings.replicas => {
                 self.report_in_sync(at, out);
             }
-            Message::Inquiry { at } => self.tell(now, from, at, out),
+            Message::Inquiry { at } => self.answer_inquiry(now, from, at, out),
             Message::Latest { term, at, last } if term == self.term => {
                 self.learn_latest(at, last, out);
             }
@@ -175,9 +181,9 @@ impl<T: Clone> Replica<T> {
         });
     }
 
-    fn hear_of_leader(&mut self, term: u64, leader: u32, out: &mut Vec<Output<T>>) {
+    fn observe_leader(&mut self, term: u64, leader: u32, out: &mut Vec<Output<T>>) {
         if term > self.term || matches!(self.role, Role::Follower) {
-            self.follow(term, Some(leader), out);
+            self.become_follower(term, Some(leader), out);
         }
         if leader == self.me && term > self.appointed {
             self.appointed = term;
@@ -187,9 +193,14 @@ impl<T: Clone> Replica<T> {
     }
 
     /// Becomes a follower in a term. If it was the leader, its pending requests fail with an unknown outcome.
-    pub(super) fn follow(&mut self, term: u64, leader: Option<u32>, out: &mut Vec<Output<T>>) {
-        if let Role::Leader(led) = std::mem::replace(&mut self.role, Role::Follower) {
-            led.depose(out);
+    pub(super) fn become_follower(
+        &mut self,
+        term: u64,
+        leader: Option<u32>,
+        out: &mut Vec<Output<T>>,
+    ) {
+        if let Role::Leader(leader_state) = std::mem::replace(&mut self.role, Role::Follower) {
+            leader_state.depose(out);
             out.extend([Timer::Repeat, Timer::Release].map(Output::CancelTimer));
         }
         if term > self.term {
@@ -200,7 +211,7 @@ impl<T: Clone> Replica<T> {
     }
 
     /// Appends the leader's entries if the logs match at `after`.
-    fn take_entries(
+    fn handle_entries(
         &mut self,
         from: u32,
         (term, start): (u64, u64),
@@ -209,7 +220,7 @@ impl<T: Clone> Replica<T> {
         out: &mut Vec<Output<T>>,
     ) {
         if term > self.term {
-            self.follow(term, Some(from), out);
+            self.become_follower(term, Some(from), out);
         }
         if term == self.term {
             self.leader = Some(from);
@@ -251,7 +262,7 @@ impl<T: Clone> Replica<T> {
         match self.role {
             Role::Follower if self.matched > 0 => self.acknowledge(out),
             Role::Appointed(record) if record <= records => {
-                self.lead(now, out);
+                self.become_leader(now, out);
                 self.answer_waiting(now, out);
             }
             Role::Leader(_) => self.confirm(out),
@@ -262,7 +273,7 @@ impl<T: Clone> Replica<T> {
     /// Applies the durable entries and acknowledges them to the leader.
     fn acknowledge(&mut self, out: &mut Vec<Output<T>>) {
         let mut index = self.log.durable().min(self.matched);
-        self.carry_out();
+        self.apply_entries();
         // A version bound limits how far reads lag, so the leader must know what reads can see.
         if self.settings.versions.is_some() {
             index = index.min(self.apply_limit.max(self.log.applied()));
@@ -283,7 +294,7 @@ impl<T: Clone> Replica<T> {
         if !matches!(self.role, Role::Follower) || self.matched == 0 {
             return;
         }
-        self.carry_out();
+        self.apply_entries();
         self.catch_up(out);
         if self.settings.versions.is_some() {
             self.acknowledge(out);

@@ -34,12 +34,12 @@ pub(super) struct Leader<T> {
 /// Replication progress of a follower.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 struct Progress {
-    /// The last index that was sent to it.
+    /// The last index sent to the follower.
     sent: u64,
     /// The last index that the follower has persisted; `None` before its first reply.
     stored: Option<u64>,
     /// True if the follower has advanced since the last retransmission timer.
-    moved: bool,
+    has_advanced: bool,
     /// True once all entries that it missed have been sent. Under steady load it catches up only if writes then wait for it.
     is_streaming: bool,
     /// The expiry of its permission to serve bounded-staleness reads; `None` once expired.
@@ -57,20 +57,28 @@ impl<T> Leader<T> {
     }
 
     /// The last index visible to reads, including entries inherited from earlier leaders.
-    pub(super) fn shown(&self) -> u64 {
+    pub(super) fn visible_index(&self) -> u64 {
         self.confirmed.max(self.start)
     }
 
     /// Extends a follower's permission to serve reads to `until`.
-    pub(super) fn lets_read(&mut self, follower: u32, until: Instant) {
-        let own = &mut self.followers[follower as usize].reads_until;
-        *own = Some(until).max(*own);
+    pub(super) fn extend_read_lease(&mut self, follower: u32, until: Instant) {
+        let expiry = &mut self.followers[follower as usize].reads_until;
+        *expiry = Some(until).max(*expiry);
     }
 
     /// The last index that this many followers have stored.
     fn stored_by(&self, followers: u32) -> u64 {
-        let stored = self.followers.iter().map(|one| one.stored.unwrap_or(0));
-        let copies = |index: u64| stored.clone().filter(|own| *own >= index).count();
+        let stored = self
+            .followers
+            .iter()
+            .map(|progress| progress.stored.unwrap_or(0));
+        let copies = |index: u64| {
+            stored
+                .clone()
+                .filter(|stored_index| *stored_index >= index)
+                .count()
+        };
         let reached = stored
             .clone()
             .filter(|index| copies(*index) >= followers as usize);
@@ -78,19 +86,19 @@ impl<T> Leader<T> {
     }
 
     /// The highest index that keeps every follower that may serve reads within `versions` of the leader.
-    fn furthest(&self, versions: u32) -> Option<u64> {
+    fn version_bound_index(&self, versions: u32) -> Option<u64> {
         let reading = self
             .followers
             .iter()
-            .filter(|one| one.reads_until.is_some());
-        let slowest = reading.map(|one| one.stored.unwrap_or(0)).min()?;
+            .filter(|progress| progress.reads_until.is_some());
+        let slowest = reading.map(|progress| progress.stored.unwrap_or(0)).min()?;
         Some(slowest + u64::from(versions))
     }
 }
 
 impl<T: Clone> Replica<T> {
     /// Becomes leader, and probes each follower for its match index.
-    pub(super) fn lead(&mut self, now: Instant, out: &mut Vec<Output<T>>) {
+    pub(super) fn become_leader(&mut self, now: Instant, out: &mut Vec<Output<T>>) {
         let start = self.log.last().index;
         if self.settings.shows_only_confirmed() {
             // The old leader may have confirmed more than it announced. Reads wait until the whole log is confirmed again.
@@ -99,7 +107,7 @@ impl<T: Clone> Replica<T> {
         let progress = |replica| Progress {
             sent: start,
             stored: None,
-            moved: false,
+            has_advanced: false,
             is_streaming: false,
             // The previous leader may have granted read permissions that are still valid.
             reads_until: (replica != self.me).then_some(now + self.settings.bound),
@@ -112,7 +120,7 @@ impl<T: Clone> Replica<T> {
             confirmed: 0,
             waiting: VecDeque::new(),
         });
-        self.repeat(out);
+        self.retransmit(out);
         self.confirm(out);
     }
 
@@ -126,10 +134,10 @@ impl<T: Clone> Replica<T> {
 
     fn others(&self) -> impl Iterator<Item = u32> + use<T> {
         let me = self.me;
-        (0..self.settings.replicas).filter(move |one| *one != me)
+        (0..self.settings.replicas).filter(move |replica| *replica != me)
     }
 
-    pub(super) fn lead_request(
+    pub(super) fn handle_as_leader(
         &mut self,
         now: Instant,
         request: T,
@@ -138,8 +146,8 @@ impl<T: Clone> Replica<T> {
     ) {
         let (key, expected, value) = match what {
             // The client may have read an entry on a faster follower before the leader's own disk has it.
-            Request::Read { key, seen } if self.is_on_its_way(seen) => {
-                let answer = self.value_to_be(key);
+            Request::Read { key, seen } if self.is_pending(seen) => {
+                let answer = self.pending_value(key);
                 return self.wait(request, answer, out);
             }
             Request::Read { key, .. } => {
@@ -166,47 +174,47 @@ impl<T: Clone> Replica<T> {
         self.wait(request, answer, out);
     }
 
-    fn is_on_its_way(&self, index: u64) -> bool {
+    fn is_pending(&self, index: u64) -> bool {
         self.log.applied() < index && index <= self.log.last().index
     }
 
     /// Delays replication of the last entry by `lag`.
     fn hold(&mut self, now: Instant, out: &mut Vec<Output<T>>) {
         let (lag, last) = (self.settings.lag, self.log.last().index);
-        let Role::Leader(led) = &mut self.role else {
+        let Role::Leader(leader_state) = &mut self.role else {
             return;
         };
-        led.held.push_back((now + lag, last));
+        leader_state.held.push_back((now + lag, last));
         if lag == Span::ZERO {
             self.release(now, out);
-        } else if led.held.len() == 1 {
+        } else if leader_state.held.len() == 1 {
             out.push(Output::timer(Timer::Release, lag));
         }
     }
 
     /// Sends the entries whose delay has elapsed.
     pub(super) fn release(&mut self, now: Instant, out: &mut Vec<Output<T>>) {
-        let Role::Leader(led) = &mut self.role else {
+        let Role::Leader(leader_state) = &mut self.role else {
             return;
         };
-        while let Some((at, index)) = led.held.front().copied()
+        while let Some((at, index)) = leader_state.held.front().copied()
             && at <= now
         {
-            led.released = index;
-            led.held.pop_front();
+            leader_state.released = index;
+            leader_state.held.pop_front();
         }
-        if let Some((at, _)) = led.held.front() {
+        if let Some((at, _)) = leader_state.held.front() {
             out.push(Output::timer(Timer::Release, *at - now));
         }
         for follower in self.others() {
-            self.feed(follower, out);
+            self.send_batches(follower, out);
         }
     }
 
     /// Replies to a read. Entries of earlier leaders become visible only once a failover cannot lose them.
     fn answer_read(&mut self, request: T, answer: Answer, out: &mut Vec<Output<T>>) {
-        if let Role::Leader(led) = &self.role
-            && led.confirmed < led.start
+        if let Role::Leader(leader_state) = &self.role
+            && leader_state.confirmed < leader_state.start
         {
             self.wait(request, answer, out);
         } else {
@@ -217,27 +225,27 @@ impl<T: Clone> Replica<T> {
     /// Replies once every entry currently in the log is confirmed.
     fn wait(&mut self, request: T, answer: Answer, out: &mut Vec<Output<T>>) {
         let last = self.log.last().index;
-        if let Role::Leader(led) = &mut self.role {
-            led.waiting.push_back((last, request, answer));
+        if let Role::Leader(leader_state) = &mut self.role {
+            leader_state.waiting.push_back((last, request, answer));
         }
         self.confirm(out);
     }
 
     /// Sends a follower its unsent entries, in batches.
-    fn feed(&mut self, to: u32, out: &mut Vec<Output<T>>) {
-        let Role::Leader(led) = &mut self.role else {
+    fn send_batches(&mut self, to: u32, out: &mut Vec<Output<T>>) {
+        let Role::Leader(leader_state) = &mut self.role else {
             return;
         };
-        let follower = &mut led.followers[to as usize];
+        let follower = &mut leader_state.followers[to as usize];
         let on_the_way = follower.sent - follower.stored.unwrap_or(follower.sent);
-        let waiting = led.released.saturating_sub(follower.sent) as usize;
+        let waiting = leader_state.released.saturating_sub(follower.sent) as usize;
         let entries = self.log.after(follower.sent, BATCH.min(waiting));
         if entries.is_empty() || on_the_way >= WINDOW {
             return;
         }
         let message = Message::Entries {
             term: self.term,
-            start: led.start,
+            start: leader_state.start,
             after: self.log.at(follower.sent),
             entries: entries.to_vec(),
         };
@@ -246,19 +254,19 @@ impl<T: Clone> Replica<T> {
     }
 
     /// Retransmits unacknowledged entries, and probes followers whose match index is unknown.
-    pub(super) fn repeat(&mut self, out: &mut Vec<Output<T>>) {
+    pub(super) fn retransmit(&mut self, out: &mut Vec<Output<T>>) {
         for to in self.others() {
-            let Role::Leader(led) = &mut self.role else {
+            let Role::Leader(leader_state) = &mut self.role else {
                 return;
             };
-            let follower = &mut led.followers[to as usize];
+            let follower = &mut leader_state.followers[to as usize];
             match follower.stored {
                 None => self.probe(to, out),
-                Some(stored) if !follower.moved => {
+                Some(stored) if !follower.has_advanced => {
                     follower.sent = stored;
-                    self.feed(to, out);
+                    self.send_batches(to, out);
                 }
-                Some(_) => follower.moved = false,
+                Some(_) => follower.has_advanced = false,
             }
         }
         self.announce(out);
@@ -267,10 +275,10 @@ impl<T: Clone> Replica<T> {
 
     /// Announces the commit index to the followers, if their reads depend on it.
     fn announce(&self, out: &mut Vec<Output<T>>) {
-        if let Role::Leader(led) = &self.role
+        if let Role::Leader(leader_state) = &self.role
             && self.settings.shows_only_confirmed()
         {
-            let (term, last) = (self.term, self.log.at(led.confirmed));
+            let (term, last) = (self.term, self.log.at(leader_state.confirmed));
             for to in self.others() {
                 let message = Message::Confirmed { term, last };
                 out.push(Output::Send { to, message });
@@ -279,11 +287,11 @@ impl<T: Clone> Replica<T> {
     }
 
     /// Expires the read permission of followers that sent no inquiry within `bound`, so that they no longer block writes.
-    pub(super) fn forget_readers(&mut self, now: Instant, out: &mut Vec<Output<T>>) {
-        if let Role::Leader(led) = &mut self.role
+    pub(super) fn expire_read_leases(&mut self, now: Instant, out: &mut Vec<Output<T>>) {
+        if let Role::Leader(leader_state) = &mut self.role
             && self.settings.versions.is_some()
         {
-            for follower in &mut led.followers {
+            for follower in &mut leader_state.followers {
                 follower.reads_until.take_if(|until| *until < now);
             }
             self.confirm(out);
@@ -292,11 +300,11 @@ impl<T: Clone> Replica<T> {
 
     /// Probes whether a follower's log matches at the last index sent.
     fn probe(&self, to: u32, out: &mut Vec<Output<T>>) {
-        if let Role::Leader(led) = &self.role {
+        if let Role::Leader(leader_state) = &self.role {
             let message = Message::Entries {
                 term: self.term,
-                start: led.start,
-                after: self.log.at(led.followers[to as usize].sent),
+                start: leader_state.start,
+                after: self.log.at(leader_state.followers[to as usize].sent),
                 entries: Vec::new(),
             };
             out.push(Output::Send { to, message });
@@ -304,37 +312,38 @@ impl<T: Clone> Replica<T> {
     }
 
     /// Records that a follower has persisted the log up to `index`.
-    pub(super) fn stored(&mut self, from: u32, index: u64, out: &mut Vec<Output<T>>) {
-        let Role::Leader(led) = &mut self.role else {
+    pub(super) fn handle_ack(&mut self, from: u32, index: u64, out: &mut Vec<Output<T>>) {
+        let Role::Leader(leader_state) = &mut self.role else {
             return;
         };
-        let follower = &mut led.followers[from as usize];
+        let follower = &mut leader_state.followers[from as usize];
         let before = follower
             .stored
             .replace(index.max(follower.stored.unwrap_or(0)));
-        follower.moved = before != follower.stored;
+        follower.has_advanced = before != follower.stored;
         follower.sent = follower.sent.max(index);
-        follower.is_streaming |= follower.sent >= led.released && self.present & 1 << from != 0;
+        follower.is_streaming |=
+            follower.sent >= leader_state.released && self.present & 1 << from != 0;
         self.confirm(out);
-        self.feed(from, out);
+        self.send_batches(from, out);
     }
 
     /// Handles a log mismatch by rewinding to the last entry that may match.
-    pub(super) fn differs(&mut self, from: u32, last: Position, out: &mut Vec<Output<T>>) {
+    pub(super) fn handle_mismatch(&mut self, from: u32, last: Position, out: &mut Vec<Output<T>>) {
         let common = last.index.min(self.log.up_to_term(last.term));
-        if let Role::Leader(led) = &mut self.role {
-            let follower = &mut led.followers[from as usize];
+        if let Role::Leader(leader_state) = &mut self.role {
+            let follower = &mut leader_state.followers[from as usize];
             follower.sent = common.max(follower.stored.unwrap_or(0));
             self.probe(from, out);
         }
     }
 
-    /// The monitor names the replicas to wait for.
+    /// Sets the replicas that writes wait for, as announced by the monitor.
     pub(super) fn set_present(&mut self, present: u32) {
         if std::mem::replace(&mut self.present, present) != present
-            && let Role::Leader(led) = &mut self.role
+            && let Role::Leader(leader_state) = &mut self.role
         {
-            for (number, follower) in led.followers.iter_mut().enumerate() {
+            for (number, follower) in leader_state.followers.iter_mut().enumerate() {
                 follower.is_streaming &= present & 1 << number != 0;
             }
         }
@@ -342,15 +351,17 @@ impl<T: Clone> Replica<T> {
 
     /// Tells the monitor which followers have every acknowledged write. Later writes wait for these followers.
     pub(super) fn report_in_sync(&self, asked: Instant, out: &mut Vec<Output<T>>) {
-        let Role::Leader(led) = &self.role else {
+        let Role::Leader(leader_state) = &self.role else {
             return;
         };
-        let has_all = |one: &u32| led.followers[*one as usize].stored >= Some(led.shown());
+        let has_all = |replica: &u32| {
+            leader_state.followers[*replica as usize].stored >= Some(leader_state.visible_index())
+        };
         let caught_up = self.others().filter(has_all);
         let message = Message::Ping {
             term: self.term,
             leader: self.me,
-            present: self.present & caught_up.fold(0, |bits, one| bits | 1 << one),
+            present: self.present & caught_up.fold(0, |bits, replica| bits | 1 << replica),
             heard: Some(asked),
         };
         let to = self.settings.replicas;
@@ -359,40 +370,44 @@ impl<T: Clone> Replica<T> {
 
     /// Confirms the entries that enough replicas have persisted.
     pub(super) fn confirm(&mut self, out: &mut Vec<Output<T>>) {
-        let mut own = self.log.durable();
-        let Role::Leader(led) = &mut self.role else {
+        let mut local_index = self.log.durable();
+        let Role::Leader(leader_state) = &mut self.role else {
             return;
         };
-        let present =
-            led.followers.iter().enumerate().filter(|(number, _)| {
-                *number != self.me as usize && self.present & 1 << number != 0
-            });
+        let present = leader_state
+            .followers
+            .iter()
+            .enumerate()
+            .filter(|(number, _)| *number != self.me as usize && self.present & 1 << number != 0);
         // A returning follower must catch up before writes wait for it again.
         let is_sync = self.settings.acknowledge == Acknowledge::Sync;
         let stored = present.filter_map(|(_, follower)| {
             let stored = follower.stored.unwrap_or(0);
-            (stored >= led.confirmed || is_sync && follower.is_streaming).then_some(stored)
+            (stored >= leader_state.confirmed || is_sync && follower.is_streaming).then_some(stored)
         });
         let copied = match self.settings.acknowledge {
             Acknowledge::Async => None,
             Acknowledge::SemiSync => stored.max(),
             Acknowledge::Sync => stored.min(),
         };
-        let furthest = self.settings.versions.and_then(|most| led.furthest(most));
+        let furthest = self
+            .settings
+            .versions
+            .and_then(|most| leader_state.version_bound_index(most));
         let limits = copied.into_iter().chain(furthest);
         if self.min_in_sync > 1 {
-            own = own.min(led.stored_by(self.min_in_sync - 1));
+            local_index = local_index.min(leader_state.stored_by(self.min_in_sync - 1));
         }
-        let before = led.confirmed;
-        led.confirmed = before.max(limits.fold(own, u64::min));
-        self.log.apply(led.confirmed);
-        while let Some((index, ..)) = led.waiting.front()
-            && *index <= led.confirmed
-            && let Some((_, request, answer)) = led.waiting.pop_front()
+        let before = leader_state.confirmed;
+        leader_state.confirmed = before.max(limits.fold(local_index, u64::min));
+        self.log.apply(leader_state.confirmed);
+        while let Some((index, ..)) = leader_state.waiting.front()
+            && *index <= leader_state.confirmed
+            && let Some((_, request, answer)) = leader_state.waiting.pop_front()
         {
             out.push(Output::Reply { request, answer });
         }
-        if led.confirmed > before {
+        if leader_state.confirmed > before {
             self.announce(out);
         }
     }

@@ -74,7 +74,10 @@ impl Log {
         disk.records = records.len();
         let synced = disk.entries.len().min(self.durable as usize);
         let rest = self.entries[synced..].iter().zip(&disk.entries[synced..]);
-        let unchanged = synced + rest.take_while(|(own, stored)| own == stored).count();
+        let unchanged = synced
+            + rest
+                .take_while(|(in_memory, stored)| in_memory == stored)
+                .count();
         self.truncate(unchanged as u64);
         self.entries
             .extend_from_slice(&self.checkpoint.entries[unchanged..]);

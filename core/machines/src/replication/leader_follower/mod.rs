@@ -364,7 +364,7 @@ impl<T: Clone> LeaderFollower<T> {
             (Self::Monitor(monitor), Input::Received { from, message }) => {
                 monitor.receive(now, from, &message, out);
             }
-            (Self::Monitor(monitor), Input::Timer(Timer::Ask)) => monitor.ask(now, out),
+            (Self::Monitor(monitor), Input::Timer(Timer::Ask)) => monitor.ping_replicas(now, out),
             (Self::Monitor(_), Input::Request { request, .. }) => out.push(Output::Reply {
                 request,
                 answer: Answer::new(Reply::NotLeader { hint: None }),

@@ -1,4 +1,4 @@
-//! Monitor: asks all replicas how they are, and appoints another leader when the present one is silent or has stopped leading.
+//! Monitor: pings all replicas, and promotes a new leader when the current one times out or steps down.
 //!
 //! With synchronous replication it promotes only an in-sync replica, which has every acknowledged write. As in Patroni's synchronous
 //! mode, a follower leaves that set durably before the leader stops waiting for it, and rejoins after the leader waits for it again.
@@ -14,13 +14,13 @@ use crate::detection::{FixedTimeout, Silence};
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Monitor {
     settings: LeaderFollowerSettings,
-    /// Durable: the present term.
+    /// Durable: the current term.
     term: u64,
     /// Durable: the leader of that term.
     leader: u32,
-    /// Durable: the in-sync replicas, a bit each; 0 unless replication is synchronous.
+    /// Durable: the in-sync replicas, as a bit mask; 0 unless replication is synchronous.
     in_sync: u32,
-    /// The size below which that set does not shrink.
+    /// The minimum size of the in-sync set.
     pub(super) min_in_sync: u32,
     /// The last response of each replica.
     replicas: Vec<LastResponse>,
@@ -80,20 +80,22 @@ impl Monitor {
     }
 
     /// Replaces a failed leader, then pings every replica.
-    pub(super) fn ask<T>(&mut self, now: Instant, out: &mut Vec<Output<T>>) {
+    pub(super) fn ping_replicas<T>(&mut self, now: Instant, out: &mut Vec<Output<T>>) {
         // After a start, give every replica a full timeout to respond.
         let unheard = || LastResponse::at(now, self.settings.timeout);
         self.replicas
             .resize_with(self.settings.replicas as usize, unheard);
         let term = self.term;
-        if !self.is_led(now)
+        if !self.has_live_leader(now)
             && let Some(next) = self.most_recent(now)
         {
             self.appoint(next, out);
         }
         let numbers = 0..self.settings.replicas;
-        let present = numbers.clone().filter(|one| self.is_present(now, *one));
-        let present = present.fold(0, |bits, one| bits | 1 << one);
+        let present = numbers
+            .clone()
+            .filter(|replica| self.is_present(now, *replica));
+        let present = present.fold(0, |bits, replica| bits | 1 << replica);
         let in_sync = self.remaining_in_sync(present, term == 0);
         if in_sync != self.in_sync || in_sync != 0 && term != self.term {
             self.set_in_sync(in_sync, out);
@@ -148,7 +150,7 @@ impl Monitor {
     fn readmit<T>(&mut self, caught_up: u32, asked: Instant, out: &mut Vec<Output<T>>) {
         let replicas = self.replicas.iter().enumerate();
         let awaited = replicas.filter(|(_, heard)| heard.excluded_at < asked);
-        let joined = caught_up & awaited.fold(0, |bits, (one, _)| bits | 1 << one);
+        let joined = caught_up & awaited.fold(0, |bits, (replica, _)| bits | 1 << replica);
         if self.in_sync != 0 && joined & !self.in_sync != 0 {
             self.set_in_sync(self.in_sync | joined, out);
         }
@@ -203,7 +205,7 @@ impl Monitor {
         self.term
     }
 
-    fn is_led(&self, now: Instant) -> bool {
+    fn has_live_leader(&self, now: Instant) -> bool {
         let leads = self.replicas[self.leader as usize].leads;
         self.term > 0 && leads && self.is_present(now, self.leader)
     }
@@ -220,10 +222,10 @@ impl Monitor {
 
     /// The responsive, eligible replica with the most up-to-date log.
     fn most_recent(&self, now: Instant) -> Option<u32> {
-        let present = (0..self.settings.replicas).filter(|one| self.is_present(now, *one));
+        let present = (0..self.settings.replicas).filter(|replica| self.is_present(now, *replica));
         present
-            .filter(|one| self.may_lead(*one))
-            .max_by_key(|one| (self.replicas[*one as usize].last, Reverse(*one)))
+            .filter(|replica| self.may_lead(*replica))
+            .max_by_key(|replica| (self.replicas[*replica as usize].last, Reverse(*replica)))
     }
 
     /// Starts a new term. It is persisted before it is announced, so that it cannot be reused after a crash.

@@ -20,7 +20,7 @@ use crate::replication::waiting::Waiting;
 
 /// A follower's state for serving reads.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Follows<T> {
+pub(super) struct FollowerReads<T> {
     /// Reads that wait for an index, each with its key.
     waiting: Waiting<u64, (T, u32)>,
     /// Leader positions not yet applied here, each with the time of its inquiry.
@@ -31,7 +31,7 @@ pub(super) struct Follows<T> {
     confirmed: u64,
 }
 
-impl<T> Default for Follows<T> {
+impl<T> Default for FollowerReads<T> {
     fn default() -> Self {
         Self {
             waiting: Waiting::default(),
@@ -42,7 +42,7 @@ impl<T> Default for Follows<T> {
     }
 }
 
-impl<T> Follows<T> {
+impl<T> FollowerReads<T> {
     /// Discards the positions of the previous leader, whose log may differ from the new leader's.
     pub(super) fn forget_leader(&mut self) {
         self.ahead.clear();
@@ -59,7 +59,7 @@ impl<T> Follows<T> {
 
 impl<T: Clone> Replica<T> {
     /// Handles a read at a follower. `seen` is the minimum index that the client's session requires.
-    pub(super) fn follow_read(
+    pub(super) fn handle_follower_read(
         &mut self,
         now: Instant,
         request: T,
@@ -81,7 +81,7 @@ impl<T: Clone> Replica<T> {
         let answer = if may_answer {
             self.value_of(key)
         } else {
-            self.refer()
+            self.redirect()
         };
         out.push(Output::Reply { request, answer });
     }
@@ -92,7 +92,7 @@ impl<T: Clone> Replica<T> {
     }
 
     /// The value of a key including unapplied entries.
-    pub(super) fn value_to_be(&self, key: u32) -> Answer {
+    pub(super) fn pending_value(&self, key: u32) -> Answer {
         match self.log.newest(key) {
             (_, 0) => self.value_of(key),
             ahead => self.answer_of(ahead),
@@ -110,7 +110,7 @@ impl<T: Clone> Replica<T> {
     }
 
     /// A redirect to the leader.
-    pub(super) fn refer(&self) -> Answer {
+    pub(super) fn redirect(&self) -> Answer {
         Answer::new(Reply::NotLeader { hint: self.leader })
     }
 
@@ -133,7 +133,7 @@ impl<T: Clone> Replica<T> {
     }
 
     /// The last index that may be applied.
-    fn showable(&self) -> u64 {
+    fn applicable_index(&self) -> u64 {
         if self.settings.shows_only_confirmed() {
             self.matched.min(self.follows.confirmed)
         } else {
@@ -143,11 +143,11 @@ impl<T: Clone> Replica<T> {
 
     /// True if it has applied more than reads may show, as after a restart or under a new leader.
     fn is_ahead(&self) -> bool {
-        self.settings.shows_only_confirmed() && self.log.applied() > self.showable()
+        self.settings.shows_only_confirmed() && self.log.applied() > self.applicable_index()
     }
 
-    pub(super) fn carry_out(&mut self) {
-        let ready = self.log.durable().min(self.showable());
+    pub(super) fn apply_entries(&mut self) {
+        let ready = self.log.durable().min(self.applicable_index());
         self.log.apply(ready.min(self.apply_limit));
     }
 
@@ -155,7 +155,7 @@ impl<T: Clone> Replica<T> {
     pub(super) fn learn_confirmed(&mut self, last: Position, out: &mut Vec<Output<T>>) {
         self.compare(last);
         self.follows.confirmed = self.follows.confirmed.max(last.index);
-        self.carry_out();
+        self.apply_entries();
         self.catch_up(out);
     }
 
@@ -184,10 +184,10 @@ impl<T: Clone> Replica<T> {
     }
 
     /// Redirects timed-out reads to the leader.
-    pub(super) fn refer_late(&mut self, now: Instant, out: &mut Vec<Output<T>>) {
+    pub(super) fn redirect_timed_out(&mut self, now: Instant, out: &mut Vec<Output<T>>) {
         let (late, next) = self.follows.waiting.take_late(now);
         out.extend(late.into_iter().map(|(request, _)| {
-            let answer = self.refer();
+            let answer = self.redirect();
             Output::Reply { request, answer }
         }));
         out.extend(next.map(|span| Output::timer(Timer::Refer, span)));
@@ -196,7 +196,7 @@ impl<T: Clone> Replica<T> {
     /// Serves all waiting reads after a promotion to leader.
     pub(super) fn answer_waiting(&mut self, now: Instant, out: &mut Vec<Output<T>>) {
         for (seen, (request, key)) in self.follows.waiting.take_all() {
-            self.lead_request(now, request, Request::Read { key, seen }, out);
+            self.handle_as_leader(now, request, Request::Read { key, seen }, out);
         }
     }
 
@@ -211,10 +211,16 @@ impl<T: Clone> Replica<T> {
     }
 
     /// Responds to a follower's inquiry with the leader's position.
-    pub(super) fn tell(&mut self, now: Instant, from: u32, at: Instant, out: &mut Vec<Output<T>>) {
-        if let Role::Leader(led) = &mut self.role {
-            led.lets_read(from, now + self.settings.bound);
-            let (term, last) = (self.term, self.log.at(led.shown()));
+    pub(super) fn answer_inquiry(
+        &mut self,
+        now: Instant,
+        from: u32,
+        at: Instant,
+        out: &mut Vec<Output<T>>,
+    ) {
+        if let Role::Leader(leader_state) = &mut self.role {
+            leader_state.extend_read_lease(from, now + self.settings.bound);
+            let (term, last) = (self.term, self.log.at(leader_state.visible_index()));
             let message = Message::Latest { term, at, last };
             out.push(Output::Send { to: from, message });
         }

@@ -1,4 +1,4 @@
-//! Groups with disks and a network of a millisecond each, in which processes crash and links are cut.
+//! Replica groups under crashes and network partitions. Disk writes and messages each take 1 ms.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -131,16 +131,16 @@ impl Group {
             let ((at, _), (process, life, event)) = entry.remove_entry();
             self.now = at;
             if life == self.lives[process as usize] {
-                self.happen(process, event);
+                self.handle_event(process, event);
             }
         }
         self.now = end;
     }
 
-    fn happen(&mut self, process: u32, event: Event) {
+    fn handle_event(&mut self, process: u32, event: Event) {
         let input = match event {
             Event::Leave(output) => return self.leave(process, output),
-            Event::Arrive { from, .. } if self.is_cut(from, process) => return,
+            Event::Arrive { from, .. } if self.is_partitioned(from, process) => return,
             Event::Arrive { from, message } => Input::Received { from, message },
             Event::Synced(records) => Input::Synced { records },
             Event::Timer(timer, set) => {
@@ -153,8 +153,8 @@ impl Group {
         self.step(process, input);
     }
 
-    fn is_cut(&self, one: u32, other: u32) -> bool {
-        self.cut.contains(&(one, other)) || self.cut.contains(&(other, one))
+    fn is_partitioned(&self, from: u32, to: u32) -> bool {
+        self.cut.contains(&(from, to)) || self.cut.contains(&(to, from))
     }
 
     fn step(&mut self, process: u32, input: Input<u32>) {
@@ -209,8 +209,10 @@ impl Group {
     }
 
     fn leaders(&self) -> Vec<u32> {
-        let running = (0..3).filter(|one| self.processes[*one as usize].is_some());
-        running.filter(|one| self.replica(*one).leads()).collect()
+        let running = (0..3).filter(|process| self.processes[*process as usize].is_some());
+        running
+            .filter(|process| self.replica(*process).leads())
+            .collect()
     }
 
     fn values(&self, number: u32) -> Vec<u32> {
@@ -251,7 +253,7 @@ fn followers_serve_reads_if_enabled() {
 }
 
 /// A group with this follower read mode, and this timeout for reads that wait for a session's position.
-fn answering(reads: Reads, wait: u64) -> Group {
+fn with_read_mode(reads: Reads, wait: u64) -> Group {
     let mut group = Group::new(Acknowledge::Async, false);
     group.configure(LeaderFollowerSettings {
         reads,
@@ -261,16 +263,16 @@ fn answering(reads: Reads, wait: u64) -> Group {
     group
 }
 
-const REFERRED: Option<Reply> = Some(Reply::NotLeader { hint: Some(0) });
+const REDIRECTED: Option<Reply> = Some(Reply::NotLeader { hint: Some(0) });
 
 #[test]
 fn a_session_never_reads_behind_its_position() {
-    let mut group = answering(Reads::OwnWrites, 0);
+    let mut group = with_read_mode(Reads::OwnWrites, 0);
     group.cut.insert((0, 2));
     assert_eq!(group.write(0, 7), WRITTEN);
     assert_eq!(group.answer().map(|answer| answer.seen), Some(1));
     assert_eq!(group.read_after(1, 1), Some(Reply::Value(Some(7))));
-    assert_eq!(group.read_after(2, 1), REFERRED);
+    assert_eq!(group.read_after(2, 1), REDIRECTED);
     assert_eq!(
         group.read_after(2, 0),
         Some(Reply::Value(None)),
@@ -279,9 +281,9 @@ fn a_session_never_reads_behind_its_position() {
 }
 
 #[test]
-fn only_causal_reads_are_seen_as_well() {
+fn only_causal_reads_advance_the_session_token() {
     for (reads, seen) in [(Reads::OwnWrites, 0), (Reads::Causal, 2), (Reads::Any, 0)] {
-        let mut group = answering(reads, 0);
+        let mut group = with_read_mode(reads, 0);
         group.write(0, 7);
         group.write(0, 8);
         for replica in 0..3 {
@@ -293,7 +295,7 @@ fn only_causal_reads_are_seen_as_well() {
 
 #[test]
 fn a_follower_waits_for_the_session_position_until_a_timeout() {
-    let mut group = answering(Reads::Causal, 500);
+    let mut group = with_read_mode(Reads::Causal, 500);
     group.cut.insert((0, 2));
     group.write(0, 7);
     assert_eq!(group.read_after(2, 1), None);
@@ -305,12 +307,12 @@ fn a_follower_waits_for_the_session_position_until_a_timeout() {
     group.run(480);
     assert_eq!(group.answer(), None);
     group.run(20);
-    assert_eq!(group.answer().map(|answer| answer.reply), REFERRED);
+    assert_eq!(group.answer().map(|answer| answer.reply), REDIRECTED);
 }
 
 #[test]
 fn a_promoted_follower_serves_its_waiting_reads() {
-    let mut group = answering(Reads::Causal, 60_000);
+    let mut group = with_read_mode(Reads::Causal, 60_000);
     group.write(0, 7);
     group.crash(0);
     assert_eq!(group.read_after(1, 9), None);
@@ -323,8 +325,8 @@ fn a_promoted_follower_serves_its_waiting_reads() {
 
 #[test]
 fn a_follower_tracks_its_maximum_staleness() {
-    let mut group = answering(Reads::Bounded, 0);
-    assert_eq!(group.read(2), REFERRED, "it has not asked yet");
+    let mut group = with_read_mode(Reads::Bounded, 0);
+    assert_eq!(group.read(2), REDIRECTED, "it has not asked yet");
     group.write(0, 7);
     group.run(400);
     assert_eq!(group.read(2), Some(Reply::Value(Some(7))));
@@ -333,7 +335,7 @@ fn a_follower_tracks_its_maximum_staleness() {
     group.run(200);
     assert_eq!(group.read(2), Some(Reply::Value(Some(7))), "not for long");
     group.run(400);
-    assert_eq!(group.read(2), REFERRED);
+    assert_eq!(group.read(2), REDIRECTED);
     group.cut.clear();
     group.run(600);
     assert_eq!(group.read(2), Some(Reply::Value(Some(8))));
@@ -341,7 +343,7 @@ fn a_follower_tracks_its_maximum_staleness() {
 
 #[test]
 fn a_follower_behind_the_announced_position_is_stale() {
-    let mut group = answering(Reads::Bounded, 0);
+    let mut group = with_read_mode(Reads::Bounded, 0);
     // The replication lag exceeds the staleness bound.
     group.configure(LeaderFollowerSettings {
         lag: Span::from_millis(900),
@@ -351,14 +353,14 @@ fn a_follower_behind_the_announced_position_is_stale() {
     assert_eq!(group.read(2), Some(Reply::Value(None)));
     group.write(0, 7);
     group.run(600);
-    assert_eq!(group.read(2), REFERRED);
+    assert_eq!(group.read(2), REDIRECTED);
     group.run(1_000);
     assert_eq!(group.read(2), Some(Reply::Value(Some(7))));
 }
 
 #[test]
 fn writes_wait_while_a_readable_follower_would_exceed_the_version_bound() {
-    let mut group = answering(Reads::Bounded, 0);
+    let mut group = with_read_mode(Reads::Bounded, 0);
     let versions = Some(2);
     group.configure(LeaderFollowerSettings {
         versions,
@@ -375,11 +377,11 @@ fn writes_wait_while_a_readable_follower_would_exceed_the_version_bound() {
     assert_eq!(group.read(2), Some(Reply::Value(None)), "two behind");
     group.run(700);
     assert_eq!(group.replies[&third].reply, Reply::Written);
-    assert_eq!(group.read(2), REFERRED);
+    assert_eq!(group.read(2), REDIRECTED);
 }
 
 #[test]
-fn compare_and_set_looks_at_the_end_of_the_log() {
+fn compare_and_set_sees_unapplied_writes() {
     let mut group = Group::new(Acknowledge::Sync, false);
     let set = |expected, value| Request::CompareAndSet {
         key: 1,
@@ -464,7 +466,7 @@ fn the_follower_with_the_longest_log_is_appointed() {
 }
 
 #[test]
-fn a_leader_that_restarts_is_appointed_anew() {
+fn a_restarted_leader_needs_a_new_promotion() {
     let mut group = Group::new(Acknowledge::Async, false);
     assert_eq!(group.write(0, 7), WRITTEN);
     group.crash(0);
@@ -568,7 +570,7 @@ fn a_causal_read_shows_nothing_that_a_failover_may_drop() {
     group.crash(1);
     group.start(1);
     group.run(500);
-    assert_eq!(group.read(1), REFERRED, "a restart carries out all");
+    assert_eq!(group.read(1), REDIRECTED, "a restart carries out all");
     group.cut.clear();
     group.run(500);
     assert_eq!(group.read(1), Some(Reply::Value(Some(8))));

@@ -43,22 +43,22 @@ pub enum Update {
 }
 
 impl Data {
-    /// The update that a write makes to the content `found`; `None` for a register.
-    pub(super) fn update(self, found: u32, value: u32) -> Option<Update> {
+    /// The update that a write makes to `content`; `None` for a register.
+    pub(super) fn update(self, content: u32, value: u32) -> Option<Update> {
         let item = (value % u32::from(ITEMS)) as u8;
         match self {
             Self::Register => None,
             Self::Counter => Some(Update::Increment),
-            Self::Set if found & 1 << item == 0 => Some(Update::Add(item)),
+            Self::Set if content & 1 << item == 0 => Some(Update::Add(item)),
             Self::Set => Some(Update::Remove(item)),
         }
     }
 
     /// Merges two siblings as an application would: by maximum or union.
-    pub(super) fn merge(self, one: u32, other: u32) -> u32 {
+    pub(super) fn merge(self, left: u32, right: u32) -> u32 {
         match self {
-            Self::Register | Self::Counter => one.max(other),
-            Self::Set => one | other,
+            Self::Register | Self::Counter => left.max(right),
+            Self::Set => left | right,
         }
     }
 }
@@ -99,17 +99,19 @@ impl Crdt {
         let effect = match write.update {
             None => return,
             Some(Update::Increment) => Update::Increment,
-            Some(Update::Add(item)) => self.settle(item, |own| own.added.add(write.dot)),
-            Some(Update::Remove(item)) => self.settle(item, |own| own.removed.join(&write.after)),
+            Some(Update::Add(item)) => self.update_item(item, |tags| tags.added.add(write.dot)),
+            Some(Update::Remove(item)) => {
+                self.update_item(item, |tags| tags.removed.join(&write.after))
+            }
         };
         self.content = effect.apply(self.content);
     }
 
     /// Changes the record of an item. Returns the effect on the set.
-    fn settle(&mut self, item: u8, change: impl FnOnce(&mut Item)) -> Update {
-        let own = self.items.entry(item).or_default();
-        change(own);
-        if own.removed.includes(&own.added) {
+    fn update_item(&mut self, item: u8, change: impl FnOnce(&mut Item)) -> Update {
+        let tags = self.items.entry(item).or_default();
+        change(tags);
+        if tags.removed.includes(&tags.added) {
             Update::Remove(item)
         } else {
             Update::Add(item)

@@ -247,7 +247,7 @@ pub struct MultiLeader<T> {
     /// The writes visible to reads. All of them are durable.
     shown: Vector,
     /// Writes received out of order, buffered until their predecessors arrive.
-    early: SortedMap<Dot, Write>,
+    out_of_order: SortedMap<Dot, Write>,
     /// The write of each unsynced record.
     syncing: VecDeque<Dot>,
     /// Number of records that have become durable since the process started.
@@ -280,7 +280,7 @@ impl<T> MultiLeader<T> {
             logs: vec![Vec::new(); settings.replicas as usize],
             durable: Vector::default(),
             shown: Vector::default(),
-            early: SortedMap::new(),
+            out_of_order: SortedMap::new(),
             syncing: VecDeque::new(),
             synced: 0,
             released: 0,
@@ -294,7 +294,7 @@ impl<T> MultiLeader<T> {
             replica.keep(*write);
             replica.durable.add(write.dot);
         }
-        replica.show(out);
+        replica.make_visible(out);
         // Anti-entropy delivers any local writes that were never sent.
         replica.released = replica.durable.of(me);
         replica.sent = replica.released;
@@ -389,7 +389,7 @@ impl<T> MultiLeader<T> {
         // A local write depends on the previous one, even if that is not durable yet.
         let mut after = self.shown;
         after.add(before);
-        let found = self.found_by_writer(key);
+        let found = self.pending_content(key);
         let update = self.settings.data.update(found, value);
         let write = Write {
             dot: Dot { number, ..before },
@@ -412,13 +412,13 @@ impl<T> MultiLeader<T> {
     }
 
     /// The content of a key, including local updates that are not durable yet.
-    fn found_by_writer(&self, key: u32) -> u32 {
+    fn pending_content(&self, key: u32) -> u32 {
         let Some(shown) = self.content(key) else {
             return 0;
         };
-        let own = &self.logs[self.me as usize][self.shown.of(self.me) as usize..];
-        let own = own.iter().filter(|write| write.key == key);
-        let updates = own.filter_map(|write| write.update);
+        let unsynced = &self.logs[self.me as usize][self.shown.of(self.me) as usize..];
+        let unsynced = unsynced.iter().filter(|write| write.key == key);
+        let updates = unsynced.filter_map(|write| write.update);
         updates.fold(shown, |content, update| update.apply(content))
     }
 
@@ -450,11 +450,11 @@ impl<T> MultiLeader<T> {
         for write in writes {
             let last = self.last(write.dot.replica);
             if write.dot > last {
-                self.early.insert(write.dot, *write);
+                self.out_of_order.insert(write.dot, *write);
             }
             let followers = last.number + 1..;
             for number in followers {
-                let Some(next) = self.early.remove(&Dot { number, ..last }) else {
+                let Some(next) = self.out_of_order.remove(&Dot { number, ..last }) else {
                     break;
                 };
                 self.keep(next);
@@ -501,7 +501,7 @@ impl<T> MultiLeader<T> {
         for dot in self.syncing.drain(..arrived.min(self.syncing.len())) {
             self.durable.add(dot);
         }
-        self.show(out);
+        self.make_visible(out);
         self.send(out);
     }
 
@@ -516,7 +516,7 @@ impl<T> MultiLeader<T> {
     }
 
     fn send_all(&self, message: &Message, out: &mut Vec<Output<T>>) {
-        let others = (0..self.settings.replicas).filter(|one| *one != self.me);
+        let others = (0..self.settings.replicas).filter(|replica| *replica != self.me);
         out.extend(others.map(|to| Output::Send {
             to,
             message: message.clone(),
@@ -524,8 +524,8 @@ impl<T> MultiLeader<T> {
     }
 
     /// Makes durable writes visible, in causal order if configured, and serves the reads that waited for them.
-    fn show(&mut self, out: &mut Vec<Output<T>>) {
-        while let Some(write) = self.next_to_show() {
+    fn make_visible(&mut self, out: &mut Vec<Output<T>>) {
+        while let Some(write) = self.next_visible() {
             self.shown.add(write.dot);
             let versions = self.keys.entry(write.key).or_default();
             let replaced = versions.merge(write, self.settings.conflicts);
@@ -544,7 +544,7 @@ impl<T> MultiLeader<T> {
         }
     }
 
-    fn next_to_show(&self) -> Option<Write> {
+    fn next_visible(&self) -> Option<Write> {
         let mut next = (0..self.settings.replicas).filter_map(|replica| {
             let shown = self.shown.of(replica);
             let write = self.logs[replica as usize].get(shown as usize)?;

@@ -1,4 +1,4 @@
-//! Groups whose disks are at once, and whose messages arrive when and as often as a test wants.
+//! Replica groups with instant disk syncs, in which each test controls message delivery.
 
 use netsplit_base::luck::{DrawKey, Entity, Luck, Purpose, Seed};
 
@@ -11,7 +11,7 @@ struct Group {
     /// Number of records written since the last restart.
     written: Vec<u64>,
     /// Receiver, sender and message.
-    mail: Vec<(u32, u32, Message)>,
+    in_flight: Vec<(u32, u32, Message)>,
     now: u64,
     /// How far each clock is ahead.
     ahead: [u64; 3],
@@ -25,7 +25,7 @@ impl Group {
             replicas: (0..3).map(start).collect(),
             disks: vec![Vec::new(); 3],
             written: vec![0; 3],
-            mail: Vec::new(),
+            in_flight: Vec::new(),
             now: 100,
             ahead: [0; 3],
         }
@@ -40,16 +40,16 @@ impl Group {
 
     fn input(&mut self, me: u32, input: Input<()>) -> Vec<Output<()>> {
         let mut out = Vec::new();
-        let place = me as usize;
-        let now = Instant(self.now + self.ahead[place]);
-        self.replicas[place].step(now, input, &mut out);
+        let index = me as usize;
+        let now = Instant(self.now + self.ahead[index]);
+        self.replicas[index].step(now, input, &mut out);
         for output in &out {
             match output {
                 Output::Persist(write) => {
-                    self.disks[place].push(*write);
-                    self.written[place] += 1;
+                    self.disks[index].push(*write);
+                    self.written[index] += 1;
                 }
-                Output::Send { to, message } => self.mail.push((*to, me, message.clone())),
+                Output::Send { to, message } => self.in_flight.push((*to, me, message.clone())),
                 Output::SetTimer { .. } | Output::CancelTimer(_) | Output::Reply { .. } => {}
             }
         }
@@ -57,7 +57,7 @@ impl Group {
             .iter()
             .any(|output| matches!(output, Output::Persist(_)))
         {
-            let records = self.written[place];
+            let records = self.written[index];
             out.extend(self.input(me, Input::Synced { records }));
         }
         out
@@ -78,13 +78,13 @@ impl Group {
     }
 
     /// Delivers the message at this index.
-    fn deliver(&mut self, place: usize) {
-        let (to, from, message) = self.mail.remove(place);
+    fn deliver(&mut self, index: usize) {
+        let (to, from, message) = self.in_flight.remove(index);
         self.input(to, Input::Received { from, message });
     }
 
     fn deliver_all(&mut self) {
-        while !self.mail.is_empty() {
+        while !self.in_flight.is_empty() {
             self.deliver(0);
         }
     }
@@ -142,7 +142,7 @@ fn concurrent_writes_resolve_to_the_last_writer_or_to_siblings() {
 }
 
 #[test]
-fn a_writer_replaces_what_its_replica_has_seen_unless_the_key_is_a_set() {
+fn a_write_supersedes_visible_versions_unless_the_key_is_a_set() {
     for (conflicts, left) in EVERY.into_iter().zip([vec![8], vec![8], vec![5, 6, 8]]) {
         let mut group = Group::of(conflicts);
         group.write(0, 7, 5);
@@ -172,7 +172,7 @@ fn clock_skew_loses_even_a_causally_later_write() {
 
 #[test]
 fn causal_order_hides_a_write_until_its_dependencies_arrive() {
-    for (causal, early) in [(false, Some(6)), (true, None)] {
+    for (causal, out_of_order) in [(false, Some(6)), (true, None)] {
         let mut group = Group::new(MultiLeaderSettings {
             causal,
             ..MultiLeaderSettings::default()
@@ -181,9 +181,9 @@ fn causal_order_hides_a_write_until_its_dependencies_arrive() {
         // To replica 1, not yet to replica 2.
         group.deliver(0);
         group.write(1, 2, 6);
-        let answer = group.mail.iter().rposition(|(to, ..)| *to == 2);
+        let answer = group.in_flight.iter().rposition(|(to, ..)| *to == 2);
         group.deliver(answer.unwrap());
-        assert_eq!(group.replicas[2].value(2), early);
+        assert_eq!(group.replicas[2].value(2), out_of_order);
         group.deliver_all();
         assert_eq!(group.replicas[2].value(2), Some(6));
     }
@@ -233,19 +233,19 @@ fn anti_entropy_recovers_lost_writes_from_any_replica() {
     for value in 1..=200 {
         group.write(0, value, value);
     }
-    group.mail.retain(|(to, ..)| *to == 1);
+    group.in_flight.retain(|(to, ..)| *to == 1);
     group.deliver_all();
     // Replica 0 stays unreachable, but replica 1 has all its acknowledged writes.
     group.input(2, Input::Timer(Timer::Exchange));
-    group.mail.retain(|(to, ..)| *to == 1);
+    group.in_flight.retain(|(to, ..)| *to == 1);
     group.deliver(0);
-    assert_eq!(group.mail.len(), 4, "in batches of 64");
+    assert_eq!(group.in_flight.len(), 4, "in batches of 64");
     // The second batch waits for the first.
     group.deliver(1);
     assert_eq!(group.replicas[2].writes(), 0);
     group.deliver(0);
     assert_eq!(group.replicas[2].writes(), 128);
-    group.mail.clear();
+    group.in_flight.clear();
     group.exchange();
     assert_eq!(group.replicas[2].writes(), 200);
     assert_eq!(group.replicas[2].keys(), 200);
@@ -260,7 +260,7 @@ fn a_restarted_replica_recovers_from_disk_and_catches_up() {
     group.restart(0);
     assert_eq!(group.all(0, 7), [5, 6]);
     group.write(1, 7, 8);
-    group.mail.clear();
+    group.in_flight.clear();
     group.write(0, 9, 1);
     group.exchange();
     assert_eq!(
@@ -271,8 +271,8 @@ fn a_restarted_replica_recovers_from_disk_and_catches_up() {
 
 #[test]
 fn replicas_converge_despite_clock_skew_loss_and_reordering() {
-    for (place, conflicts) in EVERY.into_iter().cycle().take(300).enumerate() {
-        let luck = Luck::new(Seed(place as u64));
+    for (index, conflicts) in EVERY.into_iter().cycle().take(300).enumerate() {
+        let luck = Luck::new(Seed(index as u64));
         let mut draws = 0;
         let mut below = |most: u32| {
             draws += 1;
@@ -281,22 +281,22 @@ fn replicas_converge_despite_clock_skew_loss_and_reordering() {
         };
         let mut group = Group::new(MultiLeaderSettings {
             conflicts,
-            causal: place % 2 == 0,
-            hybrid_clock: place % 5 == 0,
+            causal: index % 2 == 0,
+            hybrid_clock: index % 5 == 0,
             ..MultiLeaderSettings::default()
         });
         group.ahead = [0, 5, 20];
         for value in 1..=40 {
             group.write(below(3), below(3), value);
             for _ in 0..below(4) {
-                if !group.mail.is_empty() {
-                    let any = below(group.mail.len() as u32) as usize;
+                if !group.in_flight.is_empty() {
+                    let any = below(group.in_flight.len() as u32) as usize;
                     group.deliver(any);
                 }
             }
             if below(10) == 0 {
                 group.restart(below(3));
-                group.mail.clear();
+                group.in_flight.clear();
             }
         }
         group.exchange();
@@ -347,7 +347,7 @@ fn a_read_waits_for_the_session_version_until_a_timeout() {
     assert_eq!(answers(&group.input(1, read(0))), [nothing]);
     assert_eq!(answers(&group.input(1, read(timestamp))), []);
     assert_eq!(answers(&group.input(1, read(timestamp + 1))), []);
-    let (_, from, message) = group.mail.remove(0);
+    let (_, from, message) = group.in_flight.remove(0);
     let arrives = Input::Received { from, message };
     assert_eq!(answers(&group.input(1, arrives)), [written]);
     let late = |group: &mut Group| answers(&group.input(1, Input::Timer(Timer::Refuse)));
@@ -381,7 +381,7 @@ fn holding(data: Data, conflicts: Conflicts) -> Group {
     })
 }
 
-/// The table of `content.rs`.
+/// Checks the merge table in the documentation of `Data`.
 #[test]
 fn only_a_crdt_keeps_the_updates_of_both_sides() {
     for (data, conflicts, content) in [
@@ -407,9 +407,13 @@ fn only_a_crdt_keeps_the_updates_of_both_sides() {
 /// The reference observed-remove set: the items with an addition that no removal has observed.
 fn observed_remove(writes: &[Write]) -> u32 {
     let stands = |item: &u8| {
-        let all = |update| writes.iter().filter(move |one| one.update == Some(update));
-        let is_seen = |dot| all(Update::Remove(*item)).any(|one| one.after.covers(dot));
-        all(Update::Add(*item)).any(|one| !is_seen(one.dot))
+        let all = |update| {
+            writes
+                .iter()
+                .filter(move |write| write.update == Some(update))
+        };
+        let is_seen = |dot| all(Update::Remove(*item)).any(|removal| removal.after.covers(dot));
+        all(Update::Add(*item)).any(|addition| !is_seen(addition.dot))
     };
     (0..ITEMS).filter(stands).map(|item| 1 << item).sum()
 }
@@ -422,10 +426,13 @@ fn a_set_matches_the_reference_in_any_delivery_order() {
         for turn in 0..150 {
             let draw = |purpose| luck.draw(Entity::named("test"), purpose, DrawKey::ordinal(turn));
             let (me, item) = draw(Purpose::Key).two_below(3, 2);
-            match (draw(Purpose::Operation).below(20), group.mail.len() as u32) {
+            match (
+                draw(Purpose::Operation).below(20),
+                group.in_flight.len() as u32,
+            ) {
                 (0, _) => group.restart(me),
                 (1..8, _) | (_, 0) => group.write(me, 7, item),
-                (_, mail) => group.deliver(draw(Purpose::Reorder).below(mail) as usize),
+                (_, in_flight) => group.deliver(draw(Purpose::Reorder).below(in_flight) as usize),
             }
             for (replica, disk) in group.replicas.iter().zip(&group.disks) {
                 assert_eq!(

@@ -42,20 +42,20 @@ impl Vector {
         self.0
             .iter()
             .zip(&other.0)
-            .all(|(own, theirs)| own >= theirs)
+            .all(|(ours, theirs)| ours >= theirs)
     }
 
     /// Advances the vector to cover the write `dot`, and thus all earlier writes from the same replica.
     pub fn add(&mut self, dot: Dot) {
-        let own = &mut self.0[dot.replica as usize];
-        *own = dot.number.max(*own);
+        let counter = &mut self.0[dot.replica as usize];
+        *counter = dot.number.max(*counter);
     }
 
     /// Merges `other` into this vector, by element-wise maximum.
     #[doc(alias = "merge")]
     pub fn join(&mut self, other: &Self) {
-        for (own, theirs) in self.0.iter_mut().zip(&other.0) {
-            *own = (*own).max(*theirs);
+        for (ours, theirs) in self.0.iter_mut().zip(&other.0) {
+            *ours = (*ours).max(*theirs);
         }
     }
 }

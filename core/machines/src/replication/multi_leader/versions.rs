@@ -71,14 +71,14 @@ impl Versions {
         if self
             .writes
             .values()
-            .any(|own| own.replaces.covers(write.dot))
+            .any(|sibling| sibling.replaces.covers(write.dot))
         {
             return vec![write];
         }
         let mut replaced = Vec::new();
-        self.writes.retain(|_, own| {
-            let stays = !write.replaces.covers(own.dot);
-            replaced.extend((!stays).then_some(*own));
+        self.writes.retain(|_, sibling| {
+            let stays = !write.replaces.covers(sibling.dot);
+            replaced.extend((!stays).then_some(*sibling));
             stays
         });
         self.add(write);

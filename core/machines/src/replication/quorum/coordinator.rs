@@ -12,7 +12,7 @@
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::time::Instant;
 
-use super::stand_ins::{Presence, StandIns};
+use super::spare_assignments::{Reachability, SpareAssignments};
 use super::{
     Output, QuorumMessage, QuorumReply, QuorumSettings, QuorumVariants, Ring, Round, Timer,
     Version, Versioned,
@@ -66,7 +66,7 @@ struct Pending<T> {
     /// Replicas that have the version being written.
     holders: SortedSet<u32>,
     /// Spares that stand in for replicas in this phase.
-    stand_ins: StandIns,
+    spare_assignments: SpareAssignments,
 }
 
 impl<T> Pending<T> {
@@ -90,7 +90,7 @@ impl<T> Pending<T> {
     /// How many of `replicas` count towards the quorum, which may be local to a region.
     fn counted<'a>(&self, replicas: impl Iterator<Item = &'a u32>) -> u32 {
         let regions = &self.settings.regions;
-        let near = replicas.filter(|replica| regions.are_near(**replica, self.coordinator));
+        let near = replicas.filter(|replica| regions.share_region(**replica, self.coordinator));
         near.count() as u32
     }
 
@@ -123,6 +123,11 @@ impl<T> Pending<T> {
 
 impl<T: Clone> Pending<T> {
     fn start_writing(&mut self, round: Round, copy: Versioned, out: &mut Vec<Output<T>>) {
+        // Replicas acknowledge an older version without storing it, so such a write would be lost silently.
+        debug_assert!(
+            copy.version.timestamp > self.found().max(self.seen),
+            "a write supersedes every version that it has observed"
+        );
         self.phase = Phase::Writing(copy);
         self.write_all(round, copy, out);
     }
@@ -130,6 +135,9 @@ impl<T: Clone> Pending<T> {
     /// Completes a read that has R responses. Returns true if a write-back or read repair follows.
     fn answer_read(&mut self, round: Round, out: &mut Vec<Output<T>>) -> bool {
         let newest = self.newest();
+        debug_assert_eq!(self.phase, Phase::Reading, "a read completes once");
+        debug_assert!(self.has_read_quorum());
+        // The newest version may belong to an unfinished write. Unless W replicas have it, a later read could return an older one.
         if self.settings.write_back
             && let Some(copy) = newest
         {
@@ -190,10 +198,13 @@ impl<T: Clone> Pending<T> {
     }
 
     /// Sends the request to a spare for each unreachable replica.
-    fn ask_spares(&mut self, round: Round, presence: &Presence, out: &mut Vec<Output<T>>) {
+    fn ask_spares(&mut self, round: Round, reachability: &Reachability, out: &mut Vec<Output<T>>) {
         let unanswered = self.unanswered().into_iter();
-        for home in unanswered.filter(|home| presence.is_away(*home)) {
-            let Some(to) = self.stand_ins.next(home, presence, &self.settings) else {
+        for home in unanswered.filter(|home| reachability.is_unreachable(*home)) {
+            let Some(to) = self
+                .spare_assignments
+                .next(home, reachability, &self.settings)
+            else {
                 continue;
             };
             let key = self.key;
@@ -229,7 +240,7 @@ pub(super) struct Coordinator<T> {
     settings: QuorumSettings,
     pub(super) variants: QuorumVariants,
     versions: Versions,
-    presence: Presence,
+    reachability: Reachability,
     /// Round of the next operation.
     round: Round,
     operations: SortedMap<Round, Pending<T>>,
@@ -262,7 +273,7 @@ impl<T: Clone> Coordinator<T> {
             settings,
             variants: QuorumVariants::default(),
             versions: Versions { me, last: 0 },
-            presence: Presence::default(),
+            reachability: Reachability::default(),
             round: Round {
                 incarnation,
                 number,
@@ -280,9 +291,9 @@ impl<T: Clone> Coordinator<T> {
     }
 
     /// Marks a process as reachable.
-    pub(super) fn hear(&mut self, now: Instant, of: u32) {
+    pub(super) fn mark_reachable(&mut self, now: Instant, of: u32) {
         if self.settings.spares > 0 || self.variants.read_routing.is_some() {
-            self.presence.hear(now, of);
+            self.reachability.mark_reachable(now, of);
         }
     }
 
@@ -332,13 +343,16 @@ impl<T: Clone> Coordinator<T> {
     ) {
         let (key, me) = (operation.key, operation.coordinator);
         if let Some(routing) = self.variants.read_routing {
-            let is_up =
-                |replica: &u32| !self.presence.is_overdue(now, *replica, routing.down_after);
+            let is_up = |replica: &u32| {
+                !self
+                    .reachability
+                    .is_overdue(now, *replica, routing.down_after)
+            };
             let mut up: Vec<_> = operation.ring.replicas_of(key).filter(is_up).collect();
             routing.rank(&mut up, me, round, &self.settings.regions);
             operation.reserve = up.split_off(up.len().min(self.settings.read as usize));
             for replica in up {
-                self.presence.await_response(now, replica);
+                self.reachability.await_response(now, replica);
             }
             if let Some(delay) = routing.speculate_after
                 && !operation.reserve.is_empty()
@@ -364,11 +378,14 @@ impl<T: Clone> Coordinator<T> {
         let Some(operation) = self.operations.get_mut(&round) else {
             return;
         };
-        let Some(from) = operation.stand_ins.place_of(from, operation.ring) else {
+        let Some(from) = operation
+            .spare_assignments
+            .replica_for(from, operation.ring)
+        else {
             return;
         };
         let phase = operation.phase;
-        let goes_on = match phase {
+        let continues = match phase {
             Phase::Reading => {
                 operation.copies.insert(from, copy);
                 // A session must not read an older version than before.
@@ -395,10 +412,10 @@ impl<T: Clone> Coordinator<T> {
             Phase::WritingBack(_) | Phase::Writing(_) | Phase::Spreading(_) => true,
         };
         let is_next = operation.phase != phase;
-        if !goes_on {
+        if !continues {
             self.end(round, out);
         } else if is_next {
-            operation.stand_ins = StandIns::default();
+            operation.spare_assignments = SpareAssignments::default();
             self.ask_spares(round, out);
         }
     }
@@ -414,8 +431,12 @@ impl<T: Clone> Coordinator<T> {
             // Repairs need no acknowledgement.
             Phase::Reading | Phase::Repairing | Phase::Asking { .. } | Phase::Spreading(_) => None,
         };
-        if let Some(place) = operation.stand_ins.place_of(from, operation.ring) {
-            operation.holders.insert(place);
+        // Count replicas, not messages: a duplicate, or a replica and its spare, must not count twice towards W.
+        if let Some(index) = operation
+            .spare_assignments
+            .replica_for(from, operation.ring)
+        {
+            operation.holders.insert(index);
         }
         let answer = answer.filter(|_| operation.has_write_quorum());
         if let Some(answer) = answer {
@@ -469,17 +490,17 @@ impl<T: Clone> Coordinator<T> {
         }
         // Read repair does not use spares.
         let operation = self.operations.get_mut(&round);
-        let Some(operation) = operation.filter(|one| one.phase != Phase::Repairing) else {
+        let Some(operation) = operation.filter(|pending| pending.phase != Phase::Repairing) else {
             return;
         };
-        operation.ask_spares(round, &self.presence, out);
+        operation.ask_spares(round, &self.reachability, out);
         let writes = operation.phase.written().is_some();
         let timer = Timer::Silence { round, writes };
         out.push(Output::timer(timer, operation.settings.patience));
     }
 
     /// Marks unresponsive processes as unreachable, and falls back to spares. A routed read speculates instead.
-    pub(super) fn notice_silence(
+    pub(super) fn handle_slow_replicas(
         &mut self,
         now: Instant,
         (round, writes): (Round, bool),
@@ -501,9 +522,9 @@ impl<T: Clone> Coordinator<T> {
         let asked = unanswered
             .iter()
             .copied()
-            .chain(operation.stand_ins.of(&unanswered));
+            .chain(operation.spare_assignments.of(&unanswered));
         for process in asked {
-            self.presence
+            self.reachability
                 .miss(now, process, operation.settings.patience);
         }
         self.ask_spares(round, out);
@@ -528,7 +549,7 @@ impl<T: Clone> Coordinator<T> {
             reserve: Vec::new(),
             copies: SortedMap::new(),
             holders: SortedSet::new(),
-            stand_ins: StandIns::default(),
+            spare_assignments: SpareAssignments::default(),
         }
     }
 

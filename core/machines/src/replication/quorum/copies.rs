@@ -9,7 +9,7 @@ use super::Versioned;
 /// The newest version for each key `K`.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Copies<K> {
-    /// Durable, by the log.
+    /// Durable: rebuilt from the log on recovery.
     newest: SortedMap<K, Versioned>,
     /// Volatile: the record number of each version that may not be durable yet.
     unsynced: SortedMap<K, u64>,
@@ -28,12 +28,12 @@ impl<K> Default for Copies<K> {
 }
 
 impl<K: Ord + Copy> Copies<K> {
-    pub(super) fn get(&self, place: K) -> Option<Versioned> {
-        self.newest.get(&place).copied()
+    pub(super) fn get(&self, key: K) -> Option<Versioned> {
+        self.newest.get(&key).copied()
     }
 
     pub(super) fn iter(&self) -> impl Iterator<Item = (K, Versioned)> + '_ {
-        self.newest.iter().map(|(place, copy)| (*place, *copy))
+        self.newest.iter().map(|(key, copy)| (*key, *copy))
     }
 
     /// The versions in a key range.
@@ -42,7 +42,7 @@ impl<K: Ord + Copy> Copies<K> {
         places: RangeInclusive<K>,
     ) -> impl Iterator<Item = (K, Versioned)> + '_ {
         let found = self.newest.range(places);
-        found.map(|(place, copy)| (*place, *copy))
+        found.map(|(key, copy)| (*key, *copy))
     }
 
     pub(super) fn len(&self) -> u64 {
@@ -50,18 +50,18 @@ impl<K: Ord + Copy> Copies<K> {
     }
 
     /// Stores a version if it is newer than the current one.
-    pub(super) fn keep(&mut self, place: K, copy: Versioned) -> bool {
-        let newer = self.get(place) < Some(copy);
+    pub(super) fn keep(&mut self, key: K, copy: Versioned) -> bool {
+        let newer = self.get(key) < Some(copy);
         if newer {
-            self.newest.insert(place, copy);
+            self.newest.insert(key, copy);
         }
         newer
     }
 
     /// Removes a key.
-    pub(super) fn forget(&mut self, place: K) {
-        self.newest.remove(&place);
-        self.unsynced.remove(&place);
+    pub(super) fn forget(&mut self, key: K) {
+        self.newest.remove(&key);
+        self.unsynced.remove(&key);
     }
 
     /// Counts a record that the caller persists.
@@ -70,9 +70,9 @@ impl<K: Ord + Copy> Copies<K> {
     }
 
     /// Counts a record that holds a key's newest version, and marks the key as unsynced.
-    pub(super) fn note_record(&mut self, place: K) {
+    pub(super) fn note_record(&mut self, key: K) {
         self.count_record();
-        self.unsynced.insert(place, self.records);
+        self.unsynced.insert(key, self.records);
     }
 
     pub(super) fn note_synced(&mut self, records: u64) {
@@ -80,7 +80,7 @@ impl<K: Ord + Copy> Copies<K> {
     }
 
     /// True if the key's newest version is durable.
-    pub(super) fn is_durable(&self, place: K) -> bool {
-        !self.unsynced.contains_key(&place)
+    pub(super) fn is_durable(&self, key: K) -> bool {
+        !self.unsynced.contains_key(&key)
     }
 }

@@ -12,7 +12,7 @@ use super::copies::Copies;
 use super::{Output, QuorumMessage, Record, Round, Versioned};
 
 /// The replica and the key of a hint.
-type Place = (u32, u32);
+type HintKey = (u32, u32);
 
 /// Hints sent per acknowledgement, so the handoff rate doubles with every round trip.
 const HINTS_PER_ACK: usize = 2;
@@ -23,11 +23,11 @@ const HANDOFF_BIT: u32 = 1 << 31;
 /// Hints of a spare or a coordinator.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Hints {
-    copies: Copies<Place>,
+    copies: Copies<HintKey>,
     /// Volatile: round of the next handover.
     round: Round,
     /// Volatile: unacknowledged hints of the current handoff attempt.
-    in_flight: SortedMap<Round, (Place, Versioned)>,
+    in_flight: SortedMap<Round, (HintKey, Versioned)>,
     /// Volatile: the next key to send to each replica in this attempt.
     next: SortedMap<u32, u32>,
 }
@@ -82,14 +82,14 @@ impl Hints {
         &mut self,
         from: u32,
         round: Round,
-        (home, key): Place,
+        (home, key): HintKey,
         copy: Versioned,
         out: &mut Vec<Output<T>>,
     ) {
         if self.copies.keep((home, key), copy) {
             self.persist((home, key), copy, out);
         } else {
-            self.settle((home, key), out);
+            self.await_durability((home, key), out);
         }
         let message = QuorumMessage::Written { round };
         out.push(Output::Send { to: from, message });
@@ -106,7 +106,7 @@ impl Hints {
         let kept = (0..replicas).filter_map(|home| Some((self.copies.get((home, key))?, home)));
         let newest = kept.max();
         if let Some((_, home)) = newest {
-            self.settle((home, key), out);
+            self.await_durability((home, key), out);
         }
         let copy = newest.map(|(copy, _)| copy);
         let message = QuorumMessage::Value { round, copy };
@@ -150,17 +150,17 @@ impl Hints {
         }
     }
 
-    fn persist<T>(&mut self, (home, key): Place, copy: Versioned, out: &mut Vec<Output<T>>) {
+    fn persist<T>(&mut self, (home, key): HintKey, copy: Versioned, out: &mut Vec<Output<T>>) {
         self.copies.note_record((home, key));
         out.push(Output::Persist(Record::Hint { home, key, copy }));
     }
 
     /// Makes the next message wait until a hint is durable.
-    fn settle<T>(&mut self, place: Place, out: &mut Vec<Output<T>>) {
-        if !self.copies.is_durable(place)
-            && let Some(copy) = self.copies.get(place)
+    fn await_durability<T>(&mut self, hint_key: HintKey, out: &mut Vec<Output<T>>) {
+        if !self.copies.is_durable(hint_key)
+            && let Some(copy) = self.copies.get(hint_key)
         {
-            self.persist(place, copy, out);
+            self.persist(hint_key, copy, out);
         }
     }
 }

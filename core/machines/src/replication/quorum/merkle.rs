@@ -67,9 +67,9 @@ impl MerkleTree {
 
     /// The children of `node` whose hashes differ from `sums`.
     pub(super) fn differing(&self, node: u32, sums: Sums) -> impl Iterator<Item = u32> + use<> {
-        let (own, first) = (self.sums_below(node), node * CHILDREN + 1);
-        let pairs = (first..).zip(own.into_iter().zip(sums));
-        pairs.filter_map(|(child, (own, other))| (own != other).then_some(child))
+        let (local_sums, first) = (self.sums_below(node), node * CHILDREN + 1);
+        let pairs = (first..).zip(local_sums.into_iter().zip(sums));
+        pairs.filter_map(|(child, (local, remote))| (local != remote).then_some(child))
     }
 
     /// The keys of a leaf.
@@ -116,13 +116,13 @@ mod tests {
     }
 
     /// The leaves in which two trees differ.
-    fn leaves(one: &MerkleTree, other: &MerkleTree) -> Vec<u32> {
+    fn leaves(local: &MerkleTree, remote: &MerkleTree) -> Vec<u32> {
         let (mut nodes, mut leaves) = (vec![MerkleTree::ROOT], Vec::new());
         while let Some(node) = nodes.pop() {
             if MerkleTree::is_leaf(node) {
                 leaves.push(node);
             } else {
-                nodes.extend(one.differing(node, other.sums_below(node)));
+                nodes.extend(local.differing(node, remote.sums_below(node)));
             }
         }
         leaves
@@ -131,20 +131,20 @@ mod tests {
     #[test]
     fn trees_differ_in_the_leaves_of_keys_that_differ() {
         let all: Vec<_> = (0..2000).map(|key| (key, 5)).collect();
-        let (one, mut other) = (tree(&all), tree(&all));
-        assert!(leaves(&one, &other).is_empty());
-        other.replace(7, Some(version(5)), version(6));
-        let found = leaves(&one, &other);
-        assert_eq!(found.len(), 1);
-        assert!(one.keys_of(found[0]).any(|key| key == 7));
-        assert!(one.keys_of(found[0]).count() < 20);
+        let (local, mut remote) = (tree(&all), tree(&all));
+        assert!(leaves(&local, &remote).is_empty());
+        remote.replace(7, Some(version(5)), version(6));
+        let differing = leaves(&local, &remote);
+        assert_eq!(differing.len(), 1);
+        assert!(local.keys_of(differing[0]).any(|key| key == 7));
+        assert!(local.keys_of(differing[0]).count() < 20);
     }
 
     #[test]
     fn the_order_of_changes_does_not_matter() {
-        let mut one = tree(&[(1, 5), (2, 5)]);
-        one.replace(1, Some(version(5)), version(6));
-        assert_eq!(one, tree(&[(2, 5), (1, 6)]));
+        let mut updated = tree(&[(1, 5), (2, 5)]);
+        updated.replace(1, Some(version(5)), version(6));
+        assert_eq!(updated, tree(&[(2, 5), (1, 6)]));
     }
 
     #[test]

@@ -64,7 +64,7 @@ mod overlap;
 mod regions;
 mod replica;
 mod ring;
-mod stand_ins;
+mod spare_assignments;
 #[cfg(test)]
 mod tests;
 mod variants;
@@ -304,7 +304,7 @@ impl<T: Clone> Quorum<T> {
                 .coordinator
                 .write(now, request, (key, seen), value, out),
             Input::Received { from, message } => {
-                self.coordinator.hear(now, from);
+                self.coordinator.mark_reachable(now, from);
                 self.receive(now, from, message, out);
             }
             Input::Timer(timer) => self.expire(now, timer, out),
@@ -326,7 +326,8 @@ impl<T: Clone> Quorum<T> {
                 }
             }
             Timer::Silence { round, writes } => {
-                self.coordinator.notice_silence(now, (round, writes), out);
+                self.coordinator
+                    .handle_slow_replicas(now, (round, writes), out);
             }
             Timer::HandOver => self.hints.hand_over(self.nodes(), out),
             Timer::Compare => self.replica.compare_with_next(self.me, out),

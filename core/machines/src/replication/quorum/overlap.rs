@@ -28,7 +28,8 @@ mod tests {
     fn enumerated(replicas: u32, write: u32, read: u32) -> f64 {
         let quorums =
             |size: u32| (0..1_u32 << replicas).filter(move |set| set.count_ones() == size);
-        let pairs = quorums(write).flat_map(|one| quorums(read).map(move |other| one & other));
+        let pairs = quorums(write)
+            .flat_map(|write_set| quorums(read).map(move |read_set| write_set & read_set));
         let (mut all, mut missed) = (0_u32, 0_u32);
         for common in pairs {
             all += 1;

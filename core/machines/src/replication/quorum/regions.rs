@@ -14,9 +14,9 @@ impl Regions {
     pub fn of<'a>(names: impl IntoIterator<Item = &'a str>) -> Self {
         let (mut known, mut regions) = (Vec::new(), [0; MAX_PROCESSES]);
         for (region, name) in regions.iter_mut().zip(names) {
-            let place = known.iter().position(|other| *other == name);
-            *region = place.unwrap_or(known.len()) as u8;
-            if place.is_none() {
+            let index = known.iter().position(|coordinator| *coordinator == name);
+            *region = index.unwrap_or(known.len()) as u8;
+            if index.is_none() {
                 known.push(name);
             }
         }
@@ -24,7 +24,7 @@ impl Regions {
     }
 
     /// True if a replica is in the region of a coordinator.
-    pub(super) fn are_near(&self, replica: u32, coordinator: u32) -> bool {
+    pub(super) fn share_region(&self, replica: u32, coordinator: u32) -> bool {
         let of = |process: u32| self.0.get(process as usize).copied().unwrap_or_default();
         of(replica) == of(coordinator)
     }
@@ -37,9 +37,9 @@ mod tests {
     #[test]
     fn processes_are_near_those_of_their_region() {
         let regions = Regions::of(["eu", "us", "eu", "asia"]);
-        let near = |one, other| regions.are_near(one, other);
+        let near = |replica, coordinator| regions.share_region(replica, coordinator);
         assert!(near(0, 2) && near(3, 3));
         assert!(!near(0, 1) && !near(1, 3) && !near(2, 3));
-        assert!(Regions::default().are_near(0, 8));
+        assert!(Regions::default().share_region(0, 8));
     }
 }

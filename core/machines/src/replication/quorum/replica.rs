@@ -60,7 +60,8 @@ impl Replica {
     }
 
     pub(super) fn read<T>(&mut self, from: u32, round: Round, key: u32, out: &mut Vec<Output<T>>) {
-        self.settle(key, out);
+        self.await_durability(key, out);
+        // The coordinator counts this response as a stored replica of the version, so a crash must not undo it.
         let copy = self.copy(key);
         let message = QuorumMessage::Value { round, copy };
         out.push(Output::Send { to: from, message });
@@ -74,10 +75,11 @@ impl Replica {
         copy: Versioned,
         out: &mut Vec<Output<T>>,
     ) {
+        // A superseded write is acknowledged too: it is ordered before the stored version, which must then be durable in its place.
         if self.keep(key, copy) {
             self.persist(key, copy, out);
         } else {
-            self.settle(key, out);
+            self.await_durability(key, out);
         }
         let message = QuorumMessage::Written { round };
         out.push(Output::Send { to: from, message });
@@ -152,7 +154,7 @@ impl Replica {
 
     /// Makes the next message wait until the key's newest version is durable. Only outputs after a `Persist` in the same step
     /// wait, so a version that may not be durable yet is persisted once more.
-    fn settle<T>(&mut self, key: u32, out: &mut Vec<Output<T>>) {
+    fn await_durability<T>(&mut self, key: u32, out: &mut Vec<Output<T>>) {
         if !self.copies.is_durable(key)
             && let Some(copy) = self.copy(key)
         {

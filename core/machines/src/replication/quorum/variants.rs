@@ -53,7 +53,7 @@ impl ReadRouting {
     pub(super) fn rank(&self, replicas: &mut [u32], me: u32, round: Round, local: &Regions) {
         let salt = mixed(u64::from(me) << 32 | u64::from(round.number));
         sort::by_key(replicas, |&replica| {
-            let is_near = self.regions.are_near(replica, me) && local.are_near(replica, me);
+            let is_near = self.regions.share_region(replica, me) && local.share_region(replica, me);
             (replica != me, !is_near, mixed(salt ^ u64::from(replica)))
         });
     }

@@ -195,7 +195,7 @@ impl CircuitBreaker {
     #[inline]
     pub fn allow(&mut self, now: Instant) -> Result<Permit, Rejected> {
         self.advance(now);
-        if !self.lets_pass() {
+        if !self.admits_call() {
             self.rejected += 1;
             return Err(Rejected { state: self.state });
         }
@@ -213,17 +213,18 @@ impl CircuitBreaker {
     /// Records a successful call.
     #[inline]
     pub fn success(&mut self, now: Instant, permit: Permit) {
-        self.ended(now, permit, false);
+        self.record_result(now, permit, false);
     }
 
     /// Records a call that failed or timed out.
     pub fn failure(&mut self, now: Instant, permit: Permit) {
-        self.ended(now, permit, true);
+        self.record_result(now, permit, true);
     }
 
     /// Returns a permit without recording a result, for example after a cancelled call or an invalid request.
     pub fn release(&mut self, now: Instant, permit: Permit) {
         self.advance(now);
+        // An older permit is not in these counts, and would free a probe slot that it never took.
         if permit.generation == self.generation {
             self.counts.requests = self.counts.requests.saturating_sub(1);
         }
@@ -248,7 +249,7 @@ impl CircuitBreaker {
     /// Replaces the settings, keeping the current state and call counts. A closed breaker empties its window if the kind of window or the
     /// length of a time-based window changes.
     pub fn configure(&mut self, settings: BreakerSettings) {
-        // Otherwise the old slot numbers mean nothing, and may never expire.
+        // Slot numbers from a different window are not comparable with the new ones, and might never expire.
         let keeps_slots = match (self.settings.trip.window(), settings.trip.window()) {
             (Window::Calls(_), Window::Calls(_)) | (Window::Interval(_), Window::Interval(_)) => {
                 true
@@ -280,12 +281,12 @@ impl CircuitBreaker {
 
     /// The failure ratio in the window, from 0 to 1; `None` below the minimum number of calls.
     pub fn failure_rate(&self) -> Option<f64> {
-        self.share(self.window().failures)
+        self.ratio(self.window().failures)
     }
 
     /// The slow-call ratio in the window, from 0 to 1; `None` below the minimum number of calls.
     pub fn slow_rate(&self) -> Option<f64> {
-        self.share(self.window().slow)
+        self.ratio(self.window().slow)
     }
 
     /// Total number of calls that the breaker has rejected.
@@ -298,7 +299,7 @@ impl CircuitBreaker {
         std::mem::take(&mut self.transitions)
     }
 
-    fn share(&self, part: u32) -> Option<f64> {
+    fn ratio(&self, part: u32) -> Option<f64> {
         let calls = self.window().calls;
         (calls >= self.settings.trip.minimum_calls()).then(|| f64::from(part) / f64::from(calls))
     }
@@ -312,7 +313,7 @@ impl CircuitBreaker {
                     && length > Span::ZERO
                     && now >= self.since + length
                 {
-                    self.begin(now);
+                    self.start_generation(now);
                 }
             }
             State::Open => {
@@ -348,7 +349,7 @@ impl CircuitBreaker {
     }
 
     #[inline]
-    fn lets_pass(&self) -> bool {
+    fn admits_call(&self) -> bool {
         match self.state {
             State::Closed => true,
             State::Open => false,
@@ -363,8 +364,9 @@ impl CircuitBreaker {
         }
     }
 
-    fn ended(&mut self, now: Instant, permit: Permit, failed: bool) {
+    fn record_result(&mut self, now: Instant, permit: Permit, failed: bool) {
         self.advance(now);
+        // A call admitted before the breaker opened is no probe: its late success must not close the breaker, nor its failure reopen it.
         if permit.generation != self.generation {
             return;
         }
@@ -375,18 +377,18 @@ impl CircuitBreaker {
         match self.state {
             State::Closed => {
                 let failed = failed || slow.is_some_and(|slow| slow.fails);
-                self.watched(now, failed, slow.is_some());
+                self.record_closed_call(now, failed, slow.is_some());
             }
-            State::HalfOpen => self.probed(now, failed || slow.is_some()),
+            State::HalfOpen => self.record_probe(now, failed || slow.is_some()),
             // Unreachable: an open breaker issues no permits.
             State::Open => {}
         }
     }
 
-    fn watched(&mut self, now: Instant, failed: bool, slow: bool) {
+    fn record_closed_call(&mut self, now: Instant, failed: bool, slow: bool) {
         self.counts.add(failed);
         self.ended += 1;
-        let (slot, remembered) = self.slot(now);
+        let (slot, window_slots) = self.slot(now);
         let tally = Tally {
             calls: 1,
             failures: u32::from(failed),
@@ -394,13 +396,13 @@ impl CircuitBreaker {
         };
         self.window.add(slot, tally);
         self.window
-            .forget_before((slot + 1).saturating_sub(remembered));
+            .forget_before((slot + 1).saturating_sub(window_slots));
         if self.settings.trip.is_met(self.window()) {
             self.enter(State::Open, now);
         }
     }
 
-    fn probed(&mut self, now: Instant, failed: bool) {
+    fn record_probe(&mut self, now: Instant, failed: bool) {
         self.counts.add(failed);
         let trial = self.settings.trial;
         if self.counts.failures >= trial.failures {
@@ -421,6 +423,15 @@ impl CircuitBreaker {
 
     #[cold]
     fn enter(&mut self, to: State, now: Instant) {
+        debug_assert!(
+            match self.state {
+                State::Closed => to == State::Open,
+                State::Open => to == State::HalfOpen,
+                State::HalfOpen => to != State::HalfOpen,
+            },
+            "illegal transition from {:?} to {to:?}",
+            self.state
+        );
         let from = self.state;
         match (from, to) {
             (State::HalfOpen, State::Open) => {
@@ -431,15 +442,16 @@ impl CircuitBreaker {
         }
         self.transitions.push(Transition { at: now, from, to });
         self.state = to;
-        self.begin(now);
+        self.start_generation(now);
     }
 
     #[cold]
-    fn begin(&mut self, now: Instant) {
+    fn start_generation(&mut self, now: Instant) {
         self.since = now;
         self.generation += 1;
         self.counts = Counts::default();
         match self.state {
+            // The failures that opened the breaker must not trip it again after the callee has recovered.
             State::Closed | State::HalfOpen => self.window = Recent::default(),
             State::Open => {}
         }

@@ -68,7 +68,7 @@ pub struct AdaptiveLimit {
     limit: u64,
     under_way: u32,
     /// The long-term moving average of latency; zero before the first call.
-    usual: Span,
+    baseline_latency: Span,
 }
 
 impl AdaptiveLimit {
@@ -78,7 +78,7 @@ impl AdaptiveLimit {
             settings,
             limit: u64::from(settings.initial) * 1000,
             under_way: 0,
-            usual: Span::ZERO,
+            baseline_latency: Span::ZERO,
         }
     }
 
@@ -109,7 +109,7 @@ impl AdaptiveLimit {
         match self.settings.search {
             _ if !good => self.set(self.limit * DECREASE / 1000),
             Search::Aimd if used => self.set(self.limit + 1000),
-            Search::Gradient if used => self.follow(latency),
+            Search::Gradient if used => self.apply_gradient(latency),
             Search::Aimd | Search::Gradient => {}
         }
     }
@@ -126,16 +126,17 @@ impl AdaptiveLimit {
     }
 
     /// The gradient update: scales the limit by the latency ratio, and adds headroom for queueing.
-    fn follow(&mut self, latency: Span) {
-        let (latency, usual) = (latency.0.max(1), self.usual.0);
+    fn apply_gradient(&mut self, latency: Span) {
+        let (latency, baseline_latency) = (latency.0.max(1), self.baseline_latency.0);
         // The average moves slowly, so that a latency spike does not become the baseline.
-        self.usual = Span(if usual == 0 {
+        self.baseline_latency = Span(if baseline_latency == 0 {
             latency
         } else {
-            (usual * (LONG_WINDOW - 1) + latency) / LONG_WINDOW
+            (baseline_latency * (LONG_WINDOW - 1) + latency) / LONG_WINDOW
         });
-        let gradient = (u128::from(self.usual.0) * u128::from(TOLERANCE) / u128::from(latency))
-            .clamp(500, 1000) as u64;
+        let gradient = (u128::from(self.baseline_latency.0) * u128::from(TOLERANCE)
+            / u128::from(latency))
+        .clamp(500, 1000) as u64;
         let queue = (self.limit * 1000).isqrt();
         let found = self.limit * gradient / 1000 + queue;
         self.set((self.limit * SMOOTHING + found) / (SMOOTHING + 1));
@@ -160,76 +161,76 @@ mod tests {
     }
 
     /// Repeatedly sends as many calls as the limit allows to a callee that runs `capacity` calls at once and queues the rest.
-    fn settle(own: &mut AdaptiveLimit, capacity: u32, rounds: u32) -> u32 {
+    fn settle(limiter: &mut AdaptiveLimit, capacity: u32, rounds: u32) -> u32 {
         for _ in 0..rounds {
             let mut entered = 0;
-            while own.enter() {
+            while limiter.enter() {
                 entered += 1;
             }
             for call in 0..entered {
                 let turns = u64::from(call / capacity + 1);
-                own.leave(Span::from_millis(10) * turns, true);
+                limiter.leave(Span::from_millis(10) * turns, true);
             }
         }
-        own.limit()
+        limiter.limit()
     }
 
     #[test]
     fn a_new_initial_limit_resets_the_limiter() {
-        let mut own = limit(Search::Aimd);
-        own.configure(AdaptiveSettings {
+        let mut limiter = limit(Search::Aimd);
+        limiter.configure(AdaptiveSettings {
             initial: 30,
             ..AdaptiveSettings::default()
         });
-        assert_eq!(own.limit(), 30);
+        assert_eq!(limiter.limit(), 30);
     }
 
     #[test]
     fn aimd_adds_one_on_success_and_removes_a_tenth_on_failure() {
-        let mut own = limit(Search::Aimd);
-        while own.enter() {}
-        assert_eq!((own.limit(), own.under_way()), (20, 20));
-        own.leave(Span::from_millis(10), true);
-        assert_eq!(own.limit(), 21);
-        own.leave(Span::from_millis(10), false);
-        assert_eq!(own.limit(), 18);
-        own.leave(Span::from_millis(6_000), true);
-        assert_eq!(own.limit(), 17);
+        let mut limiter = limit(Search::Aimd);
+        while limiter.enter() {}
+        assert_eq!((limiter.limit(), limiter.under_way()), (20, 20));
+        limiter.leave(Span::from_millis(10), true);
+        assert_eq!(limiter.limit(), 21);
+        limiter.leave(Span::from_millis(10), false);
+        assert_eq!(limiter.limit(), 18);
+        limiter.leave(Span::from_millis(6_000), true);
+        assert_eq!(limiter.limit(), 17);
     }
 
     #[test]
-    fn a_limit_that_is_not_used_stays() {
+    fn an_underused_limit_does_not_change() {
         for search in [Search::Aimd, Search::Gradient] {
-            let mut own = limit(search);
+            let mut limiter = limit(search);
             for _ in 0..100 {
-                assert!(own.enter());
-                own.leave(Span::from_millis(10), true);
+                assert!(limiter.enter());
+                limiter.leave(Span::from_millis(10), true);
             }
-            assert_eq!(own.limit(), 20, "{search:?}");
+            assert_eq!(limiter.limit(), 20, "{search:?}");
         }
     }
 
     #[test]
     fn the_gradient_converges_to_the_callee_capacity() {
-        let mut own = limit(Search::Gradient);
-        let wide = settle(&mut own, 100, 200);
+        let mut limiter = limit(Search::Gradient);
+        let wide = settle(&mut limiter, 100, 200);
         assert!((90..=200).contains(&wide), "{wide} for 100 at once");
-        let narrow = settle(&mut own, 10, 50);
+        let narrow = settle(&mut limiter, 10, 50);
         assert!(narrow < wide / 2, "{narrow} for 10 at once");
     }
 
     #[test]
     fn the_limit_stays_within_its_bounds() {
-        let mut own = limit(Search::Aimd);
+        let mut limiter = limit(Search::Aimd);
         for _ in 0..1000 {
-            own.enter();
-            own.leave(Span::ZERO, false);
+            limiter.enter();
+            limiter.leave(Span::ZERO, false);
         }
-        assert_eq!(own.limit(), 1);
-        own.configure(AdaptiveSettings {
+        assert_eq!(limiter.limit(), 1);
+        limiter.configure(AdaptiveSettings {
             max: 5,
             ..AdaptiveSettings::default()
         });
-        assert_eq!(settle(&mut own, 1000, 100), 5);
+        assert_eq!(settle(&mut limiter, 1000, 100), 5);
     }
 }

@@ -63,17 +63,17 @@ impl RateLimiter {
     /// Replaces the settings. Changing the algorithm resets the state.
     pub fn configure(&mut self, settings: RateSettings) {
         match (self, settings) {
-            (Self::Bucket(own), RateSettings::Bucket(settings)) => own.configure(settings),
-            (Self::Window(own), RateSettings::Window(settings)) => own.configure(settings),
-            (own, settings) => *own = Self::new(settings),
+            (Self::Bucket(bucket), RateSettings::Bucket(settings)) => bucket.configure(settings),
+            (Self::Window(window), RateSettings::Window(settings)) => window.configure(settings),
+            (limiter, settings) => *limiter = Self::new(settings),
         }
     }
 
     /// Requests admission for a call that can wait up to `patience`. Only a token bucket delays calls.
     pub fn take(&mut self, now: Instant, patience: Span) -> Grant {
         match self {
-            Self::Bucket(own) => own.take(now, patience),
-            Self::Window(own) => own.take(now),
+            Self::Bucket(bucket) => bucket.take(now, patience),
+            Self::Window(window) => window.take(now),
         }
     }
 }

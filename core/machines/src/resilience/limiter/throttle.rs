@@ -98,7 +98,7 @@ mod tests {
     /// The rate sent in the last of several windows, with 1000 requests per second offered to a callee of this `capacity`.
     fn sent(multiplier: u32, capacity: u64) -> f64 {
         let luck = Luck::new(Seed(1));
-        let mut own = AdaptiveThrottle::new(ThrottleSettings {
+        let mut throttle = AdaptiveThrottle::new(ThrottleSettings {
             multiplier,
             window: Span::from_millis(10_000),
         });
@@ -106,13 +106,13 @@ mod tests {
         for millis in 0..100_000 {
             let key = DrawKey::ordinal(millis);
             let draw = luck.draw(Entity::named("caller"), Purpose::Error, key);
-            if !own.ask(at(millis), draw) {
+            if !throttle.ask(at(millis), draw) {
                 continue;
             }
             sent += u32::from(millis >= 50_000);
             if accepted * 1000 <= millis * capacity {
                 accepted += 1;
-                own.accepted(at(millis));
+                throttle.accepted(at(millis));
             }
         }
         f64::from(sent) / 50.0
@@ -137,7 +137,7 @@ mod tests {
 
     #[test]
     fn the_rejection_probability_matches_the_published_formula() {
-        let mut own = AdaptiveThrottle::new(ThrottleSettings::default());
+        let mut throttle = AdaptiveThrottle::new(ThrottleSettings::default());
         let luck = Luck::new(Seed(1));
         for key in 0..100 {
             let draw = luck.draw(
@@ -145,13 +145,13 @@ mod tests {
                 Purpose::Error,
                 DrawKey::ordinal(key),
             );
-            own.ask(at(0), draw);
+            throttle.ask(at(0), draw);
         }
-        assert_eq!(own.chance_to_refuse(at(0)), 100.0 / 101.0);
+        assert_eq!(throttle.chance_to_refuse(at(0)), 100.0 / 101.0);
         for _ in 0..30 {
-            own.accepted(at(0));
+            throttle.accepted(at(0));
         }
-        assert_eq!(own.chance_to_refuse(at(0)), 40.0 / 101.0);
-        assert_eq!(own.chance_to_refuse(at(121_000)), 0.0);
+        assert_eq!(throttle.chance_to_refuse(at(0)), 40.0 / 101.0);
+        assert_eq!(throttle.chance_to_refuse(at(121_000)), 0.0);
     }
 }

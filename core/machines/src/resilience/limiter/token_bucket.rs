@@ -97,17 +97,18 @@ mod tests {
 
     #[test]
     fn a_new_rate_applies_from_the_next_token() {
-        let mut own = RateLimiter::Bucket(bucket(10, 1, 0));
-        let passes = |own: &mut RateLimiter, millis| own.take(at(millis), FOR_EVER) == Grant::Now;
-        assert!(passes(&mut own, 0) && !passes(&mut own, 10));
-        own.configure(RateSettings::Bucket(bucket(100, 1, 0).settings));
-        assert!(passes(&mut own, 100) && passes(&mut own, 110));
+        let mut limiter = RateLimiter::Bucket(bucket(10, 1, 0));
+        let passes =
+            |limiter: &mut RateLimiter, millis| limiter.take(at(millis), FOR_EVER) == Grant::Now;
+        assert!(passes(&mut limiter, 0) && !passes(&mut limiter, 10));
+        limiter.configure(RateSettings::Bucket(bucket(100, 1, 0).settings));
+        assert!(passes(&mut limiter, 100) && passes(&mut limiter, 110));
     }
 
     #[test]
-    fn a_burst_passes_then_the_rate() {
-        let mut own = bucket(10, 3, 0);
-        let mut passed = |millis| own.take(at(millis), FOR_EVER) == Grant::Now;
+    fn a_burst_is_admitted_and_then_the_refill_rate_applies() {
+        let mut limiter = bucket(10, 3, 0);
+        let mut passed = |millis| limiter.take(at(millis), FOR_EVER) == Grant::Now;
         let passes = [0, 0, 0, 0, 99, 100, 100, 199, 200].map(&mut passed);
         assert_eq!(
             passes,
@@ -120,14 +121,14 @@ mod tests {
 
     #[test]
     fn waiting_requests_are_admitted_at_even_intervals() {
-        let mut own = bucket(10, 1, 250);
-        let grants = [0; 5].map(|millis| own.take(at(millis), FOR_EVER));
+        let mut limiter = bucket(10, 1, 250);
+        let grants = [0; 5].map(|millis| limiter.take(at(millis), FOR_EVER));
         let after = |millis| Grant::After(Span::from_millis(millis));
         let denied = Grant::Denied(Span::from_millis(300));
         assert_eq!(grants, [Grant::Now, after(100), after(200), denied, denied]);
         // A denied request reserves no token.
-        assert_eq!(own.take(at(0), Span::from_millis(50)), denied);
-        assert_eq!(own.take(at(100), FOR_EVER), after(200));
+        assert_eq!(limiter.take(at(0), Span::from_millis(50)), denied);
+        assert_eq!(limiter.take(at(100), FOR_EVER), after(200));
     }
 
     /// The expected admission ratios come from an independent simulation of Poisson arrivals, with a steady refill rate of 1.
@@ -141,7 +142,7 @@ mod tests {
             (2.0, 10, 0.5),
         ] {
             let luck = Luck::new(Seed(u64::from(burst)));
-            let mut own = bucket(1, burst, 0);
+            let mut limiter = bucket(1, burst, 0);
             let (mut now, mut passed) = (0.0, 0);
             for key in 0..200_000 {
                 let draw = luck.draw(
@@ -150,7 +151,7 @@ mod tests {
                     DrawKey::ordinal(key),
                 );
                 now -= luck::ln(draw.uniform()) / arrivals;
-                passed += u32::from(own.take(Instant::from_secs(now), FOR_EVER) == Grant::Now);
+                passed += u32::from(limiter.take(Instant::from_secs(now), FOR_EVER) == Grant::Now);
             }
             let share = f64::from(passed) / 200_000.0;
             assert!(

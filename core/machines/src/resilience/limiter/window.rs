@@ -49,7 +49,7 @@ pub struct WindowSettings {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct WindowLimiter {
     settings: WindowSettings,
-    /// Number of the present window.
+    /// Number of the current window.
     number: u64,
     /// Admitted calls in the current and the previous window.
     passed: (u32, u32),
@@ -100,10 +100,10 @@ impl WindowLimiter {
 
     fn take_by_count(&mut self, now: Instant) -> Grant {
         let WindowSettings { limit, window, .. } = self.settings;
-        self.turn_to(now.0 / window.0.max(1));
+        self.advance_to(now.0 / window.0.max(1));
         let left = Span(window.0 - now.0 % window.0.max(1));
         let whole = u128::from(window.0);
-        let counted = u128::from(self.passed.0) * whole + self.still_counted(left);
+        let counted = u128::from(self.passed.0) * whole + self.previous_window_weight(left);
         if counted + whole > u128::from(limit) * whole {
             return Grant::Denied(left);
         }
@@ -112,7 +112,7 @@ impl WindowLimiter {
     }
 
     /// The previous window's weighted count, in call-nanoseconds. `left` is the time remaining in the current window.
-    fn still_counted(&self, left: Span) -> u128 {
+    fn previous_window_weight(&self, left: Span) -> u128 {
         match self.settings.counting {
             Counting::Sliding => u128::from(self.passed.1) * u128::from(left.0),
             Counting::Fixed | Counting::Log => 0,
@@ -120,7 +120,7 @@ impl WindowLimiter {
     }
 
     /// Advances to this window. If the clock was set back, the current window continues.
-    fn turn_to(&mut self, number: u64) {
+    fn advance_to(&mut self, number: u64) {
         if number <= self.number {
             return;
         }
@@ -151,9 +151,9 @@ mod tests {
     }
 
     /// The number admitted out of `calls` calls at each of these times.
-    fn passed(own: &mut WindowLimiter, calls: u32, moments: &[u64]) -> Vec<u32> {
+    fn passed(limiter: &mut WindowLimiter, calls: u32, moments: &[u64]) -> Vec<u32> {
         let at_once = |millis: &u64| {
-            let passes = (0..calls).map(|_| u32::from(own.take(at(*millis)) == Grant::Now));
+            let passes = (0..calls).map(|_| u32::from(limiter.take(at(*millis)) == Grant::Now));
             passes.sum()
         };
         moments.iter().map(at_once).collect()
@@ -168,8 +168,8 @@ mod tests {
             // The previous window has a weight of 99 % at first, 50 % at 1.5 s, and almost 0 at the end.
             (Counting::Sliding, [10, 0, 5, 4]),
         ] {
-            let mut own = limiter(counting);
-            assert_eq!(passed(&mut own, 20, &moments), expected, "{counting:?}");
+            let mut limiter = limiter(counting);
+            assert_eq!(passed(&mut limiter, 20, &moments), expected, "{counting:?}");
         }
     }
 
@@ -180,22 +180,22 @@ mod tests {
             (Counting::Log, 900),
             (Counting::Sliding, 700),
         ] {
-            let mut own = limiter(counting);
-            assert_eq!(passed(&mut own, 10, &[200]), [10]);
+            let mut limiter = limiter(counting);
+            assert_eq!(passed(&mut limiter, 10, &[200]), [10]);
             let wait = Grant::Denied(Span::from_millis(wait));
-            assert_eq!(own.take(at(300)), wait, "{counting:?}");
+            assert_eq!(limiter.take(at(300)), wait, "{counting:?}");
         }
     }
 
     #[test]
     fn a_new_window_length_resets_the_count_and_a_clock_set_back_does_not() {
-        let mut own = limiter(Counting::Fixed);
-        assert_eq!(passed(&mut own, 20, &[5000, 4000, 6000]), [10, 0, 10]);
+        let mut limiter = limiter(Counting::Fixed);
+        assert_eq!(passed(&mut limiter, 20, &[5000, 4000, 6000]), [10, 0, 10]);
         let settings = WindowSettings {
             window: Span::from_millis(100),
-            ..own.settings
+            ..limiter.settings
         };
-        own.configure(settings);
-        assert_eq!(passed(&mut own, 20, &[6050]), [10]);
+        limiter.configure(settings);
+        assert_eq!(passed(&mut limiter, 20, &[6050]), [10]);
     }
 }

@@ -230,8 +230,8 @@ impl Autoscaler {
         for pod in pods {
             match pod.usage {
                 None if pod.age.is_some() => missing += 1,
-                Some(own) if !pod.is_initialising(period) => {
-                    (usage, ready) = (usage + own, ready + 1);
+                Some(pod_usage) if !pod.is_initialising(period) => {
+                    (usage, ready) = (usage + pod_usage, ready + 1);
                 }
                 None | Some(_) => unready += 1,
             }
@@ -278,7 +278,7 @@ impl Autoscaler {
     /// The latest recommendation, and the earlier ones within a window.
     fn recent(&self, now: Instant, window: Span) -> impl Iterator<Item = u32> {
         let all = self.recommendations.iter().rev().enumerate();
-        all.take_while(move |(place, (at, _))| *place == 0 || now - *at < window)
+        all.take_while(move |(index, (at, _))| *index == 0 || now - *at < window)
             .map(|(_, (_, count))| *count)
     }
 

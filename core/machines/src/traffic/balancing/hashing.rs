@@ -43,7 +43,7 @@ impl LoadBalancer {
             .map(|round| jump_hash(mixed(round << 32 | u64::from(key)), count))
             .filter(|process| u64::from(self.outstanding[*process as usize]) < bound)
             .find(|process| !avoid.contains(&(self.first + process)))
-            .unwrap_or_else(|| self.stepping_over(avoid, 0));
+            .unwrap_or_else(|| self.nth_allowed(avoid, 0));
         self.count(chosen, 1);
         self.first + chosen
     }

@@ -69,7 +69,10 @@ mod tests {
         assert!(text.lines().count() > 1);
         for line in text.lines().skip(1) {
             let row: Vec<_> = line.split(',').collect();
-            let weights: Vec<u32> = row[0].split(' ').map(|one| one.parse().unwrap()).collect();
+            let weights: Vec<u32> = row[0]
+                .split(' ')
+                .map(|weight| weight.parse().unwrap())
+                .collect();
             assert_eq!(sequence(&weights, &[], row[1].parse().unwrap()), row[2]);
         }
     }

@@ -256,26 +256,28 @@ impl Deployment {
 
     /// True if replicas of `version` may receive traffic. False only for the idle environment of a blue-green rollout.
     pub fn is_active(&self, version: u32) -> bool {
-        self.progress.is_none_or(|own| {
-            own.settings.strategy != Strategy::BlueGreen
-                || own.is_exposed == (version == self.target)
+        self.progress.is_none_or(|progress| {
+            progress.settings.strategy != Strategy::BlueGreen
+                || progress.is_exposed == (version == self.target)
         })
     }
 
     /// The settings of the running error rate analysis; `None` if none is running.
     pub fn analysis(&self) -> Option<Analysis> {
-        let running = self.progress.filter(|own| own.is_exposed && own.checks > 0);
+        let running = self
+            .progress
+            .filter(|progress| progress.is_exposed && progress.checks > 0);
         running?.settings.analysis
     }
 
     /// Records a request's result for the error rate analysis. Only requests served by the target version count.
     pub fn record(&mut self, version: u32, failed: bool) {
-        if let Some(own) = &mut self.progress
-            && own.is_exposed
+        if let Some(progress) = &mut self.progress
+            && progress.is_exposed
             && version == self.target
         {
-            own.requests = own.requests.saturating_add(1);
-            own.failures = own.failures.saturating_add(u32::from(failed));
+            progress.requests = progress.requests.saturating_add(1);
+            progress.failures = progress.failures.saturating_add(u32::from(failed));
         }
     }
 
@@ -283,17 +285,17 @@ impl Deployment {
     /// Returns `None` if no analysis is running or there were too few requests.
     pub fn check(&mut self) -> Option<Check> {
         let analysis = self.analysis()?;
-        let own = self.progress.as_mut()?;
-        if own.requests < analysis.min_requests.max(1) {
+        let progress = self.progress.as_mut()?;
+        if progress.requests < analysis.min_requests.max(1) {
             return None;
         }
-        let requests = std::mem::take(&mut own.requests);
-        let failures = std::mem::take(&mut own.failures);
+        let requests = std::mem::take(&mut progress.requests);
+        let failures = std::mem::take(&mut progress.failures);
         let passed = f64::from(failures) / f64::from(requests) <= analysis.max_error_rate;
         if passed {
-            own.checks -= 1;
+            progress.checks -= 1;
         } else {
-            own.checks = 0;
+            progress.checks = 0;
             self.target = self.stable;
         }
         Some(Check {
@@ -306,29 +308,29 @@ impl Deployment {
     /// Compares the replica counts in `census` with the desired state, and returns the changes to make. Call it whenever the counts change.
     pub fn reconcile(&mut self, census: Census) -> Adjustment {
         let desired = self.desired;
-        let Some(own) = &mut self.progress else {
+        let Some(progress) = &mut self.progress else {
             return Adjustment {
                 new: i64::from(desired) - i64::from(census.new),
                 ..Adjustment::default()
             };
         };
-        let goal = match own.settings.strategy {
-            Strategy::Canary(replicas) if own.checks > 0 => replicas
-                .max(rounded_up(own.settings.canary_ratio, desired))
+        let goal = match progress.settings.strategy {
+            Strategy::Canary(replicas) if progress.checks > 0 => replicas
+                .max(rounded_up(progress.settings.canary_ratio, desired))
                 .min(desired),
             Strategy::Canary(_) | Strategy::Rolling | Strategy::Recreate | Strategy::BlueGreen => {
                 desired
             }
         };
-        let needed = match own.settings.strategy {
+        let needed = match progress.settings.strategy {
             Strategy::Rolling | Strategy::Recreate => 1,
             Strategy::Canary(_) | Strategy::BlueGreen => goal,
         };
-        let is_exposed_now = !own.is_exposed && census.new_ready >= needed;
-        own.is_exposed |= is_exposed_now;
-        let (new, old) = own.changes(census, desired, goal);
-        let starts_analysis = is_exposed_now && own.checks > 0;
-        let is_complete = own.checks == 0 && census.old == 0 && census.new_ready >= desired;
+        let is_exposed_now = !progress.is_exposed && census.new_ready >= needed;
+        progress.is_exposed |= is_exposed_now;
+        let (new, old) = progress.changes(census, desired, goal);
+        let starts_analysis = is_exposed_now && progress.checks > 0;
+        let is_complete = progress.checks == 0 && census.old == 0 && census.new_ready >= desired;
         if is_complete {
             (self.stable, self.progress) = (self.target, None);
         }

@@ -59,7 +59,7 @@ fn recreate_waits_until_the_old_replicas_have_exited() {
 }
 
 #[test]
-fn a_canary_is_promoted_only_on_evidence() {
+fn a_canary_is_promoted_only_after_conclusive_checks() {
     let mut deployment = released(3, analysed(Strategy::Canary(1)));
     assert_eq!(changes(&mut deployment, census(0, 0, 3)), (1, 0));
     assert!(deployment.reconcile(census(1, 1, 3)).starts_analysis);

@@ -12,16 +12,16 @@
 
 use netsplit_base::internal::SortedMap;
 
-/// In place of the last concurrent transaction: all are concurrent, until [`Certifier::release`].
+/// A sentinel for `until`: every transaction counts as concurrent until [`Certifier::release`].
 pub(super) const PENDING: u32 = u32::MAX;
 
 /// Accesses of committed transactions that may be concurrent with open ones, by item.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub(super) struct Certifier(SortedMap<u32, Vec<Trace>>);
+pub(super) struct Certifier(SortedMap<u32, Vec<Access>>);
 
 /// A committed or prepared transaction's access to an item.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-struct Trace {
+struct Access {
     /// The last transaction that began before this one committed. Open transactions up to that number are concurrent with it.
     until: u32,
     wrote: bool,
@@ -60,7 +60,7 @@ impl Certifier {
         if missed && (was_missed || overwritten.iter().any(|trace| trace.missed)) {
             return false;
         }
-        let trace = Trace {
+        let trace = Access {
             until: begun,
             wrote: false,
             missed,
@@ -73,7 +73,7 @@ impl Certifier {
     /// Records a prepared transaction. It is concurrent with every transaction until it is decided, and can no longer be aborted, so
     /// it counts as a pivot: other transactions abort in its place.
     pub(super) fn hold(&mut self, candidate: Candidate<'_>, oldest: u32) {
-        let trace = Trace {
+        let trace = Access {
             until: PENDING,
             wrote: false,
             missed: !candidate.reads.is_empty(),
@@ -93,12 +93,12 @@ impl Certifier {
         }
     }
 
-    fn add(&mut self, candidate: Candidate<'_>, trace: Trace, oldest: u32) {
+    fn add(&mut self, candidate: Candidate<'_>, trace: Access, oldest: u32) {
         for (items, wrote) in [(candidate.reads, false), (candidate.writes, true)] {
             for item in items {
                 let traces = self.0.entry(*item).or_default();
                 traces.retain(|trace| trace.until >= oldest);
-                traces.push(Trace { wrote, ..trace });
+                traces.push(Access { wrote, ..trace });
             }
         }
     }

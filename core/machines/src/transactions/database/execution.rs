@@ -39,14 +39,14 @@ impl Formula {
     /// # Errors
     /// Returns the first name that is not a column.
     pub fn new(expression: Expression, columns: &[&str]) -> Result<Self, String> {
-        let place = |name: &String| {
-            let place = columns.iter().position(|column| column == name);
-            place.map(|place| place as u32).ok_or_else(|| name.clone())
+        let index = |name: &String| {
+            let index = columns.iter().position(|column| column == name);
+            index.map(|index| index as u32).ok_or_else(|| name.clone())
         };
         let columns = expression
             .names()
             .iter()
-            .map(place)
+            .map(index)
             .collect::<Result<_, _>>()?;
         Ok(Self {
             expression,
@@ -91,47 +91,53 @@ impl Execution {
     /// # Errors
     /// Returns [`Stop::Waits`] if the transaction is blocked on a lock, or [`Stop::Aborted`] if it must roll back.
     #[doc(alias = "execute")]
-    pub fn carry_out(&mut self, statement: &Statement, on: &mut Database) -> Result<(), Stop> {
+    pub fn carry_out(
+        &mut self,
+        statement: &Statement,
+        database: &mut Database,
+    ) -> Result<(), Stop> {
         match statement {
             Statement::Read(columns) => {
                 for column in columns {
-                    self.read(*column, on)?;
+                    self.read(*column, database)?;
                 }
             }
             Statement::Require(formula) => {
-                if self.value(formula, on)? == 0 {
+                if self.value(formula, database)? == 0 {
                     return Err(Stop::Aborted(Abort::Declined));
                 }
             }
-            Statement::Write(sets) => self.write(sets, on)?,
+            Statement::Write(sets) => self.write(sets, database)?,
             Statement::Work => {}
         }
         Ok(())
     }
 
-    fn read(&mut self, column: u32, on: &mut Database) -> Result<(), Stop> {
-        let value = on.read(self.transaction, self.first + column)?;
+    fn read(&mut self, column: u32, database: &mut Database) -> Result<(), Stop> {
+        let value = database.read(self.transaction, self.first + column)?;
         self.known[column as usize] = Some(value);
         Ok(())
     }
 
-    fn write(&mut self, sets: &[(u32, Formula)], on: &mut Database) -> Result<(), Stop> {
+    fn write(&mut self, sets: &[(u32, Formula)], database: &mut Database) -> Result<(), Stop> {
         for (column, _) in sets {
-            on.prepare(self.transaction, self.first + column)?;
+            database.prepare(self.transaction, self.first + column)?;
         }
-        let values = sets.iter().map(|(_, formula)| self.value(formula, on));
+        let values = sets
+            .iter()
+            .map(|(_, formula)| self.value(formula, database));
         let values = values.collect::<Result<Vec<_>, _>>()?;
         for ((column, _), value) in sets.iter().zip(values) {
-            on.write(self.transaction, self.first + column, value);
+            database.write(self.transaction, self.first + column, value);
             self.known[*column as usize] = Some(value);
         }
         Ok(())
     }
 
-    fn value(&mut self, formula: &Formula, on: &mut Database) -> Result<i64, Stop> {
+    fn value(&mut self, formula: &Formula, database: &mut Database) -> Result<i64, Stop> {
         for column in &formula.columns {
             if self.known[*column as usize].is_none() {
-                self.read(*column, on)?;
+                self.read(*column, database)?;
             }
         }
         let known = |column: u32| self.known[column as usize].unwrap_or_default();

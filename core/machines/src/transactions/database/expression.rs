@@ -99,7 +99,7 @@ impl Expression {
         for op in &self.code {
             let value = match op {
                 Op::Number(number) => *number,
-                Op::Name(place) => value_of(*place),
+                Op::Name(index) => value_of(*index),
                 Op::Negate => stack.pop()?.checked_neg()?,
                 Op::Add => pair(&mut stack, i64::checked_add)?,
                 Op::Subtract => pair(&mut stack, i64::checked_sub)?,
@@ -160,7 +160,7 @@ impl<'a> Parser<'a> {
     fn condition(&mut self) -> Result<(), String> {
         self.sum()?;
         let mut relations = RELATIONS.iter();
-        let Some((_, relation)) = relations.find(|(sign, _)| self.takes(sign)) else {
+        let Some((_, relation)) = relations.find(|(sign, _)| self.consume(sign)) else {
             return Err(self.expected("+, -, * or one of >=, <=, >, <, ==, !="));
         };
         self.sum()?;
@@ -171,9 +171,9 @@ impl<'a> Parser<'a> {
     fn sum(&mut self) -> Result<(), String> {
         self.product()?;
         loop {
-            let op = if self.takes("+") {
+            let op = if self.consume("+") {
                 Op::Add
-            } else if self.takes("-") {
+            } else if self.consume("-") {
                 Op::Subtract
             } else {
                 return Ok(());
@@ -185,7 +185,7 @@ impl<'a> Parser<'a> {
 
     fn product(&mut self) -> Result<(), String> {
         self.factor()?;
-        while self.takes("*") {
+        while self.consume("*") {
             self.factor()?;
             self.code.push(Op::Multiply);
         }
@@ -193,14 +193,14 @@ impl<'a> Parser<'a> {
     }
 
     fn factor(&mut self) -> Result<(), String> {
-        if self.takes("-") {
+        if self.consume("-") {
             self.factor()?;
             self.code.push(Op::Negate);
             return Ok(());
         }
-        if self.takes("(") {
+        if self.consume("(") {
             self.sum()?;
-            if !self.takes(")") {
+            if !self.consume(")") {
                 return Err(self.expected("+, -, * or )"));
             }
             return Ok(());
@@ -224,7 +224,7 @@ impl<'a> Parser<'a> {
     }
 
     /// Consumes `sign` if it is the next token.
-    fn takes(&mut self, sign: &str) -> bool {
+    fn consume(&mut self, sign: &str) -> bool {
         let is_next = self.rest().starts_with(sign);
         if is_next {
             self.at += sign.len();
@@ -286,7 +286,7 @@ mod tests {
     fn value(text: &str) -> Option<i64> {
         let read = Expression::sum(text).or_else(|_| Expression::condition(text));
         let read = read.unwrap_or_else(|problem| panic!("{text}: {problem}"));
-        read.evaluate(|place| if read.names()[place] == "a" { 7 } else { 100 })
+        read.evaluate(|index| if read.names()[index] == "a" { 7 } else { 100 })
     }
 
     #[test]

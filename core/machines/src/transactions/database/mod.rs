@@ -171,8 +171,8 @@ impl Database {
             self.lock(transaction, item, Mode::Shared)?;
         }
         let open = self.open.entry(transaction).or_default();
-        if let Some(own) = open.writes.get(&item) {
-            return Ok(*own);
+        if let Some(buffered) = open.writes.get(&item) {
+            return Ok(*buffered);
         }
         let version = match self.isolation {
             Isolation::Snapshot | Isolation::SerializableSnapshot => {

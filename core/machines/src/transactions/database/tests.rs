@@ -1,4 +1,4 @@
-//! Dialogues of two transactions that show what each level of isolation allows and prevents.
+//! Interleavings of two transactions that show the anomalies that each isolation level allows.
 
 use super::*;
 
@@ -35,32 +35,32 @@ fn read(column: u32) -> Statement {
 type End = Result<Commit, Stop>;
 
 /// Interleaves the statements of transactions 1 and 2, then runs those that were blocked.
-fn in_turn(database: &mut Database, one: &[Statement], other: &[Statement]) -> [End; 2] {
+fn interleave(database: &mut Database, first: &[Statement], second: &[Statement]) -> [End; 2] {
     let mut executions = [1, 2].map(|transaction| {
         database.begin(transaction);
         Execution::new(transaction, 0, 2)
     });
-    let statements = [one, other];
+    let statements = [first, second];
     let (mut places, mut ends) = ([0; 2], [const { Err(Stop::Waits) }; 2]);
     let mut waits = [false; 2];
-    for own in [0, 1].into_iter().cycle().take(100) {
+    for turn in [0, 1].into_iter().cycle().take(100) {
         while let Some(woken) = database.next_woken() {
             waits[woken as usize - 1] = false;
         }
-        if waits[own] || ends[own] != Err(Stop::Waits) {
+        if waits[turn] || ends[turn] != Err(Stop::Waits) {
             continue;
         }
-        let transaction = own as u32 + 1;
-        let Some(statement) = statements[own].get(places[own]) else {
-            ends[own] = database.commit(transaction).map_err(Stop::Aborted);
+        let transaction = turn as u32 + 1;
+        let Some(statement) = statements[turn].get(places[turn]) else {
+            ends[turn] = database.commit(transaction).map_err(Stop::Aborted);
             continue;
         };
-        match executions[own].carry_out(statement, database) {
-            Ok(()) => places[own] += 1,
-            Err(Stop::Waits) => waits[own] = true,
+        match executions[turn].carry_out(statement, database) {
+            Ok(()) => places[turn] += 1,
+            Err(Stop::Waits) => waits[turn] = true,
             Err(aborted) => {
                 database.abort(transaction);
-                ends[own] = Err(aborted);
+                ends[turn] = Err(aborted);
             }
         }
     }
@@ -81,7 +81,7 @@ fn an_update_is_lost_between_a_read_and_its_write() {
         (Isolation::Serializable, 90, Some(Abort::Deadlock)),
     ] {
         let mut database = bank(isolation);
-        let ends = in_turn(&mut database, &withdraw, &withdraw);
+        let ends = interleave(&mut database, &withdraw, &withdraw);
         let found = ends.iter().find_map(|end| end.as_ref().err().copied());
         assert_eq!(found, aborted.map(Stop::Aborted), "{isolation:?}");
         assert_eq!(balances(&database)[0], left, "{isolation:?}");
@@ -93,7 +93,7 @@ fn an_atomic_update_is_never_lost() {
     let withdraw = [write(0, "a - 10")];
     for isolation in [Isolation::ReadCommitted, Isolation::Serializable] {
         let mut database = bank(isolation);
-        let ends = in_turn(&mut database, &withdraw, &withdraw);
+        let ends = interleave(&mut database, &withdraw, &withdraw);
         assert!(ends.iter().all(Result::is_ok), "{isolation:?}: {ends:?}");
         assert_eq!(balances(&database), [80, 100], "{isolation:?}");
     }
@@ -109,7 +109,7 @@ fn snapshot_isolation_allows_write_skew_and_locking_does_not() {
         (Isolation::SerializableSnapshot, false),
     ] {
         let mut database = bank(isolation);
-        let ends = in_turn(
+        let ends = interleave(
             &mut database,
             &withdraw(0, "a - 200"),
             &withdraw(1, "b - 200"),
@@ -120,7 +120,7 @@ fn snapshot_isolation_allows_write_skew_and_locking_does_not() {
 }
 
 #[test]
-fn all_reads_of_a_snapshot_are_of_one_moment() {
+fn snapshot_reads_see_one_point_in_time() {
     let look = [read(0), read(1)];
     let transfer = [Statement::Write(vec![
         (0, formula("a - 50")),
@@ -133,7 +133,7 @@ fn all_reads_of_a_snapshot_are_of_one_moment() {
     ] {
         let mut database = bank(isolation);
         let statements = [look[0].clone(), Statement::Work, look[1].clone()];
-        let [looked, _] = in_turn(&mut database, &statements, &transfer);
+        let [looked, _] = interleave(&mut database, &statements, &transfer);
         let reads = looked.unwrap().reads;
         assert_eq!(reads, [(0, seen[0]), (1, seen[1])], "{isolation:?}");
     }
@@ -143,9 +143,9 @@ fn all_reads_of_a_snapshot_are_of_one_moment() {
 fn a_declined_or_overflowing_transaction_rolls_back() {
     for isolation in LEVELS {
         let mut database = bank(isolation);
-        let one = [write(0, "0"), require("b >= 101")];
-        let other = [write(1, "9223372036854775807 + b")];
-        let ends = in_turn(&mut database, &one, &other);
+        let statements = [write(0, "0"), require("b >= 101")];
+        let second = [write(1, "9223372036854775807 + b")];
+        let ends = interleave(&mut database, &statements, &second);
         let aborted = |why| Err(Stop::Aborted(why));
         assert_eq!(ends, [aborted(Abort::Declined), aborted(Abort::Overflow)]);
         assert_eq!(balances(&database), [100, 100], "{isolation:?}");
@@ -158,7 +158,7 @@ fn a_transaction_reads_what_it_wrote() {
     for isolation in LEVELS {
         let mut database = bank(isolation);
         let statements = [write(0, "a - 10"), read(0), write(1, "a")];
-        let [end, _] = in_turn(&mut database, &statements, &[]);
+        let [end, _] = interleave(&mut database, &statements, &[]);
         let end = end.unwrap();
         assert_eq!(end.writes, [(0, 90), (1, 90)]);
         assert_eq!(end.reads, [(0, 0)], "of others");
@@ -226,7 +226,7 @@ fn recovery_replays_the_log() {
     let mut database = bank(Isolation::Snapshot);
     let mut log = Vec::new();
     for _ in 0..3 {
-        let [end, _] = in_turn(&mut database, &[write(0, "a - 10")], &[]);
+        let [end, _] = interleave(&mut database, &[write(0, "a - 10")], &[]);
         log.push(end.unwrap().writes);
     }
     let recovered = Database::recover(Isolation::Snapshot, vec![100, 100], &log);

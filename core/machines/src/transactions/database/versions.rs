@@ -40,7 +40,7 @@ impl Versions {
     pub(super) fn at(&self, item: u32, commit: u32) -> Version {
         let written = self.items.get(&item).map_or(&[][..], Vec::as_slice);
         let seen = written.partition_point(|version| version.commit <= commit);
-        let last = seen.checked_sub(1).map(|place| written[place]);
+        let last = seen.checked_sub(1).map(|index| written[index]);
         last.unwrap_or_else(|| Version {
             commit: 0,
             value: self.start[item as usize % self.start.len()],

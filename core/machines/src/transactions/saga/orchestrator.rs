@@ -129,12 +129,12 @@ pub struct SagaState {
     pub given_up: bool,
 }
 
-/// One saga.
+/// The orchestrator's state for one saga.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 struct Saga<C, T> {
-    /// Durable, by the log: its steps.
+    /// Durable: the steps, in execution order.
     steps: Arc<[Step<C>]>,
-    /// Durable, by the log: its phase.
+    /// Durable: the phase, rebuilt from the log on recovery.
     phase: Phase,
     /// Volatile: attempts of the current command; 0 if the saga was abandoned.
     attempt: u32,
@@ -213,7 +213,7 @@ impl<C: Clone, T> Orchestrator<C, T> {
                 saga,
                 steps,
             } => self.begin(request, saga, steps, out),
-            Input::Received(report) => self.report(report, out),
+            Input::Received(report) => self.handle_report(report, out),
             Input::TimedOut(saga) => self.time_out(saga, out),
             Input::Overdue(saga) => self.start_compensation(saga, out),
         }
@@ -279,11 +279,11 @@ impl<C: Clone, T> Orchestrator<C, T> {
         }
         let mut saga = Saga::new(steps);
         saga.requests.push(request);
-        saga.enter(saga.last_record(id), settings, out);
+        saga.log_and_proceed(saga.last_record(id), settings, out);
         self.sagas.insert(id, saga);
     }
 
-    fn report(&mut self, report: Report, out: &mut Vec<Output<C, T>>) {
+    fn handle_report(&mut self, report: Report, out: &mut Vec<Output<C, T>>) {
         let Key { saga: id, step } = report.key();
         // Ignore late and duplicate replies, and those for unknown sagas.
         let Some(saga) = self.sagas.get_mut(&id).filter(|saga| saga.awaits(report)) else {
@@ -291,6 +291,10 @@ impl<C: Clone, T> Orchestrator<C, T> {
         };
         let steps = saga.in_progress();
         saga.answered.insert(step);
+        debug_assert!(
+            saga.answered.len() <= steps.len(),
+            "only the steps in progress are counted"
+        );
         let is_last = saga.answered.len() == steps.len();
         let record = match report {
             Report::Acted(_) if is_last => Record::Done {
@@ -308,7 +312,7 @@ impl<C: Clone, T> Orchestrator<C, T> {
                 left: if steps.len() == 1 { step } else { steps.end },
             },
         };
-        saga.enter(record, self.settings, out);
+        saga.log_and_proceed(record, self.settings, out);
     }
 
     /// Aborts a saga. The steps in flight may have executed, so they are compensated too.
@@ -317,7 +321,7 @@ impl<C: Clone, T> Orchestrator<C, T> {
             && let Phase::Acting { .. } = saga.phase
         {
             let left = saga.in_progress().end;
-            saga.enter(Record::Aborted { saga: id, left }, self.settings, out);
+            saga.log_and_proceed(Record::Aborted { saga: id, left }, self.settings, out);
         }
     }
 
@@ -333,7 +337,7 @@ impl<C: Clone, T> Orchestrator<C, T> {
                 saga.give_up(id, out);
             }
             Phase::Acting { .. } | Phase::Compensating { .. } => {
-                saga.repeat(id, self.settings, out);
+                saga.resend(id, self.settings, out);
             }
             Phase::Ended(_) => {}
         }
@@ -363,8 +367,12 @@ impl<C: Clone, T> Saga<C, T> {
     }
 
     /// The group of parallel steps that contains `step`.
-    fn joined_to(&self, step: u32) -> Range<u32> {
-        let is_joined = |step: u32| self.steps.get(step as usize).is_some_and(|own| own.joined);
+    fn parallel_group(&self, step: u32) -> Range<u32> {
+        let is_joined = |step: u32| {
+            self.steps
+                .get(step as usize)
+                .is_some_and(|step| step.joined)
+        };
         let first = (1..=step).rev().find(|step| !is_joined(*step));
         let all = self.steps.len() as u32;
         let next = (step + 1..=all).find(|step| !is_joined(*step));
@@ -374,8 +382,8 @@ impl<C: Clone, T> Saga<C, T> {
     /// The steps in progress.
     fn in_progress(&self) -> Range<u32> {
         match self.phase {
-            Phase::Acting { step } => self.joined_to(step),
-            Phase::Compensating { left } => self.joined_to(left - 1).start..left,
+            Phase::Acting { step } => self.parallel_group(step),
+            Phase::Compensating { left } => self.parallel_group(left - 1).start..left,
             Phase::Ended(_) => 0..0,
         }
     }
@@ -394,11 +402,26 @@ impl<C: Clone, T> Saga<C, T> {
     }
 
     /// Persists a record, and continues from there.
-    fn enter(&mut self, record: Record<C>, settings: SagaSettings, out: &mut Vec<Output<C, T>>) {
+    fn log_and_proceed(
+        &mut self,
+        record: Record<C>,
+        settings: SagaSettings,
+        out: &mut Vec<Output<C, T>>,
+    ) {
+        debug_assert!(
+            match record {
+                Record::Begun { .. } => true,
+                Record::Done { .. } | Record::Aborted { .. } =>
+                    matches!(self.phase, Phase::Acting { .. }),
+                Record::Compensated { .. } => matches!(self.phase, Phase::Compensating { .. }),
+            },
+            "an aborted saga never resumes its actions, and an outcome is final"
+        );
         let id = record.saga();
         self.apply(&record);
         self.attempt = 1;
         self.answered.clear();
+        // Log before sending. Otherwise recovery could miss a step that needs compensation, or resume a saga that is partly undone.
         out.push(Output::Persist(record));
         self.proceed(id, settings, out);
     }
@@ -426,7 +449,7 @@ impl<C: Clone, T> Saga<C, T> {
             Phase::Acting { .. } | Phase::Compensating { .. } => {
                 let steps = self.in_progress();
                 let steps = steps.filter(|step| !self.answered.contains(step));
-                out.extend(steps.map(|step| self.order(Key { saga: id, step })));
+                out.extend(steps.map(|step| self.command_for(Key { saga: id, step })));
                 out.push(self.timer(id, settings));
             }
             Phase::Ended(outcome) => {
@@ -437,7 +460,7 @@ impl<C: Clone, T> Saga<C, T> {
     }
 
     /// The command for a step in progress.
-    fn order(&self, key: Key) -> Output<C, T> {
+    fn command_for(&self, key: Key) -> Output<C, T> {
         let step = &self.steps[key.step as usize];
         let message = if let Phase::Acting { .. } = self.phase {
             let command = step.action.clone();
@@ -464,7 +487,7 @@ impl<C: Clone, T> Saga<C, T> {
 
     /// Resends outstanding commands. Their record may not be durable yet, and only outputs after a `Persist` in the same step wait for the
     /// disk, so the record is persisted again.
-    fn repeat(&mut self, id: u64, settings: SagaSettings, out: &mut Vec<Output<C, T>>) {
+    fn resend(&mut self, id: u64, settings: SagaSettings, out: &mut Vec<Output<C, T>>) {
         self.attempt += 1;
         out.push(Output::Persist(self.last_record(id)));
         self.proceed(id, settings, out);
@@ -474,7 +497,7 @@ impl<C: Clone, T> Saga<C, T> {
     fn join(&mut self, id: u64, request: T, settings: SagaSettings, out: &mut Vec<Output<C, T>>) {
         self.requests.push(request);
         match self.phase {
-            Phase::Compensating { .. } if self.attempt == 0 => self.repeat(id, settings, out),
+            Phase::Compensating { .. } if self.attempt == 0 => self.resend(id, settings, out),
             Phase::Acting { .. } | Phase::Compensating { .. } => {}
             Phase::Ended(_) => {
                 out.push(Output::Persist(self.last_record(id)));
@@ -483,7 +506,7 @@ impl<C: Clone, T> Saga<C, T> {
         }
     }
 
-    /// A record that yields the present phase of the saga.
+    /// A record that yields the current phase of the saga.
     fn last_record(&self, saga: u64) -> Record<C> {
         let done = match self.phase {
             Phase::Acting { step } => step,

@@ -142,6 +142,12 @@ impl Participant {
             Order::Act { key, command } => (key, self.act(key, command, willing)),
             Order::Compensate { key, command } => (key, self.compensate(key, command)),
         };
+        debug_assert!(
+            self.effect(key).is_none_or(
+                |recorded| entry.effect == recorded || entry.effect == Effect::Compensated
+            ),
+            "only a compensation changes a recorded outcome"
+        );
         self.apply(entry);
         let message = match order {
             Order::Act { .. } if entry.effect == Effect::Acted => Report::Acted(key),
@@ -177,8 +183,9 @@ impl Participant {
             change,
         };
         match self.effect(key) {
+            // The orchestrator may already have acted on the first outcome, so a retry must not be evaluated again.
             Some(effect) => entry(effect, 0),
-            None if willing && self.can(account, change) => entry(Effect::Acted, change),
+            None if willing && self.can_apply(account, change) => entry(Effect::Acted, change),
             None => entry(Effect::Refused, 0),
         }
     }
@@ -189,6 +196,7 @@ impl Participant {
             Some(Effect::Acted) => change,
             Some(Effect::Refused | Effect::Compensated) | None => 0,
         };
+        // Record this even if the action never arrived. It may still be in flight, and nothing would undo it later.
         let effect = Effect::Compensated;
         Entry {
             key,
@@ -199,7 +207,7 @@ impl Participant {
     }
 
     /// True if an action is possible: the account exists and covers a debit.
-    fn can(&self, account: u32, change: i64) -> bool {
+    fn can_apply(&self, account: u32, change: i64) -> bool {
         let balance = self.balance(account);
         balance.is_some_and(|balance| change >= 0 || balance + change >= 0)
     }

@@ -117,15 +117,17 @@ impl<C: Clone, T> Coordinator<C, T> {
                     transactions.insert(*transaction, decided);
                 }
                 CoordinatorRecord::Ended { transaction } => {
-                    if let Some(own) = transactions.get_mut(transaction) {
-                        own.end();
+                    if let Some(state) = transactions.get_mut(transaction) {
+                        state.end();
                     }
                 }
             }
         }
         for (id, transaction) in &mut transactions {
             match transaction.phase {
-                Phase::Committing | Phase::Asking => transaction.tell(*id, patience, out),
+                Phase::Committing | Phase::Asking => {
+                    transaction.send_phase_requests(*id, patience, out)
+                }
                 Phase::Voting | Phase::PreCommitting | Phase::Ended(_) => {}
             }
         }
@@ -145,7 +147,7 @@ impl<C: Clone, T> Coordinator<C, T> {
                 parts,
                 phases,
             } => self.begin(request, transaction, (parts, phases), out),
-            CoordinatorInput::Received { from, answer } => self.hear(from, answer, out),
+            CoordinatorInput::Received { from, answer } => self.handle_answer(from, answer, out),
             CoordinatorInput::TimedOut(transaction) => self.time_out(transaction, out),
         }
     }
@@ -153,14 +155,14 @@ impl<C: Clone, T> Coordinator<C, T> {
     /// Returns `(incarnation, phase)` for a transaction, or `None` if its ID is unknown. The incarnation number identifies the coordinator run
     /// that started the transaction.
     pub fn phase(&self, transaction: u64) -> Option<(u32, Phase)> {
-        let own = self.transactions.get(&transaction)?;
-        Some((own.life, own.phase))
+        let state = self.transactions.get(&transaction)?;
+        Some((state.life, state.phase))
     }
 
     /// The ID, coordinator incarnation and phase of every known transaction.
     pub fn phases(&self) -> impl Iterator<Item = (u64, u32, Phase)> + '_ {
         let all = self.transactions.iter();
-        all.map(|(id, own)| (*id, own.life, own.phase))
+        all.map(|(id, state)| (*id, state.life, state.phase))
     }
 
     /// Sets the timeouts; running timers are unaffected.
@@ -175,59 +177,61 @@ impl<C: Clone, T> Coordinator<C, T> {
         (parts, phases): (Arc<[(u32, C)]>, Phases),
         out: &mut Vec<CoordinatorOutput<C, T>>,
     ) {
-        if let Some(own) = self.transactions.get_mut(&id) {
-            own.requests.push(request);
-            own.answer_again(id, out);
+        if let Some(transaction) = self.transactions.get_mut(&id) {
+            transaction.requests.push(request);
+            transaction.answer_again(id, out);
             return;
         }
-        let mut own = Transaction::new(self.life, parts, phases, Phase::Voting);
-        own.requests.push(request);
+        let mut transaction = Transaction::new(self.life, parts, phases, Phase::Voting);
+        transaction.requests.push(request);
+        // 3PC participants can commit without the coordinator, so recovery must know not to presume abort.
         if phases == Phases::Three {
-            out.push(machine::Output::Persist(own.begun(id)));
+            out.push(machine::Output::Persist(transaction.begin_record(id)));
         }
-        own.tell(id, self.patience, out);
-        self.transactions.insert(id, own);
+        transaction.send_phase_requests(id, self.patience, out);
+        self.transactions.insert(id, transaction);
     }
 
-    fn hear(&mut self, from: u32, answer: Answer, out: &mut Vec<CoordinatorOutput<C, T>>) {
+    fn handle_answer(&mut self, from: u32, answer: Answer, out: &mut Vec<CoordinatorOutput<C, T>>) {
         let key = answer.key();
         if key.life > self.life {
             // The transaction belongs to a newer incarnation of the coordinator.
             return;
         }
+        // A vote counts only in its own incarnation: an attempt from before a crash may already have been presumed aborted.
         let known = self.transactions.get_mut(&key.transaction);
-        let Some(own) = known.filter(|own| own.life == key.life) else {
+        let Some(transaction) = known.filter(|transaction| transaction.life == key.life) else {
             // Presumed abort: a transaction that is not in the log was aborted.
             return presume_abort(from, answer, out);
         };
-        match own.phase {
+        match transaction.phase {
             Phase::Voting => match answer {
-                Answer::Yes(_) => own.count_vote(key, self.patience, out),
-                Answer::No(_) => own.abort(key.transaction, out),
+                Answer::Yes(_) => transaction.count_vote(key, self.patience, out),
+                Answer::No(_) => transaction.abort(key.transaction, out),
                 // The participant receives the decision once it is made.
                 Answer::Ask(_) | Answer::Done(_) | Answer::Ready(_) => {}
             },
             Phase::PreCommitting => match answer {
-                Answer::Ready(_) => own.count_ready(key, self.patience, out),
+                Answer::Ready(_) => transaction.count_ready(key, self.patience, out),
                 // The participants timed out and decided without the coordinator.
-                Answer::Done(_) => own.commit(key.transaction, self.patience, out),
-                Answer::No(_) => own.abort(key.transaction, out),
+                Answer::Done(_) => transaction.commit(key.transaction, self.patience, out),
+                Answer::No(_) => transaction.abort(key.transaction, out),
                 Answer::Ask(_) | Answer::Yes(_) => {}
             },
             Phase::Asking => match answer {
-                Answer::Done(_) => own.commit(key.transaction, self.patience, out),
-                Answer::No(_) => own.abort(key.transaction, out),
-                Answer::Ask(_) => own.count_in_doubt(key, out),
+                Answer::Done(_) => transaction.commit(key.transaction, self.patience, out),
+                Answer::No(_) => transaction.abort(key.transaction, out),
+                Answer::Ask(_) => transaction.count_in_doubt(key, out),
                 Answer::Yes(_) | Answer::Ready(_) => {}
             },
             Phase::Committing => match answer {
                 // A partitioned 3PC participant may have aborted, and resending cannot change that.
-                Answer::Done(_) | Answer::No(_) => own.count_done(key, out),
-                Answer::Ask(_) | Answer::Yes(_) => own.repeat_commit(from, key, out),
+                Answer::Done(_) | Answer::No(_) => transaction.count_done(key, out),
+                Answer::Ask(_) | Answer::Yes(_) => transaction.repeat_commit(from, key, out),
                 Answer::Ready(_) => {}
             },
             Phase::Ended(Decision::Committed) => match answer {
-                Answer::Ask(_) | Answer::Yes(_) => own.repeat_commit(from, key, out),
+                Answer::Ask(_) | Answer::Yes(_) => transaction.repeat_commit(from, key, out),
                 Answer::No(_) | Answer::Done(_) | Answer::Ready(_) => {}
             },
             Phase::Ended(Decision::Aborted) => presume_abort(from, answer, out),
@@ -235,19 +239,23 @@ impl<C: Clone, T> Coordinator<C, T> {
     }
 
     fn time_out(&mut self, id: u64, out: &mut Vec<CoordinatorOutput<C, T>>) {
-        let Some(own) = self.transactions.get_mut(&id) else {
+        let Some(transaction) = self.transactions.get_mut(&id) else {
             return;
         };
-        match own.phase {
-            Phase::Voting if own.attempt >= self.patience.attempts => own.abort(id, out),
+        match transaction.phase {
+            Phase::Voting if transaction.attempt >= self.patience.attempts => {
+                transaction.abort(id, out)
+            }
             Phase::Committing => {
                 // Persist again, because only outputs after a `Persist` in the same step wait for the disk.
-                out.push(machine::Output::Persist(own.committed(id)));
-                own.tell(id, self.patience, out);
+                out.push(machine::Output::Persist(transaction.commit_record(id)));
+                transaction.send_phase_requests(id, self.patience, out);
             }
-            Phase::Voting | Phase::Asking => own.tell(id, self.patience, out),
+            Phase::Voting | Phase::Asking => {
+                transaction.send_phase_requests(id, self.patience, out)
+            }
             // 3PC assumes that an unresponsive participant has crashed, and will inquire after it restarts.
-            Phase::PreCommitting => own.commit(id, self.patience, out),
+            Phase::PreCommitting => transaction.commit(id, self.patience, out),
             Phase::Ended(_) => {}
         }
     }

@@ -22,7 +22,7 @@ pub enum Phase {
     Asking,
 }
 
-/// One transaction.
+/// A transaction's branches, its phase and the responses still outstanding.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Transaction<C, T> {
     pub(super) life: u32,
@@ -50,6 +50,10 @@ impl<C: Clone, T> Transaction<C, T> {
         }
     }
 
+    fn is_decided(&self) -> bool {
+        matches!(self.phase, Phase::Committing | Phase::Ended(_))
+    }
+
     fn key(&self, transaction: u64, part: u32) -> Key {
         Key {
             transaction,
@@ -59,7 +63,7 @@ impl<C: Clone, T> Transaction<C, T> {
     }
 
     /// Sends the current phase's message to every branch that has not responded.
-    pub(super) fn tell(
+    pub(super) fn send_phase_requests(
         &mut self,
         id: u64,
         patience: Patience,
@@ -104,11 +108,11 @@ impl<C: Clone, T> Transaction<C, T> {
         self.phase = phase;
         self.missing = (0..self.parts.len() as u32).collect();
         self.attempt = 0;
-        self.tell(id, patience, out);
+        self.send_phase_requests(id, patience, out);
     }
 
     /// Counts a branch's response. Returns true if it is the last in this phase.
-    fn is_last(&mut self, key: Key) -> bool {
+    fn record_response(&mut self, key: Key) -> bool {
         self.missing.remove(&key.part);
         self.missing.is_empty()
     }
@@ -120,7 +124,7 @@ impl<C: Clone, T> Transaction<C, T> {
         patience: Patience,
         out: &mut Vec<CoordinatorOutput<C, T>>,
     ) {
-        if !self.is_last(key) {
+        if !self.record_response(key) {
             return;
         }
         match self.phases {
@@ -135,14 +139,14 @@ impl<C: Clone, T> Transaction<C, T> {
         patience: Patience,
         out: &mut Vec<CoordinatorOutput<C, T>>,
     ) {
-        if self.is_last(key) {
+        if self.record_response(key) {
             self.commit(key.transaction, patience, out);
         }
     }
 
     /// Counts a participant that restarted and is in doubt. If all are, none has committed, so the transaction aborts.
     pub(super) fn count_in_doubt(&mut self, key: Key, out: &mut Vec<CoordinatorOutput<C, T>>) {
-        if self.is_last(key) {
+        if self.record_response(key) {
             self.abort(key.transaction, out);
         }
     }
@@ -153,13 +157,16 @@ impl<C: Clone, T> Transaction<C, T> {
         patience: Patience,
         out: &mut Vec<CoordinatorOutput<C, T>>,
     ) {
-        out.push(machine::Output::Persist(self.committed(id)));
+        debug_assert!(!self.is_decided(), "a decision is final");
+        // The commit point. The reply and the commits wait for this record, because 2PC recovery presumes abort without it.
+        out.push(machine::Output::Persist(self.commit_record(id)));
         self.answer(Decision::Committed, out);
         self.enter(Phase::Committing, id, patience, out);
     }
 
     /// Aborts all branches. Presumed abort needs no log record, but 3PC writes one to avoid querying the participants after a restart.
     pub(super) fn abort(&mut self, id: u64, out: &mut Vec<CoordinatorOutput<C, T>>) {
+        debug_assert!(!self.is_decided(), "a decision is final");
         self.phase = Phase::Ended(Decision::Aborted);
         out.push(machine::Output::CancelTimer(id));
         for (part, (to, _)) in (0..).zip(self.parts.iter()) {
@@ -185,7 +192,8 @@ impl<C: Clone, T> Transaction<C, T> {
     }
 
     pub(super) fn count_done(&mut self, key: Key, out: &mut Vec<CoordinatorOutput<C, T>>) {
-        if self.is_last(key) {
+        if self.record_response(key) {
+            debug_assert_eq!(self.phase, Phase::Committing);
             let transaction = key.transaction;
             self.phase = Phase::Ended(Decision::Committed);
             out.push(machine::Output::CancelTimer(transaction));
@@ -197,7 +205,9 @@ impl<C: Clone, T> Transaction<C, T> {
     /// Resends `Commit` to one branch, once the commit record is durable.
     pub(super) fn repeat_commit(&self, to: u32, key: Key, out: &mut Vec<CoordinatorOutput<C, T>>) {
         if self.phase == Phase::Committing {
-            out.push(machine::Output::Persist(self.committed(key.transaction)));
+            out.push(machine::Output::Persist(
+                self.commit_record(key.transaction),
+            ));
         }
         let message = Order::Commit(key);
         out.push(machine::Output::Send { to, message });
@@ -208,7 +218,7 @@ impl<C: Clone, T> Transaction<C, T> {
         match self.phase {
             Phase::Voting | Phase::PreCommitting | Phase::Asking => {}
             Phase::Committing => {
-                out.push(machine::Output::Persist(self.committed(id)));
+                out.push(machine::Output::Persist(self.commit_record(id)));
                 self.answer(Decision::Committed, out);
             }
             Phase::Ended(decision) => self.answer(decision, out),
@@ -220,7 +230,7 @@ impl<C: Clone, T> Transaction<C, T> {
         out.extend(requests.map(|request| machine::Output::Reply { request, answer }));
     }
 
-    pub(super) fn committed(&self, transaction: u64) -> CoordinatorRecord<C> {
+    pub(super) fn commit_record(&self, transaction: u64) -> CoordinatorRecord<C> {
         CoordinatorRecord::Committed {
             transaction,
             life: self.life,
@@ -228,7 +238,7 @@ impl<C: Clone, T> Transaction<C, T> {
         }
     }
 
-    pub(super) fn begun(&self, transaction: u64) -> CoordinatorRecord<C> {
+    pub(super) fn begin_record(&self, transaction: u64) -> CoordinatorRecord<C> {
         CoordinatorRecord::Begun {
             transaction,
             life: self.life,

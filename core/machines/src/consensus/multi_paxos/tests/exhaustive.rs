@@ -1,6 +1,6 @@
 //! Runs of a small group, breadth first and then at random: any order, loss and repetition of messages, disks that lag, crashes.
 //!
-//! A sent message stays available, so that it may arrive never, once or repeatedly, at any time, also in a later life.
+//! A sent message stays available, so that it may arrive never, once or repeatedly, at any time, even after a restart.
 
 use netsplit_base::machine::Output;
 
@@ -30,7 +30,7 @@ struct World {
     /// Messages with their hashes, by which they are ordered.
     sent: Vec<(u64, u32, u32, MultiPaxosMessage<u32>)>,
     /// The first command applied at each index.
-    carried_out: Vec<u32>,
+    applied_commands: Vec<u32>,
     elections: u32,
     heartbeats: u32,
     requests: u32,
@@ -59,7 +59,7 @@ impl World {
         Self {
             hosts: (0..bounds.parameters.replicas).map(host).collect(),
             sent: Vec::new(),
-            carried_out: Vec::new(),
+            applied_commands: Vec::new(),
             elections: 0,
             heartbeats: 0,
             requests: 0,
@@ -92,21 +92,21 @@ impl World {
 
     fn act(&mut self, action: Action, bounds: Bounds) -> Result<(), String> {
         match action {
-            Action::Deliver(place) => {
-                let (_, from, to, message) = self.sent[place].clone();
-                self.give(to, Input::Received { from, message });
+            Action::Deliver(index) => {
+                let (_, from, to, message) = self.sent[index].clone();
+                self.feed_input(to, Input::Received { from, message });
             }
             Action::Stand(me) => {
                 self.elections += 1;
-                self.give(me, Input::Timer(Timer::Election));
+                self.feed_input(me, Input::Timer(Timer::Election));
             }
             Action::Heartbeat(me) => {
                 self.heartbeats += 1;
-                self.give(me, Input::Timer(Timer::Heartbeat));
+                self.feed_input(me, Input::Timer(Timer::Heartbeat));
             }
             Action::Ask(me) => {
                 self.requests += 1;
-                self.give(me, execute(self.requests));
+                self.feed_input(me, execute(self.requests));
             }
             Action::Sync(me) => self.sync(me),
             Action::Crash(me) => {
@@ -125,14 +125,14 @@ impl World {
         self.send(me, out);
     }
 
-    fn give(&mut self, me: u32, input: TestInput) {
-        let out = self.hosts[me as usize].give(input);
+    fn feed_input(&mut self, me: u32, input: TestInput) {
+        let out = self.hosts[me as usize].feed_input(input);
         self.send(me, out);
     }
 
     fn send(&mut self, me: u32, out: Out) {
-        for doing in out {
-            if let Output::Send { to, message } = doing {
+        for effect in out {
+            if let Output::Send { to, message } = effect {
                 let sent = (hash(&(me, to, &message)), me, to, message);
                 if let Err(at) = self.sent.binary_search_by_key(&sent.0, |sent| sent.0) {
                     self.sent.insert(at, sent);
@@ -144,13 +144,13 @@ impl World {
     /// Checks that the commands applied by each replica are a prefix of one sequence.
     fn check(&mut self) -> Result<(), String> {
         for host in &self.hosts {
-            let own = &host.replica.state().0;
-            let known = self.carried_out.len().min(own.len());
-            if own[..known] != self.carried_out[..known] {
-                let first = &self.carried_out;
-                return Err(format!("{own:?} was carried out, and {first:?} before"));
+            let journal = &host.replica.state().0;
+            let known = self.applied_commands.len().min(journal.len());
+            if journal[..known] != self.applied_commands[..known] {
+                let first = &self.applied_commands;
+                return Err(format!("{journal:?} was carried out, and {first:?} before"));
             }
-            self.carried_out.extend(&own[known..]);
+            self.applied_commands.extend(&journal[known..]);
         }
         Ok(())
     }
@@ -163,7 +163,7 @@ fn search(bounds: Bounds) -> usize {
     let mut next = VecDeque::from([first]);
     let mut most = 0;
     while let Some(world) = next.pop_front() {
-        most = most.max(world.carried_out.len());
+        most = most.max(world.applied_commands.len());
         for action in world.actions(bounds) {
             let mut after = world.clone();
             let kept = after.act(action, bounds);
@@ -191,19 +191,19 @@ fn long_run(bounds: Bounds, seed: u64) -> Result<usize, String> {
         let actions = world.actions(bounds);
         let delivered = world.sent.len();
         // Half of the steps deliver a message, which may be an old one.
-        let place = if delivered > 0 && below(2) == 0 {
+        let index = if delivered > 0 && below(2) == 0 {
             below(delivered)
         } else {
             delivered + below(actions.len() - delivered + 1)
         };
-        if let Some(action) = actions.get(place) {
+        if let Some(action) = actions.get(index) {
             world.act(*action, bounds)?;
         }
         while world.sent.len() > 12 {
             world.sent.remove(below(world.sent.len()));
         }
     }
-    Ok(world.carried_out.len())
+    Ok(world.applied_commands.len())
 }
 
 #[test]

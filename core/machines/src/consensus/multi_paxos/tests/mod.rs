@@ -1,7 +1,7 @@
 //! Tests of Multi-Paxos alone, in memory: no kernel, no network, no clock.
 
 mod exhaustive;
-mod scenes;
+mod scripted;
 
 use netsplit_base::machine::Output;
 use netsplit_base::time::Span;
@@ -79,7 +79,7 @@ impl Host {
     }
 
     /// Handles an input. Returns the outputs that need no sync.
-    fn give(&mut self, input: TestInput) -> Out {
+    fn feed_input(&mut self, input: TestInput) -> Out {
         let mut out = Vec::new();
         self.replica.step(input, &mut out);
         self.take(out)
@@ -87,17 +87,17 @@ impl Host {
 
     fn take(&mut self, out: Out) -> Out {
         let (mut now, mut waits) = (Vec::new(), false);
-        for doing in out {
-            match doing {
+        for effect in out {
+            match effect {
                 Output::Persist(record) => {
                     self.writes.push_back((record, Vec::new()));
                     waits = true;
                 }
                 Output::SetTimer { .. } | Output::CancelTimer(_) => {}
                 Output::Send { .. } | Output::Reply { .. } if waits => {
-                    self.writes.back_mut().unwrap().1.push(doing);
+                    self.writes.back_mut().unwrap().1.push(effect);
                 }
-                Output::Send { .. } | Output::Reply { .. } => now.push(doing),
+                Output::Send { .. } | Output::Reply { .. } => now.push(effect),
             }
         }
         now
@@ -110,7 +110,7 @@ impl Host {
         };
         self.records.push(record);
         let mut out = self.take(waiting);
-        out.extend(self.give(Input::Persisted { records: 1 }));
+        out.extend(self.feed_input(Input::Persisted { records: 1 }));
         out
     }
 
@@ -122,7 +122,7 @@ impl Host {
 }
 
 #[test]
-fn a_replica_is_a_plain_value() {
+fn a_replica_is_clone_eq_hash_send_and_sync() {
     fn plain<T: Clone + Eq + std::hash::Hash + Send + Sync>() {}
     plain::<Replica>();
     plain::<super::MultiPaxosMessage<u32>>();

@@ -97,6 +97,7 @@ impl<V: Clone> Decree<V> {
     #[doc(alias = "campaign")]
     pub fn stand(&mut self, me: u32, heard: Ballot) -> Ballot {
         self.ballot = self.ballot.max(heard).next(me);
+        // Promises and acceptances hold for one ballot only, and must not count towards the new ballot's quorums.
         self.promises.clear();
         self.proposal = None;
         self.accepts.clear();
@@ -130,9 +131,11 @@ impl<V: Clone> Decree<V> {
         }
         let before = self.promises.len();
         self.promises.insert(from, accepted);
+        // Propose exactly once. A later promise could report another value, and a ballot must never carry two values.
         if self.promises.len() == before || self.promises.len() as u32 != quorum {
             return None;
         }
+        // This quorum intersects any quorum that has chosen a value, and every ballot since then has proposed that value.
         let value = highest(self.promises.values().flatten()).map_or_else(new, Clone::clone);
         self.proposal = Some(value.clone());
         Some(value)
@@ -143,6 +146,7 @@ impl<V: Clone> Decree<V> {
     /// # Errors
     /// Returns the promised ballot if it exceeds `ballot`.
     pub fn accept(&mut self, ballot: Ballot, value: V) -> Result<(), Ballot> {
+        // The higher ballot's proposer relies on the promise: it would not learn of a value accepted in a lower ballot now.
         if ballot < self.ballot {
             return Err(self.ballot);
         }

@@ -1,6 +1,6 @@
 //! Every run of a small group, breadth first: any order, loss and repetition of messages, disks that lag, crashes at any moment.
 //!
-//! A sent message stays available, so that it may arrive never, once or repeatedly, at any time, also in a later life. Requests,
+//! A sent message stays available, so that it may arrive never, once or repeatedly, at any time, even after a restart. Requests,
 //! ballots and crashes are bounded, so that runs end.
 
 use netsplit_base::machine::Output;
@@ -102,9 +102,9 @@ impl World {
 
     fn act(&mut self, action: Action, bounds: Bounds) {
         match action {
-            Action::Deliver(place) => {
-                let (_, from, to, message) = self.sent[place].clone();
-                self.give(to, Input::Received { from, message });
+            Action::Deliver(index) => {
+                let (_, from, to, message) = self.sent[index].clone();
+                self.feed_input(to, Input::Received { from, message });
             }
             Action::Ask(me) => {
                 self.requests += 1;
@@ -113,11 +113,11 @@ impl World {
                     command: self.requests,
                 };
                 let request = self.requests;
-                self.give(me, Input::Request { request, command });
+                self.feed_input(me, Input::Request { request, command });
             }
             Action::Timeout(me) => {
                 self.ballots += 1;
-                self.give(me, Input::Timer(Timer::Ballot));
+                self.feed_input(me, Input::Timer(Timer::Ballot));
             }
             Action::Sync(me) => self.sync(me),
             Action::Crash(me) => {
@@ -136,22 +136,22 @@ impl World {
         self.hosts.iter().any(|host| !host.writes.is_empty())
     }
 
-    fn give(&mut self, me: u32, input: Input<u32, (), u32>) {
+    fn feed_input(&mut self, me: u32, input: Input<u32, (), u32>) {
         let mut out = Vec::new();
         self.hosts[me as usize].process.step(input, &mut out);
-        self.carry_out(me, out);
+        self.execute(me, out);
     }
 
-    fn carry_out(&mut self, me: u32, out: Out) {
+    fn execute(&mut self, me: u32, out: Out) {
         let mut waits = false;
-        for doing in out {
+        for effect in out {
             let writes = &mut self.hosts[me as usize].writes;
-            match doing {
+            match effect {
                 Output::Persist(record) => {
                     writes.push_back((record, Vec::new()));
                     waits = true;
                 }
-                Output::Send { .. } if waits => writes.back_mut().unwrap().1.push(doing),
+                Output::Send { .. } if waits => writes.back_mut().unwrap().1.push(effect),
                 Output::Send { to, message } => {
                     let sent = (hash(&(me, to, &message)), me, to, message);
                     if let Err(at) = self.sent.binary_search_by_key(&sent.0, |sent| sent.0) {
@@ -170,7 +170,7 @@ impl World {
             if host.log.last() != Some(&record) {
                 host.log.push(record);
             }
-            self.carry_out(me, waiting);
+            self.execute(me, waiting);
         }
     }
 
@@ -185,9 +185,9 @@ impl World {
             };
             let has = |host: &&Host| host.log.contains(record);
             if acceptors.iter().filter(has).count() >= quorum {
-                let place = *decree as usize - 1;
-                self.chosen.resize(self.chosen.len().max(place + 1), None);
-                let first = self.chosen[place].get_or_insert_with(|| value.clone());
+                let index = *decree as usize - 1;
+                self.chosen.resize(self.chosen.len().max(index + 1), None);
+                let first = self.chosen[index].get_or_insert_with(|| value.clone());
                 assert_eq!(first, value, "two values were chosen for decree {decree}");
             }
         }
@@ -275,11 +275,11 @@ fn a_read_takes_a_decree_and_changes_no_state() {
         &mut out,
     );
     world.hosts[0].process = process;
-    world.carry_out(0, out);
+    world.execute(0, out);
     for _ in 0..4 {
         world.sync(0);
         for (_, from, _, message) in std::mem::take(&mut world.sent) {
-            world.give(0, Input::Received { from, message });
+            world.feed_input(0, Input::Received { from, message });
         }
     }
     let chosen = world.hosts[0].process.chosen();

@@ -1,7 +1,7 @@
 //! Tests of Paxos alone, in memory: no kernel, no network, no clock.
 
 mod exhaustive;
-mod scenes;
+mod scripted;
 
 use netsplit_base::time::Span;
 
@@ -54,7 +54,7 @@ fn proposal(command: u32) -> Proposal<u32> {
 }
 
 #[test]
-fn a_process_is_a_plain_value() {
+fn a_process_is_clone_eq_hash_send_and_sync() {
     fn plain<T: Clone + Eq + std::hash::Hash + Send + Sync>() {}
     plain::<Process>();
     plain::<super::PaxosMessage<u32>>();

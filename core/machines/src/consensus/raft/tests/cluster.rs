@@ -10,9 +10,9 @@ use super::{Journal, Replica, TestEffect, TestInput, Variant};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 /// A `SplitMix64` generator, so that a seed determines a whole run.
-pub(super) struct Luck(pub(super) u64);
+pub(super) struct Rng(pub(super) u64);
 
-impl Luck {
+impl Rng {
     pub(super) fn below(&mut self, bound: u64) -> u64 {
         self.0 = self.0.wrapping_add(0x9E37_79B9_7F4A_7C15);
         let mixed = (self.0 ^ (self.0 >> 30)).wrapping_mul(0xBF58_476D_1CE4_E5B9);
@@ -38,7 +38,7 @@ pub(super) struct Cluster {
     pub(super) network: Vec<(u32, u32, RaftMessage<u32, Journal>)>,
     /// Partitioned links, by sender and receiver.
     pub(super) cut: BTreeSet<(u32, u32)>,
-    pub(super) luck: Luck,
+    pub(super) rng: Rng,
     /// Replies that the test has not consumed yet.
     pub(super) replies: Vec<(u64, ClientReply<u64>)>,
     pub(super) checker: InvariantChecker,
@@ -66,7 +66,7 @@ impl Cluster {
             nodes: (0..nodes).map(node).collect(),
             network: Vec::new(),
             cut: BTreeSet::new(),
-            luck: Luck(seed),
+            rng: Rng(seed),
             replies: Vec::new(),
             checker: InvariantChecker::default(),
             initial,
@@ -91,7 +91,7 @@ impl Cluster {
 
     pub(super) fn any_node(&mut self) -> u32 {
         let size = self.nodes.len() as u64;
-        self.luck.below(size) as u32
+        self.rng.below(size) as u32
     }
 
     pub(super) fn up(&self) -> impl Iterator<Item = &Replica> {
@@ -99,7 +99,7 @@ impl Cluster {
     }
 
     /// Passes an input to a running process, executes its outputs, and checks the invariants.
-    pub(super) fn give(&mut self, node: u32, input: TestInput) {
+    pub(super) fn feed_input(&mut self, node: u32, input: TestInput) {
         let now = self.now;
         self.act(node, |replica, out| replica.step(now, input, out));
     }
@@ -115,29 +115,29 @@ impl Cluster {
             return;
         };
         action(replica, &mut out);
-        self.carry_out(node, out);
+        self.execute(node, out);
         let replicas = self.nodes.iter().filter_map(|node| node.replica.as_ref());
         let replica = self.nodes[node as usize].replica.as_ref().unwrap();
-        let promises = self.checker.look(replica, replicas);
+        let promises = self.checker.check(replica, replicas);
         promises.unwrap_or_else(|broken| panic!("{broken}"));
     }
 
-    fn carry_out(&mut self, node: u32, out: Effects<u32, Journal, u64>) {
+    fn execute(&mut self, node: u32, out: Effects<u32, Journal, u64>) {
         let mut waits = false;
-        for doing in out {
-            match doing {
+        for effect in out {
+            match effect {
                 Output::Persist(record) => {
                     self.nodes[node as usize].writes.push_back((record, vec![]));
                     waits = true;
                 }
                 Output::Send { .. } | Output::Reply { .. } if waits => {
                     let write = self.nodes[node as usize].writes.back_mut();
-                    write.unwrap().1.push(doing);
+                    write.unwrap().1.push(effect);
                 }
                 Output::Send { to, message } => self.network.push((node, to, message)),
                 Output::Reply { request, answer } => self.replies.push((request, answer)),
                 Output::SetTimer { timer, min, max } => {
-                    let at = self.now + min + Span(self.luck.below(max.0 - min.0 + 1));
+                    let at = self.now + min + Span(self.rng.below(max.0 - min.0 + 1));
                     self.nodes[node as usize].timers.insert(timer, at);
                 }
                 Output::CancelTimer(timer) => {
@@ -152,8 +152,8 @@ impl Cluster {
         let here = &mut self.nodes[node as usize];
         if let Some((record, waiting)) = here.writes.pop_front() {
             here.disk.write(&record);
-            self.carry_out(node, waiting);
-            self.give(node, Input::Persisted { records: 1 });
+            self.execute(node, waiting);
+            self.feed_input(node, Input::Persisted { records: 1 });
         }
     }
 
@@ -161,17 +161,20 @@ impl Cluster {
     pub(super) fn deliver(&mut self, at: usize) {
         let (from, to, message) = self.network.swap_remove(at);
         if !self.cut.contains(&(from, to)) {
-            self.give(to, Input::Received { from, message });
+            self.feed_input(to, Input::Received { from, message });
         }
     }
 
     /// Delivers the `wanted` messages, oldest first, until none is left, and drops the rest. Disks sync immediately.
-    pub(super) fn hear(&mut self, mut wanted: impl FnMut(&RaftMessage<u32, Journal>) -> bool) {
+    pub(super) fn deliver_matching(
+        &mut self,
+        mut wanted: impl FnMut(&RaftMessage<u32, Journal>) -> bool,
+    ) {
         self.sync_all();
         while !self.network.is_empty() {
             let (from, to, message) = self.network.remove(0);
             if !self.cut.contains(&(from, to)) && wanted(&message) {
-                self.give(to, Input::Received { from, message });
+                self.feed_input(to, Input::Received { from, message });
                 self.sync_all();
             }
         }
@@ -200,7 +203,7 @@ impl Cluster {
             let (parameters, disk) = (self.parameters, here.disk.clone());
             let replica = Replica::recover(node, self.initial, parameters, disk, &mut out);
             self.nodes[node as usize].replica = Some((self.variant)(replica));
-            self.carry_out(node, out);
+            self.execute(node, out);
         }
     }
 
@@ -219,7 +222,7 @@ impl Cluster {
     }
 
     /// Advances the clock and fires the timers that are due.
-    pub(super) fn pass(&mut self, span: Span) {
+    pub(super) fn advance_clock(&mut self, span: Span) {
         self.now += span;
         for node in 0..self.size() {
             let due = |(timer, at): (&Timer, &Instant)| (*at <= self.now).then_some(*timer);
@@ -227,7 +230,7 @@ impl Cluster {
             let due: Vec<Timer> = timers.iter().filter_map(due).collect();
             for timer in due {
                 if self.nodes[node as usize].timers.remove(&timer).is_some() {
-                    self.give(node, Input::Timer(timer));
+                    self.feed_input(node, Input::Timer(timer));
                 }
             }
         }
@@ -236,11 +239,11 @@ impl Cluster {
     /// Runs one millisecond without message loss or disk lag.
     pub(super) fn fault_free_millisecond(&mut self) {
         for _ in 0..self.network.len() {
-            let at = self.luck.below(self.network.len() as u64) as usize;
+            let at = self.rng.below(self.network.len() as u64) as usize;
             self.deliver(at);
         }
         self.sync_all();
-        self.pass(Span::from_millis(1));
+        self.advance_clock(Span::from_millis(1));
     }
 
     /// The leader of the highest term.

@@ -129,11 +129,11 @@ impl World {
         match action {
             Action::Deliver(at) => {
                 let (_, from, to, message) = self.sent[at].clone();
-                self.give(to, Input::Received { from, message }, bounds)
+                self.feed_input(to, Input::Received { from, message }, bounds)
             }
             Action::Timeout(me, timer) => {
                 self.heartbeats += u32::from(timer == Timer::Heartbeat);
-                self.give(me, Input::Timer(timer), bounds)
+                self.feed_input(me, Input::Timer(timer), bounds)
             }
             Action::Ask(me) => {
                 let command = ClientCommand::Execute {
@@ -141,14 +141,14 @@ impl World {
                     command: me,
                 };
                 let request = 0;
-                self.give(me, Input::Request { request, command }, bounds)
+                self.feed_input(me, Input::Request { request, command }, bounds)
             }
             Action::Transfer(me) => {
                 let mut out = Vec::new();
                 self.processes[me as usize]
                     .replica
                     .transfer_leadership(&mut out);
-                self.carry_out(me, out);
+                self.execute(me, out);
                 Ok(())
             }
             Action::Sync(me) => self.sync(me, bounds),
@@ -162,28 +162,28 @@ impl World {
         }
     }
 
-    fn give(&mut self, me: u32, input: TestInput, bounds: Bounds) -> Result<(), String> {
+    fn feed_input(&mut self, me: u32, input: TestInput, bounds: Bounds) -> Result<(), String> {
         let out = step(&mut self.processes[me as usize].replica, input);
-        self.carry_out(me, out);
+        self.execute(me, out);
         let all = self.processes.iter().map(|process| &process.replica);
         self.checker
-            .look(&self.processes[me as usize].replica, all)?;
+            .check(&self.processes[me as usize].replica, all)?;
         while bounds.fast_disks && !self.processes[me as usize].writes.is_empty() {
             self.sync(me, bounds)?;
         }
         Ok(())
     }
 
-    fn carry_out(&mut self, me: u32, out: Effects<u32, Journal, u64>) {
+    fn execute(&mut self, me: u32, out: Effects<u32, Journal, u64>) {
         let mut waits = false;
-        for doing in out {
+        for effect in out {
             let writes = &mut self.processes[me as usize].writes;
-            match doing {
+            match effect {
                 Output::Persist(record) => {
                     writes.push_back((record, Vec::new()));
                     waits = true;
                 }
-                Output::Send { .. } if waits => writes.back_mut().unwrap().1.push(doing),
+                Output::Send { .. } if waits => writes.back_mut().unwrap().1.push(effect),
                 Output::Send { to, message } => {
                     let sent = (hash(&(me, to, &message)), me, to, message);
                     if let Err(at) = self.sent.binary_search_by_key(&sent.0, |sent| sent.0) {
@@ -201,8 +201,8 @@ impl World {
             return Ok(());
         };
         process.disk.write(&record);
-        self.carry_out(me, waiting);
-        self.give(me, Input::Persisted { records: 1 }, bounds)
+        self.execute(me, waiting);
+        self.feed_input(me, Input::Persisted { records: 1 }, bounds)
     }
 }
 
@@ -213,7 +213,7 @@ fn recover(me: u32, bounds: Bounds, disk: Durable<u32, Journal>) -> Replica {
 
 /// Result of a search.
 #[derive(Debug)]
-struct Found {
+struct SearchResult {
     worlds: usize,
     /// Number of states with a leader.
     led: usize,
@@ -224,7 +224,7 @@ struct Found {
 }
 
 /// Breadth-first search of at most `limit` states within the bounds.
-fn search(bounds: Bounds, limit: usize) -> Found {
+fn search(bounds: Bounds, limit: usize) -> SearchResult {
     let first = World::new(bounds);
     let mut seen = BTreeSet::from([hash(&first)]);
     let mut next = VecDeque::from([first]);
@@ -242,7 +242,7 @@ fn search(bounds: Bounds, limit: usize) -> Found {
             }
         }
     }
-    let found = Found {
+    let found = SearchResult {
         worlds: seen.len(),
         led,
         committed,
@@ -336,7 +336,7 @@ fn change(from: &[u32], to: &[u32], transition: Transition, size: [u32; 5]) -> B
 }
 
 /// Searches the shortest runs that shrink three replicas to one. They suffice to show that a direct change is unsafe.
-fn three_become_one(transition: Transition) -> Found {
+fn three_become_one(transition: Transition) -> SearchResult {
     let bounds = change(&[0, 1, 2], &[0], transition, [3, 2, 0, 0, 0]);
     search(bounds, 30_000)
 }

@@ -1,10 +1,10 @@
-//! Promises of figure 3, judged from outside: the checker only reads replicas.
+//! The safety properties of the Raft paper's figure 3, checked through the replicas' read-only accessors.
 
 use super::super::{Entry, Index, Role, Term};
 use super::Replica;
 use std::collections::BTreeMap;
 
-/// Observations so far.
+/// The leaders and committed entries observed so far, against which each new state is checked.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct InvariantChecker {
     /// Leader of each term.
@@ -15,7 +15,7 @@ pub(super) struct InvariantChecker {
 
 impl InvariantChecker {
     /// Checks a replica against all running replicas after a step. Returns an error if an invariant is violated.
-    pub(super) fn look<'a>(
+    pub(super) fn check<'a>(
         &mut self,
         replica: &Replica,
         all: impl Iterator<Item = &'a Replica>,
@@ -23,8 +23,8 @@ impl InvariantChecker {
         self.election_safety(replica)?;
         self.state_machine_safety(replica)?;
         self.leader_completeness(replica)?;
-        all.filter(|other| other.me() != replica.me())
-            .try_for_each(|other| log_matching(replica, other))
+        all.filter(|right| right.me() != replica.me())
+            .try_for_each(|right| log_matching(replica, right))
     }
 
     /// Committed entries, first to last.
@@ -82,10 +82,10 @@ impl InvariantChecker {
 }
 
 /// Two logs that have an entry of the same term at one index agree up to there.
-fn log_matching<'a>(one: &'a Replica, other: &'a Replica) -> Result<(), String> {
-    let start = one.log().start().index.max(other.log().start().index);
+fn log_matching<'a>(left: &'a Replica, right: &'a Replica) -> Result<(), String> {
+    let start = left.log().start().index.max(right.log().start().index);
     let rest = |replica: &'a Replica| replica.log().iter().skip_while(move |(at, _)| *at <= start);
-    let pairs: Vec<_> = rest(one).zip(rest(other)).collect();
+    let pairs: Vec<_> = rest(left).zip(rest(right)).collect();
     let same = |((_, a), (_, b)): &(_, (_, &Entry<u32>))| {
         let (a, b): (&&Entry<u32>, &&Entry<u32>) = (a, b);
         a.term == b.term
@@ -93,9 +93,9 @@ fn log_matching<'a>(one: &'a Replica, other: &'a Replica) -> Result<(), String> 
     let shared = pairs.iter().rposition(same).map_or(0, |last| last + 1);
     let differs = pairs[..shared].iter().find(|((_, a), (_, b))| a != b);
     differs.map_or(Ok(()), |((index, _), _)| {
-        let (one, other) = (one.me(), other.me());
+        let (left, right) = (left.me(), right.me());
         Err(format!(
-            "log matching: {one} and {other} differ at {index} and agree later"
+            "log matching: {left} and {right} differ at {index} and agree later"
         ))
     })
 }

@@ -1,4 +1,4 @@
-//! Changes of membership, step by step: two majorities, how they come about and how not, and what becomes of replicas that leave.
+//! Scripted membership changes: disjoint majorities, the rules that prevent them, learners and removed replicas.
 
 use super::super::super::ClientCommand;
 use super::super::{
@@ -17,8 +17,8 @@ fn isolate(cluster: &mut Cluster, side: &[u32]) {
 }
 
 /// Delivers every message that no partition blocks.
-fn talk(cluster: &mut Cluster) {
-    cluster.hear(|_| true);
+fn deliver_all(cluster: &mut Cluster) {
+    cluster.deliver_matching(|_| true);
 }
 
 /// Repeats elections until the replica leads. Only vote messages are delivered.
@@ -30,8 +30,8 @@ fn elect(cluster: &mut Cluster, node: u32) {
         )
     };
     for _ in 0..3 {
-        cluster.give(node, Input::Timer(Timer::Election));
-        cluster.hear(about_votes);
+        cluster.feed_input(node, Input::Timer(Timer::Election));
+        cluster.deliver_matching(about_votes);
         if role(cluster, node) == Role::Leader {
             return;
         }
@@ -60,21 +60,21 @@ fn grow_in_two_parts(transition: Transition) -> Cluster {
     };
     let mut cluster = Cluster::of(members(&[0, 1, 2]), 5, parameters, 0);
     elect(&mut cluster, 0);
-    cluster.give(0, Input::Timer(Timer::Heartbeat));
-    talk(&mut cluster);
+    cluster.feed_input(0, Input::Timer(Timer::Heartbeat));
+    deliver_all(&mut cluster);
     isolate(&mut cluster, &[1, 2]);
-    cluster.give(0, Input::Members(members(&[0, 1, 2, 3, 4])));
-    talk(&mut cluster);
+    cluster.feed_input(0, Input::Members(members(&[0, 1, 2, 3, 4])));
+    deliver_all(&mut cluster);
     let command = ClientCommand::Execute {
         stamp: None,
         command: 42,
     };
     let request = 1;
-    cluster.give(0, Input::Request { request, command });
-    talk(&mut cluster);
+    cluster.feed_input(0, Input::Request { request, command });
+    deliver_all(&mut cluster);
     elect(&mut cluster, 1);
-    cluster.give(1, Input::Timer(Timer::Heartbeat));
-    talk(&mut cluster);
+    cluster.feed_input(1, Input::Timer(Timer::Heartbeat));
+    deliver_all(&mut cluster);
     cluster
 }
 
@@ -92,7 +92,7 @@ fn joint_and_single_server_changes_let_only_one_side_commit() {
         assert!(cluster.replies.is_empty(), "{transition:?}");
         assert_eq!(cluster.leader().unwrap().commit_index(), 2);
         cluster.heal();
-        cluster.give(1, Input::Members(Members::first(5)));
+        cluster.feed_input(1, Input::Members(Members::first(5)));
         (0..1_000).for_each(|_| cluster.fault_free_millisecond());
         for node in 0..5 {
             let all = Configuration::of(Members::first(5));
@@ -111,17 +111,17 @@ fn join_and_leave(own_entry_first: bool) {
     };
     let mut cluster = Cluster::of(Members::first(4), 5, parameters, 0);
     elect(&mut cluster, 0);
-    cluster.give(0, Input::Timer(Timer::Heartbeat));
-    talk(&mut cluster);
+    cluster.feed_input(0, Input::Timer(Timer::Heartbeat));
+    deliver_all(&mut cluster);
     isolate(&mut cluster, &[0, 4]);
-    cluster.give(0, Input::Members(Members::first(5)));
-    talk(&mut cluster);
+    cluster.feed_input(0, Input::Members(Members::first(5)));
+    deliver_all(&mut cluster);
     assert_eq!(configuration(&cluster, 4).members.len(), 5);
     elect(&mut cluster, 1);
     isolate(&mut cluster, &[1, 2]);
-    cluster.give(1, Input::Members(members(&[1, 2, 3])));
-    cluster.give(1, Input::Timer(Timer::Heartbeat));
-    talk(&mut cluster);
+    cluster.feed_input(1, Input::Members(members(&[1, 2, 3])));
+    cluster.feed_input(1, Input::Timer(Timer::Heartbeat));
+    deliver_all(&mut cluster);
     let has_changed = configuration(&cluster, 2).members == members(&[1, 2, 3]);
     assert_eq!(has_changed, !own_entry_first);
     isolate(&mut cluster, &[0, 3, 4]);
@@ -132,12 +132,12 @@ fn join_and_leave(own_entry_first: bool) {
 
 #[test]
 #[should_panic(expected = "leader completeness")]
-fn two_changes_of_one_replica_may_not_overlap() {
+fn concurrent_single_server_changes_can_have_disjoint_majorities() {
     join_and_leave(false);
 }
 
 #[test]
-fn a_leader_that_commits_an_entry_first_knows_of_other_changes() {
+fn committing_in_the_new_term_first_makes_single_server_changes_safe() {
     join_and_leave(true);
 }
 
@@ -157,10 +157,10 @@ fn a_learner_gets_the_log_before_it_has_a_vote() {
                 stamp: None,
                 command: 1,
             };
-            cluster.give(leader, Input::Request { request, command });
+            cluster.feed_input(leader, Input::Request { request, command });
         }
         (0..5).for_each(|_| cluster.fault_free_millisecond());
-        cluster.give(leader, Input::Members(Members::first(2)));
+        cluster.feed_input(leader, Input::Members(Members::first(2)));
         assert_eq!(configuration(&cluster, leader).is_joint(), !learners);
         (0..200).for_each(|_| cluster.fault_free_millisecond());
         let all = Configuration::of(Members::first(2));
@@ -181,7 +181,7 @@ fn a_leader_may_remove_itself() {
         let leader = cluster.elect();
         let others = Members::first(3).without(members(&[leader]));
         for node in 0..3 {
-            cluster.give(node, Input::Members(others));
+            cluster.feed_input(node, Input::Members(others));
         }
         (0..1_000).for_each(|_| cluster.fault_free_millisecond());
         assert_eq!(role(&cluster, leader), Role::Follower);
@@ -203,7 +203,7 @@ fn terms_after_a_removal(pre_vote: bool) -> u64 {
     let removed = (leader + 1) % 4;
     let others = Members::first(4).without(members(&[removed]));
     for node in 0..4 {
-        cluster.give(node, Input::Members(others));
+        cluster.feed_input(node, Input::Members(others));
     }
     (0..10_000).for_each(|_| cluster.fault_free_millisecond());
     cluster.leader().unwrap().term() - term

@@ -1,14 +1,14 @@
 //! Tests of Raft alone, in memory: no kernel, no network, no clock.
 
 mod cluster;
-mod dialogue;
 mod exhaustive;
+mod golden;
 mod invariants;
 mod lease;
 mod membership;
 mod random;
 mod reads;
-mod scenes;
+mod scripted;
 mod snapshots;
 mod transfer;
 mod transitions;
@@ -74,7 +74,7 @@ fn step(replica: &mut Replica, input: TestInput) -> Effects<u32, Journal, u64> {
 }
 
 #[test]
-fn a_replica_is_a_plain_value() {
+fn a_replica_is_clone_eq_hash_send_and_sync() {
     fn plain<T: Clone + Eq + std::hash::Hash + Send + Sync>() {}
     plain::<Replica>();
     plain::<super::RaftMessage<u32, Journal>>();

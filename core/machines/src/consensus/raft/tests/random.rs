@@ -1,4 +1,4 @@
-//! Many seeds of a bad day: loss, duplication, reordering, slow disks, crashes and partitions; then calm.
+//! Randomised runs with message loss, duplication, reordering, slow disks, crashes and partitions, followed by recovery.
 
 use netsplit_base::time::Span;
 
@@ -41,7 +41,7 @@ impl Client {
     /// Retries an unacknowledged command, or sends a new one.
     fn write(&mut self, cluster: &mut Cluster, node: u32) {
         let unanswered = self.unanswered();
-        let sequence = unanswered + cluster.luck.below(self.next - unanswered + 1);
+        let sequence = unanswered + cluster.rng.below(self.next - unanswered + 1);
         self.attempt(cluster, node, sequence);
     }
 
@@ -57,7 +57,7 @@ impl Client {
             command: sequence as u32,
         };
         let request = sequence;
-        cluster.give(node, Input::Request { request, command });
+        cluster.feed_input(node, Input::Request { request, command });
     }
 
     fn read(&mut self, cluster: &mut Cluster, node: u32) {
@@ -65,11 +65,11 @@ impl Client {
         let floor = self.confirmed.values().max().copied().unwrap_or(0);
         self.floors.insert(request, floor);
         let command = ClientCommand::Read(());
-        cluster.give(node, Input::Request { request, command });
+        cluster.feed_input(node, Input::Request { request, command });
     }
 
     /// Checks the replies: a retry returns the position of the first attempt, and no read misses an earlier acknowledged command.
-    fn listen(&mut self, cluster: &mut Cluster) {
+    fn check_replies(&mut self, cluster: &mut Cluster) {
         for (request, answer) in cluster.replies.drain(..) {
             let ClientReply::Done(length) = answer else {
                 continue;
@@ -81,21 +81,21 @@ impl Client {
                     "a read shows {length}, {floor} were confirmed"
                 );
             } else {
-                let place = *self.confirmed.entry(request).or_insert(length);
-                assert_eq!(place, length, "{request} was carried out twice");
+                let index = *self.confirmed.entry(request).or_insert(length);
+                assert_eq!(index, length, "{request} was carried out twice");
             }
         }
     }
 
     /// Checks that acknowledged commands are committed, and that replicas apply them exactly once, at their position.
-    fn judge(&self, cluster: &Cluster) {
-        for (sequence, place) in &self.confirmed {
+    fn check_exactly_once(&self, cluster: &Cluster) {
+        for (sequence, index) in &self.confirmed {
             let mut committed = cluster.checker.committed().map(value);
             let lost = !committed.any(|value| value == Some(*sequence));
             assert!(!lost, "{sequence} was confirmed and is not committed");
             for replica in cluster.up() {
                 let journal = &replica.state().0;
-                let found = journal.get(*place as usize - 1);
+                let found = journal.get(*index as usize - 1);
                 assert!(found.is_none_or(|found| u64::from(*found) == *sequence));
             }
         }
@@ -121,36 +121,36 @@ fn value(entry: &Entry<u32>) -> Option<u64> {
 }
 
 /// A random event.
-fn happen(cluster: &mut Cluster, client: &mut Client) {
+fn random_event(cluster: &mut Cluster, client: &mut Client) {
     let node = cluster.any_node();
-    match cluster.luck.below(1_000) {
-        0..550 => some_message(cluster),
+    match cluster.rng.below(1_000) {
+        0..550 => deliver_random_message(cluster),
         550..770 => cluster.sync(node),
         770..930 => {
-            let span = Span::from_millis(cluster.luck.below(12));
-            cluster.pass(span);
+            let span = Span::from_millis(cluster.rng.below(12));
+            cluster.advance_clock(span);
         }
         930..965 => client.write(cluster, node),
         965..975 => client.read(cluster, node),
         975..980 => cluster.crash(node),
         980..994 => cluster.restart(node),
         994..997 => {
-            let side = cluster.luck.below(1 << cluster.size());
+            let side = cluster.rng.below(1 << cluster.size());
             cluster.partition(side);
         }
         997.. => cluster.heal(),
     }
-    client.listen(cluster);
+    client.check_replies(cluster);
 }
 
 /// Delivers, drops or duplicates a message in flight.
-fn some_message(cluster: &mut Cluster) {
+fn deliver_random_message(cluster: &mut Cluster) {
     let count = cluster.network.len() as u64;
     if count == 0 {
         return;
     }
-    let at = cluster.luck.below(count) as usize;
-    match cluster.luck.below(20) {
+    let at = cluster.rng.below(count) as usize;
+    match cluster.rng.below(20) {
         0 => drop(cluster.network.swap_remove(at)),
         1 => {
             let copy = cluster.network[at].clone();
@@ -163,10 +163,10 @@ fn some_message(cluster: &mut Cluster) {
 
 /// Requests a random membership change at a replica.
 fn request_membership_change(cluster: &mut Cluster) {
-    let bits = 1 + cluster.luck.below((1 << cluster.size()) - 1);
+    let bits = 1 + cluster.rng.below((1 << cluster.size()) - 1);
     let members = (0..cluster.size()).filter(|node| bits >> node & 1 == 1);
     let (members, node) = (members.collect(), cluster.any_node());
-    cluster.give(node, Input::Members(members));
+    cluster.feed_input(node, Input::Members(members));
 }
 
 fn request_transfer(cluster: &mut Cluster) {
@@ -180,7 +180,7 @@ fn recover(cluster: &mut Cluster, client: &mut Client) {
     let all = Members::first(cluster.size());
     for node in 0..cluster.size() {
         cluster.restart(node);
-        cluster.give(node, Input::Members(all));
+        cluster.feed_input(node, Input::Members(all));
     }
     let are_members = |cluster: &Cluster| {
         let mut replicas = cluster.up().map(Replica::configuration);
@@ -192,7 +192,7 @@ fn recover(cluster: &mut Cluster, client: &mut Client) {
         let leader = cluster.elect();
         client.attempt(cluster, leader, sequence);
         (0..100).for_each(|_| cluster.fault_free_millisecond());
-        client.listen(cluster);
+        client.check_replies(cluster);
     }
     (0..100).for_each(|_| cluster.fault_free_millisecond());
     let committed = cluster.leader().unwrap().commit_index();
@@ -210,17 +210,17 @@ const DEADLINE: netsplit_base::time::Instant =
 fn random_run(mut cluster: Cluster, requests: &[fn(&mut Cluster)]) -> (u64, u64, u64) {
     let mut client = Client::new();
     for _ in 0..8_000 {
-        happen(&mut cluster, &mut client);
+        random_event(&mut cluster, &mut client);
         for request in requests {
-            if cluster.luck.below(200) == 0 {
+            if cluster.rng.below(200) == 0 {
                 request(&mut cluster);
             }
         }
     }
     let terms = cluster.checker.terms_led();
-    client.judge(&cluster);
+    client.check_exactly_once(&cluster);
     recover(&mut cluster, &mut client);
-    client.judge(&cluster);
+    client.check_exactly_once(&cluster);
     (terms, client.confirmed.len() as u64, client.reads)
 }
 

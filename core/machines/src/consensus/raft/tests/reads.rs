@@ -1,4 +1,4 @@
-//! Reads of replicas that do not lead: each answers what it may, and refers the rest to the leader.
+//! Follower reads: the read mode decides whether a replica serves a read or redirects it to the leader.
 
 use super::super::super::{ClientReply, StateMachine};
 use super::super::{Input, ReadMode};

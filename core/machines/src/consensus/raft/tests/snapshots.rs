@@ -1,4 +1,4 @@
-//! Snapshots: a follower that lacks entries which nobody has any more, and a crash after one.
+//! Snapshots: a follower that needs compacted entries, and recovery from a snapshot.
 
 use super::super::super::{ClientCommand, ClientReply};
 use super::super::{Input, Members, Parameters};
@@ -19,7 +19,7 @@ fn write(cluster: &mut Cluster, leader: u32, commands: std::ops::Range<u32>) {
             command: value,
         };
         let request = value.into();
-        cluster.give(leader, Input::Request { request, command });
+        cluster.feed_input(leader, Input::Request { request, command });
         (0..3).for_each(|_| cluster.fault_free_millisecond());
     }
 }
@@ -65,10 +65,10 @@ fn a_snapshot_includes_the_membership() {
     let mut cluster = Cluster::of(first, 3, parameters(), 0);
     cluster.elect();
     write(&mut cluster, 0, 0..50);
-    cluster.give(0, Input::Members(Members::first(2)));
+    cluster.feed_input(0, Input::Members(Members::first(2)));
     (0..200).for_each(|_| cluster.fault_free_millisecond());
     write(&mut cluster, 0, 50..120);
-    cluster.give(0, Input::Members(Members::first(3)));
+    cluster.feed_input(0, Input::Members(Members::first(3)));
     (0..200).for_each(|_| cluster.fault_free_millisecond());
     write(&mut cluster, 0, 120..200);
     (0..100).for_each(|_| cluster.fault_free_millisecond());

@@ -16,13 +16,13 @@ fn a_lagging_successor_catches_up_and_leads_the_next_term() {
     for variant in VARIANTS {
         let mut cluster = Cluster::new(5, parameters, 1).with(*variant);
         let old = cluster.elect();
-        cluster.hear(|_| true);
+        cluster.deliver_matching(|_| true);
         let term = cluster.leader().unwrap().term();
-        (0..10).for_each(|command| cluster.give(old, write(command)));
+        (0..10).for_each(|command| cluster.feed_input(old, write(command)));
         cluster.act(old, Replica::transfer_leadership);
         assert_eq!(cluster.leader().map(Replica::me), Some(old));
-        cluster.give(old, write(10));
-        cluster.hear(|_| true);
+        cluster.feed_input(old, write(10));
+        cluster.deliver_matching(|_| true);
         let new = cluster.leader().unwrap();
         assert_ne!(new.me(), old);
         assert_eq!(new.term(), term + 1);

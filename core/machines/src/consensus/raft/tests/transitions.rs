@@ -42,10 +42,10 @@ pub(super) fn follower(term: Term, terms: &[Term]) -> Replica {
 
 /// The same replica after its election timer has expired, so in the next term.
 fn candidate(term: Term, terms: &[Term]) -> Replica {
-    standing(follower(term, terms))
+    into_candidate(follower(term, terms))
 }
 
-fn standing(mut replica: Replica) -> Replica {
+fn into_candidate(mut replica: Replica) -> Replica {
     step(&mut replica, Input::Timer(Timer::Election));
     step(&mut replica, Input::Persisted { records: 1 });
     replica
@@ -53,11 +53,11 @@ fn standing(mut replica: Replica) -> Replica {
 
 /// The same replica with a vote of replica 1: its log ends with its own no-op, not yet durable.
 pub(super) fn leader(term: Term, terms: &[Term]) -> Replica {
-    leading(follower(term, terms))
+    into_leader(follower(term, terms))
 }
 
-fn leading(replica: Replica) -> Replica {
-    let mut replica = standing(replica);
+fn into_leader(replica: Replica) -> Replica {
+    let mut replica = into_candidate(replica);
     let vote = RaftMessage::RequestVoteReply {
         term: replica.term(),
         granted: true,
@@ -113,7 +113,7 @@ fn read(request: u64) -> TestInput {
 
 /// The messages among the outputs.
 fn sends(out: &[TestEffect]) -> Vec<RaftMessage<u32, Journal>> {
-    let message = |doing: &TestEffect| match doing {
+    let message = |effect: &TestEffect| match effect {
         Output::Send { message, .. } => Some(message.clone()),
         Output::Persist(_)
         | Output::SetTimer { .. }
@@ -124,7 +124,7 @@ fn sends(out: &[TestEffect]) -> Vec<RaftMessage<u32, Journal>> {
 }
 
 pub(super) fn answers(out: &[TestEffect]) -> Vec<ClientReply<u64>> {
-    let answer = |doing: &TestEffect| match doing {
+    let answer = |effect: &TestEffect| match effect {
         Output::Reply { answer, .. } => Some(answer.clone()),
         Output::Persist(_)
         | Output::SetTimer { .. }
@@ -279,19 +279,22 @@ fn a_repeated_vote_waits_for_the_disk_as_the_first_does() {
         let out = step(&mut replica, from(1, request_vote(1, Position::default())));
         let writes = out
             .iter()
-            .position(|doing| matches!(doing, Output::Persist(_)));
+            .position(|effect| matches!(effect, Output::Persist(_)));
         let sends = out
             .iter()
-            .position(|doing| matches!(doing, Output::Send { .. }));
+            .position(|effect| matches!(effect, Output::Send { .. }));
         assert!(writes.is_some() && writes < sends);
     }
     step(&mut replica, Input::Persisted { records: 2 });
     let out = step(&mut replica, from(1, request_vote(1, Position::default())));
-    assert!(!out.iter().any(|doing| matches!(doing, Output::Persist(_))));
+    assert!(
+        !out.iter()
+            .any(|effect| matches!(effect, Output::Persist(_)))
+    );
 }
 
 #[test]
-fn entries_are_taken_where_logs_agree() {
+fn a_follower_appends_only_after_a_matching_entry() {
     let conflict = |previous, term, first| Appended::Conflict {
         previous,
         term,
@@ -340,7 +343,7 @@ fn entries_are_taken_where_logs_agree() {
 }
 
 #[test]
-fn a_follower_commits_only_what_it_knows_to_agree() {
+fn a_follower_commits_only_up_to_its_match_index() {
     let mut replica = follower(2, &[1, 1, 1]);
     step(&mut replica, from(1, append(2, at(1, 1), &[], 3)));
     assert_eq!(replica.commit_index(), 1);
@@ -420,7 +423,7 @@ fn a_leader_skips_a_whole_conflicting_term() {
 }
 
 #[test]
-fn a_late_refusal_sends_nothing_again() {
+fn a_stale_rejection_causes_no_retransmission() {
     let refused = |previous, first| {
         let term = None;
         let conflict = Appended::Conflict {
@@ -456,7 +459,7 @@ fn batches_have_a_limit_and_follow_each_other() {
         max_batch: 2,
         ..Parameters::default()
     };
-    let mut replica = leading(with_parameters(1, &[1; 5], parameters));
+    let mut replica = into_leader(with_parameters(1, &[1; 5], parameters));
     let refused = Appended::Conflict {
         previous: 5,
         term: None,
@@ -475,12 +478,12 @@ fn batches_have_a_limit_and_follow_each_other() {
 }
 
 #[test]
-fn entries_that_come_while_others_are_in_flight_go_together() {
+fn entries_are_batched_while_the_pipeline_is_full() {
     let parameters = Parameters {
         in_flight: 1,
         ..Parameters::default()
     };
-    let mut replica = leading(with_parameters(0, &[], parameters));
+    let mut replica = into_leader(with_parameters(0, &[], parameters));
     let sizes = |out: &[TestEffect]| -> Vec<usize> {
         let size = |message: &RaftMessage<u32, Journal>| match message {
             RaftMessage::AppendEntries(append) => append.entries.len(),
@@ -524,7 +527,7 @@ fn a_deposed_leader_fails_its_pending_requests() {
 }
 
 #[test]
-fn a_group_of_one_needs_only_its_disk() {
+fn a_single_replica_commits_after_its_disk_sync() {
     let alone = Parameters::default();
     let durable = Durable::default();
     let mut replica = Replica::recover(0, Members::first(1), alone, durable, &mut Vec::new());

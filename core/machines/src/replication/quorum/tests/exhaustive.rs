@@ -8,7 +8,7 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use super::variants::cassandra;
 use super::*;
 
-/// Its replicas are the first nodes, so the last node only coordinates.
+/// A key whose replicas are the first nodes, so the last node only coordinates.
 const KEY: u32 = 0;
 
 #[derive(Clone, Hash)]

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BinaryHeap};
 
 /// An operation that was answered. A version of `None` means that the key has no value.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) struct Done {
+pub(super) struct CompletedOperation {
     pub(super) wrote: bool,
     pub(super) start: Instant,
     pub(super) end: Instant,
@@ -17,13 +17,16 @@ pub(super) struct Done {
 
 /// Two successive operations whose versions are in the opposite order. Without any, ordering all operations by version
 /// explains every answer: the history is linearizable.
-pub(super) fn first_inversion(operations: &[Done]) -> Option<(Done, Done)> {
+pub(super) fn first_inversion(
+    operations: &[CompletedOperation],
+) -> Option<(CompletedOperation, CompletedOperation)> {
     let pairs = operations
         .iter()
-        .flat_map(|one| operations.iter().map(move |two| (*one, *two)));
-    pairs.into_iter().find(|(one, two)| {
-        let backwards = two.version < one.version || (two.wrote && two.version == one.version);
-        one.end < two.start && backwards
+        .flat_map(|earlier| operations.iter().map(move |later| (*earlier, *later)));
+    pairs.into_iter().find(|(earlier, later)| {
+        let backwards =
+            later.version < earlier.version || (later.wrote && later.version == earlier.version);
+        earlier.end < later.start && backwards
     })
 }
 
@@ -58,7 +61,7 @@ pub(super) struct Cluster {
     /// The process of each pending event, and its incarnation if a crash cancels the event.
     what: BTreeMap<u64, (u32, Option<u32>, Event)>,
     begun: BTreeMap<u32, (Instant, bool)>,
-    done: Vec<Done>,
+    done: Vec<CompletedOperation>,
 }
 
 impl Cluster {
@@ -94,7 +97,7 @@ impl Cluster {
     }
 
     /// Makes requests while processes crash, and returns the operations that were answered.
-    pub(super) fn play(mut self, requests: u32) -> Vec<Done> {
+    pub(super) fn play(mut self, requests: u32) -> Vec<CompletedOperation> {
         let nodes = self.processes.len() as u32;
         let has_hints = self.variants.coordinator_hints;
         for process in (0..nodes).filter(|_| has_hints) {
@@ -121,9 +124,10 @@ impl Cluster {
         while let Some(Reverse((at, number))) = self.events.pop() {
             self.now = at;
             if let Some((process, incarnation, event)) = self.what.remove(&number) {
-                let same = incarnation.is_none_or(|one| one == self.incarnations[process as usize]);
+                let same = incarnation
+                    .is_none_or(|scheduled_in| scheduled_in == self.incarnations[process as usize]);
                 if same {
-                    self.happen(process, event);
+                    self.handle_event(process, event);
                 }
             }
         }
@@ -143,10 +147,10 @@ impl Cluster {
         self.what.insert(self.draws, (process, incarnation, event));
     }
 
-    fn happen(&mut self, me: u32, event: Event) {
+    fn handle_event(&mut self, me: u32, event: Event) {
         match event {
             Event::Begin(request) => self.begin(me, request),
-            Event::Leave { to, message } => self.travel(me, to, message),
+            Event::Leave { to, message } => self.transmit(me, to, message),
             Event::QuorumReply { request, answer } => self.answered(request, answer),
             Event::Arrive { from, message } => self.step(me, Input::Received { from, message }),
             Event::Durable(record) => self.durable(me, record),
@@ -203,7 +207,7 @@ impl Cluster {
     }
 
     /// One message in twenty is lost, one in twenty arrives twice, and slow ones take ten times as long.
-    fn travel(&mut self, from: u32, to: u32, message: QuorumMessage) {
+    fn transmit(&mut self, from: u32, to: u32, message: QuorumMessage) {
         let luck = self.draw();
         let copies = match luck.below(20) {
             0 => 0,
@@ -226,7 +230,7 @@ impl Cluster {
             QuorumReply::Unavailable { .. } => return,
         };
         let end = self.now;
-        self.done.push(Done {
+        self.done.push(CompletedOperation {
             wrote,
             start,
             end,

@@ -1,4 +1,4 @@
-//! Golden dialogues, promises under faults, and published rates of staleness.
+//! Golden traces, consistency guarantees under faults, and published rates of staleness.
 
 mod exhaustive;
 mod harness;
@@ -8,7 +8,7 @@ mod staleness;
 mod variants;
 
 use super::*;
-use harness::{Cluster, Done, first_inversion};
+use harness::{Cluster, CompletedOperation, first_inversion};
 
 const ROUND: Round = Round {
     incarnation: 0,
@@ -222,7 +222,7 @@ fn a_read_that_writes_back_waits_for_w_replicas() {
 }
 
 #[test]
-fn a_read_of_what_w_replicas_have_writes_nothing_back() {
+fn a_read_skips_write_back_if_w_replicas_have_the_version() {
     let settings = QuorumSettings {
         write_back: true,
         read_repair: false,
@@ -255,7 +255,7 @@ fn a_read_of_what_w_replicas_have_writes_nothing_back() {
 }
 
 #[test]
-fn a_write_that_reads_first_is_newer_whatever_its_clock_says() {
+fn read_before_write_orders_versions_despite_clock_skew() {
     let settings = QuorumSettings {
         read_before_write: true,
         ..QuorumSettings::default()
@@ -293,7 +293,7 @@ fn a_write_that_reads_first_is_newer_whatever_its_clock_says() {
 }
 
 #[test]
-fn without_a_quorum_it_refuses_and_says_how_many_answered() {
+fn a_missed_quorum_reports_the_number_of_responses() {
     let mut process = process(QuorumSettings::default());
     step(
         &mut process,
@@ -385,7 +385,7 @@ fn write(key: u32, copy: Versioned) -> Input<char> {
 }
 
 #[test]
-fn the_disk_has_records_in_the_order_in_which_they_were_made() {
+fn records_become_durable_in_write_order() {
     let mut process = process(QuorumSettings::default());
     let (first, second) = (copy(1, 41), copy(2, 42));
     step(&mut process, 0, write(7, first));
@@ -456,7 +456,7 @@ fn timestamps(process: &mut Quorum<char>, millis: &[u64]) -> Vec<u64> {
 }
 
 #[test]
-fn writes_of_one_moment_differ_and_a_clock_that_goes_back_makes_none_older() {
+fn write_timestamps_increase_even_if_the_clock_stalls_or_goes_back() {
     let timestamps = timestamps(&mut process(QuorumSettings::default()), &[5, 5, 3, 6]);
     assert_eq!(timestamps, [5_000_000, 5_000_001, 5_000_002, 6_000_000]);
 }
@@ -483,7 +483,7 @@ fn new_settings_apply_from_the_next_operation() {
 
 const SEEDS: u64 = 150;
 
-fn operations(settings: QuorumSettings, seed: u64, skew: Span) -> Vec<Done> {
+fn operations(settings: QuorumSettings, seed: u64, skew: Span) -> Vec<CompletedOperation> {
     Cluster::new(settings, seed, skew).play(60)
 }
 
@@ -495,7 +495,7 @@ fn inverted(settings: QuorumSettings, skew: Span) -> u64 {
 
 /// Loss, random delays, crashes that lose what is not durable, and clocks half a second apart.
 #[test]
-fn with_write_back_and_read_before_write_it_is_linearizable() {
+fn write_back_with_read_before_write_is_linearizable() {
     let skew = Span::from_millis(500);
     for (replicas, write, read) in [(3, 2, 2), (5, 3, 3), (5, 4, 2), (3, 3, 1)] {
         let settings = QuorumSettings {
@@ -522,14 +522,14 @@ fn with_write_back_and_read_before_write_it_is_linearizable() {
 
 /// A read that starts after a write was confirmed never misses it, even where two reads may contradict each other.
 #[test]
-fn with_right_clocks_overlap_is_enough_to_see_confirmed_writes() {
+fn overlapping_quorums_see_acknowledged_writes_without_clock_skew() {
     let settings = QuorumSettings {
         read_repair: false,
         ..QuorumSettings::default()
     };
     for seed in 0..SEEDS {
         let all = operations(settings, seed, Span::ZERO);
-        let writes = all.iter().filter(|one| one.wrote);
+        let writes = all.iter().filter(|operation| operation.wrote);
         for (write, read) in writes.flat_map(|write| all.iter().map(move |read| (write, read))) {
             let after = !read.wrote && write.end < read.start;
             assert!(!after || read.version >= write.version, "seed {seed}");
@@ -547,7 +547,7 @@ fn overlap_alone_is_not_linearizable() {
 }
 
 #[test]
-fn wrong_clocks_lose_confirmed_writes_unless_writes_read_first() {
+fn clock_skew_loses_acknowledged_writes_without_read_before_write() {
     let skew = Span::from_millis(500);
     let back = QuorumSettings {
         write_back: true,
@@ -559,10 +559,10 @@ fn wrong_clocks_lose_confirmed_writes_unless_writes_read_first() {
 
 #[test]
 fn without_overlap_reads_are_stale() {
-    let one = QuorumSettings {
+    let partial_quorums = QuorumSettings {
         write: 1,
         read: 1,
         ..QuorumSettings::default()
     };
-    assert!(inverted(one, Span::ZERO) > SEEDS / 2);
+    assert!(inverted(partial_quorums, Span::ZERO) > SEEDS / 2);
 }

@@ -1,4 +1,4 @@
-//! Users who say what they have seen: reads wait for it, and writes are newer.
+//! Session guarantees: a read waits for the session's last seen version, and a write supersedes it.
 
 use super::*;
 

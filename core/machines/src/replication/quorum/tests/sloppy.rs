@@ -1,4 +1,4 @@
-//! Spares that stand in for replicas, and replicas that compare what they have.
+//! Sloppy quorums, hinted handoff and anti-entropy.
 
 use super::*;
 use std::collections::VecDeque;
@@ -8,7 +8,7 @@ struct Ring {
     settings: QuorumSettings,
     processes: Vec<Quorum<char>>,
     logs: Vec<Vec<Record>>,
-    away: Vec<u32>,
+    unreachable: Vec<u32>,
     now: u64,
     /// Number of messages delivered.
     messages: u32,
@@ -25,7 +25,7 @@ impl Ring {
             settings,
             processes: (0..count).map(process).collect(),
             logs: vec![Vec::new(); count as usize],
-            away: Vec::new(),
+            unreachable: Vec::new(),
             now: 0,
             messages: 0,
             replies: Vec::new(),
@@ -34,13 +34,13 @@ impl Ring {
     }
 
     /// Passes an input to a process, and delivers messages until none is left.
-    fn give(&mut self, to: u32, input: Input<char>) {
+    fn feed_input(&mut self, to: u32, input: Input<char>) {
         let mut inputs = VecDeque::from([(to, input)]);
         while let Some((me, input)) = inputs.pop_front() {
             for output in step(&mut self.processes[me as usize], self.now, input) {
                 match output {
                     Output::Send { to, message } => {
-                        if !self.away.contains(&to) {
+                        if !self.unreachable.contains(&to) {
                             self.messages += 1;
                             inputs.push_back((to, from(me, message)));
                         }
@@ -76,12 +76,12 @@ impl Ring {
     fn ask(&mut self, input: Input<char>) -> Option<QuorumReply> {
         self.replies.clear();
         self.timers.clear();
-        self.give(0, input);
+        self.feed_input(0, input);
         for _ in 0..4 {
             self.now += 200;
             let due = std::mem::take(&mut self.timers).into_iter();
             for (me, timer) in due.filter(|(_, timer)| matches!(timer, Timer::Silence { .. })) {
-                self.give(me, Input::Timer(timer));
+                self.feed_input(me, Input::Timer(timer));
             }
         }
         self.replies.first().copied()
@@ -111,15 +111,15 @@ fn sloppy(write: u32, read: u32, spares: u32) -> QuorumSettings {
 #[test]
 fn a_spare_stores_a_hint_for_an_unreachable_replica_and_hands_it_off() {
     let mut ring = Ring::new(sloppy(3, 1, 1));
-    ring.away = vec![2];
+    ring.unreachable = vec![2];
     assert!(matches!(ring.write(7, 42), Some(QuorumReply::Written(_))));
     assert_eq!((ring.processes[3].hints(), ring.value(2, 7)), (1, None));
-    ring.give(3, Input::Timer(Timer::HandOver));
+    ring.feed_input(3, Input::Timer(Timer::HandOver));
     assert_eq!(ring.processes[3].hints(), 1, "it is still away");
-    ring.away.clear();
+    ring.unreachable.clear();
     ring.restart(3);
     assert_eq!(ring.processes[3].hints(), 1, "a crash takes no hint away");
-    ring.give(3, Input::Timer(Timer::HandOver));
+    ring.feed_input(3, Input::Timer(Timer::HandOver));
     assert_eq!((ring.processes[3].hints(), ring.value(2, 7)), (0, Some(42)));
     ring.restart(3);
     assert_eq!(ring.processes[3].hints(), 0, "nor brings one back");
@@ -128,7 +128,7 @@ fn a_spare_stores_a_hint_for_an_unreachable_replica_and_hands_it_off() {
 #[test]
 fn an_acknowledged_write_still_reaches_all_replicas() {
     let mut ring = Ring::new(sloppy(1, 1, 1));
-    ring.away = vec![2];
+    ring.unreachable = vec![2];
     assert!(ring.write(7, 42).is_some());
     assert_eq!(ring.replies.len(), 1, "it is confirmed once");
     assert_eq!(ring.processes[3].hints(), 1);
@@ -136,14 +136,14 @@ fn an_acknowledged_write_still_reaches_all_replicas() {
 }
 
 #[test]
-fn without_spares_there_is_no_quorum_and_with_too_few_neither() {
+fn a_sloppy_quorum_fails_with_too_few_spares() {
     for spares in [0, 1] {
         let mut ring = Ring::new(sloppy(3, 1, spares));
-        ring.away = vec![1, 2];
+        ring.unreachable = vec![1, 2];
         assert_eq!(ring.write(7, 42), None);
     }
     let mut ring = Ring::new(sloppy(3, 1, 2));
-    ring.away = vec![1, 2];
+    ring.unreachable = vec![1, 2];
     assert!(ring.write(7, 42).is_some());
     let kept = [3, 4].map(|spare: usize| ring.processes[spare].hints());
     assert_eq!(kept, [1, 1], "one for each replica");
@@ -152,10 +152,10 @@ fn without_spares_there_is_no_quorum_and_with_too_few_neither() {
 #[test]
 fn an_unreachable_spare_is_skipped_until_it_recovers() {
     let mut ring = Ring::new(sloppy(3, 1, 2));
-    ring.away = vec![2, 3];
+    ring.unreachable = vec![2, 3];
     assert!(ring.write(7, 42).is_some());
     assert_eq!(ring.processes[4].hints(), 1);
-    ring.away = vec![2, 4];
+    ring.unreachable = vec![2, 4];
     assert!(ring.write(8, 43).is_some());
     assert_eq!(ring.processes[3].hints(), 1);
 }
@@ -163,14 +163,14 @@ fn an_unreachable_spare_is_skipped_until_it_recovers() {
 #[test]
 fn a_replica_counts_as_unreachable_until_it_sends_a_message() {
     let mut ring = Ring::new(sloppy(3, 1, 1));
-    ring.away = vec![2];
+    ring.unreachable = vec![2];
     ring.write(7, 42);
     let asked = |ring: &mut Ring| {
         let before = ring.processes[3].hints();
         ring.timers.clear();
         let (request, value) = ('a', 1);
         let key = 100 + ring.now as u32;
-        ring.give(
+        ring.feed_input(
             0,
             Input::Write {
                 request,
@@ -182,7 +182,7 @@ fn a_replica_counts_as_unreachable_until_it_sends_a_message() {
         ring.processes[3].hints() - before
     };
     assert_eq!(asked(&mut ring), 1, "at once, without a timer");
-    ring.away.clear();
+    ring.unreachable.clear();
     ring.read(7);
     assert_eq!(asked(&mut ring), 0);
 }
@@ -191,12 +191,12 @@ fn a_replica_counts_as_unreachable_until_it_sends_a_message() {
 fn quorums_that_overlap_may_miss_a_write_that_spares_took() {
     let mut ring = Ring::new(sloppy(2, 2, 2));
     // Only the first replica and the spares are reachable.
-    ring.away = vec![1, 2];
+    ring.unreachable = vec![1, 2];
     assert!(ring.write(7, 42).is_some());
     // Now only the processes without the write are reachable.
-    ring.away = vec![0, 3, 4];
+    ring.unreachable = vec![0, 3, 4];
     ring.replies.clear();
-    ring.give(
+    ring.feed_input(
         1,
         Input::Read {
             request: 'a',
@@ -210,7 +210,7 @@ fn quorums_that_overlap_may_miss_a_write_that_spares_took() {
 #[test]
 fn a_spare_serves_reads_from_its_hints() {
     let mut ring = Ring::new(sloppy(3, 3, 1));
-    ring.away = vec![2];
+    ring.unreachable = vec![2];
     ring.write(7, 42);
     let Some(QuorumReply::Value(Some(found))) = ring.read(7) else {
         panic!("the spare stands in for the third replica");
@@ -234,15 +234,15 @@ fn a_spare_serves_reads_from_its_hints() {
 }
 
 #[test]
-fn all_hints_follow_the_first_that_is_confirmed() {
+fn the_first_acknowledged_hint_triggers_handoff_of_the_rest() {
     let mut ring = Ring::new(sloppy(3, 1, 1));
-    ring.away = vec![2];
+    ring.unreachable = vec![2];
     (0..100).for_each(|key| {
         ring.write(key, key + 1);
     });
     assert_eq!(ring.processes[3].hints(), 100);
-    ring.away.clear();
-    ring.give(3, Input::Timer(Timer::HandOver));
+    ring.unreachable.clear();
+    ring.feed_input(3, Input::Timer(Timer::HandOver));
     assert_eq!(ring.processes[3].hints(), 0);
     assert!((0..100).all(|key| ring.value(2, key) == Some(key + 1)));
 }
@@ -292,14 +292,14 @@ fn anti_entropy_makes_replicas_converge() {
     (0..500).for_each(|key| {
         ring.write(key, key + 1);
     });
-    ring.away = vec![2];
+    ring.unreachable = vec![2];
     (0..5).for_each(|key| {
         ring.write(key, 1000 + key);
     });
-    ring.away.clear();
+    ring.unreachable.clear();
     ring.messages = 0;
     let compare = Input::Timer(Timer::Compare);
-    ring.give(2, compare);
+    ring.feed_input(2, compare);
     assert!((0..5).all(|key| ring.value(2, key) == Some(1000 + key)));
     assert!(
         ring.messages < 60,
@@ -307,7 +307,7 @@ fn anti_entropy_makes_replicas_converge() {
         ring.messages
     );
     ring.messages = 0;
-    ring.give(2, compare);
+    ring.feed_input(2, compare);
     assert_eq!(ring.messages, 1, "nothing is left to say");
 }
 

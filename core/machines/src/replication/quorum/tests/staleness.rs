@@ -1,15 +1,15 @@
-//! Staleness of reads with partial quorums: measured on the machine, beside published figures.
+//! Staleness of reads with partial quorums: measured on the state machine and compared with published figures.
 
 use netsplit_base::luck::{Distribution, Draw, DrawKey, Entity, Luck, Purpose, Sampler, Seed};
 
 use super::*;
 
-struct Dice {
+struct Rng {
     luck: Luck,
     draws: u64,
 }
 
-impl Dice {
+impl Rng {
     fn draw(&mut self) -> Draw {
         self.draws += 1;
         let key = DrawKey::ordinal(self.draws);
@@ -25,8 +25,8 @@ impl Dice {
     }
 }
 
-fn dice() -> Dice {
-    Dice {
+fn rng() -> Rng {
+    Rng {
         luck: Luck::new(Seed(3)),
         draws: 0,
     }
@@ -97,10 +97,10 @@ fn reads_miss_k_versions_as_often_as_the_closed_form_says() {
             read_repair: false,
             ..QuorumSettings::default()
         };
-        let (mut partial, mut dice) = (Partial::new(settings), dice());
+        let (mut partial, mut rng) = (Partial::new(settings), rng());
         let mut missed = [0_u32; 4];
         for value in 1..=ROUNDS {
-            let reached = dice.some(write, replicas);
+            let reached = rng.some(write, replicas);
             partial.operate(
                 Input::Write {
                     request: 'a',
@@ -110,7 +110,7 @@ fn reads_miss_k_versions_as_often_as_the_closed_form_says() {
                 },
                 &reached,
             );
-            let reached = dice.some(read, replicas);
+            let reached = rng.some(read, replicas);
             let found = match partial.operate(
                 Input::Read {
                     request: 'a',
@@ -141,12 +141,12 @@ fn reads_miss_k_versions_as_often_as_the_closed_form_says() {
 }
 
 /// The four latency distributions of the WARS model, as the authors measured them.
-struct Legs {
+struct Latencies {
     write: Sampler,
     other: Sampler,
 }
 
-impl Legs {
+impl Latencies {
     fn new(write: &str, other: &str) -> Self {
         let sampler = |text: &str| {
             text.parse::<Distribution>()
@@ -161,32 +161,32 @@ impl Legs {
 }
 
 /// The fraction of reads (R = 1) that see a write (W = 1), if they start `later` after its acknowledgement.
-fn consistent(legs: &Legs, later: Span, trials: u32) -> f64 {
+fn consistent(latencies: &Latencies, later: Span, trials: u32) -> f64 {
     let settings = QuorumSettings {
         write: 1,
         read: 1,
         read_repair: false,
         ..QuorumSettings::default()
     };
-    let mut dice = dice();
+    let mut rng = rng();
     let mut fresh = 0;
     for _ in 0..trials {
-        let arrive: Vec<Span> = (0..3).map(|_| legs.write.sample(dice.draw())).collect();
+        let arrive: Vec<Span> = (0..3).map(|_| latencies.write.sample(rng.draw())).collect();
         let confirmed = arrive
             .iter()
-            .map(|at| *at + legs.other.sample(dice.draw()))
+            .map(|at| *at + latencies.other.sample(rng.draw()))
             .min();
         let begin = confirmed.expect("three replicas") + later;
         let asked: Vec<Span> = (0..3)
-            .map(|_| begin + legs.other.sample(dice.draw()))
+            .map(|_| begin + latencies.other.sample(rng.draw()))
             .collect();
-        let first =
-            (0..3_u32).min_by_key(|one| asked[*one as usize] + legs.other.sample(dice.draw()));
+        let first = (0..3_u32)
+            .min_by_key(|replica| asked[*replica as usize] + latencies.other.sample(rng.draw()));
         let first = first.expect("three replicas");
         // The read sees the write if the write reached the first responding replica before the read did.
         let mut partial = Partial::new(settings);
         let reached: Vec<u32> = (0..3)
-            .filter(|one| arrive[*one as usize] <= asked[first as usize])
+            .filter(|replica| arrive[*replica as usize] <= asked[first as usize])
             .collect();
         partial.operate(
             Input::Write {
@@ -215,12 +215,12 @@ fn reads_are_consistent_as_often_as_published() {
     let ssd = "mix(91.22%: pareto(0.235ms, 10), 8.78%: exp(0.602410ms))";
     let disk = "mix(38%: pareto(1.05ms, 1.51), 62%: exp(5.464481ms))";
     let at_once = Span::ZERO;
-    for (legs, later, published) in [
-        (Legs::new(ssd, ssd), at_once, 0.974),
-        (Legs::new(disk, ssd), at_once, 0.437),
-        (Legs::new(disk, ssd), Span::from_millis(10), 0.926),
+    for (latencies, later, published) in [
+        (Latencies::new(ssd, ssd), at_once, 0.974),
+        (Latencies::new(disk, ssd), at_once, 0.437),
+        (Latencies::new(disk, ssd), Span::from_millis(10), 0.926),
     ] {
-        let measured = consistent(&legs, later, 40_000);
+        let measured = consistent(&latencies, later, 40_000);
         assert!(
             (measured - published).abs() < 0.005,
             "{measured} of {published}"

@@ -1,4 +1,4 @@
-//! Cases recorded from three libraries, a table of transitions, a golden dialogue, and properties.
+//! Cases recorded from three libraries, a table of transitions, a golden trace, and properties.
 
 mod probe_timeout;
 mod recorded;
@@ -28,15 +28,17 @@ fn call(breaker: &mut CircuitBreaker, now: Instant, failed: bool) {
     }
 }
 
-fn arrows(breaker: &mut CircuitBreaker) -> Vec<(u64, State)> {
+fn state_changes(breaker: &mut CircuitBreaker) -> Vec<(u64, State)> {
     let transitions = breaker.take_transitions();
     assert_eq!(first_illegal(&transitions, Span::ZERO), None);
-    let arrows = transitions.iter();
-    arrows.map(|one| (one.at.0 / 1_000_000, one.to)).collect()
+    let state_changes = transitions.iter();
+    state_changes
+        .map(|transition| (transition.at.0 / 1_000_000, transition.to))
+        .collect()
 }
 
 #[test]
-fn five_failures_open_it_for_thirty_seconds_and_one_probe_decides() {
+fn five_failures_open_the_breaker_for_thirty_seconds_until_a_probe() {
     let mut breaker = breaker(BreakerSettings::default());
     for millis in 0..5 {
         assert_eq!(breaker.state(at(millis)), State::Closed);
@@ -50,9 +52,9 @@ fn five_failures_open_it_for_thirty_seconds_and_one_probe_decides() {
     assert_eq!(breaker.allow(at(60_999)), refused(State::Open));
     let probe = breaker.allow(at(61_000)).expect("the probe");
     breaker.success(at(61_001), probe);
-    let arrows = arrows(&mut breaker);
+    let state_changes = state_changes(&mut breaker);
     assert_eq!(
-        arrows,
+        state_changes,
         [
             (4, Open),
             (30_004, HalfOpen),
@@ -113,7 +115,7 @@ fn failures_outside_the_time_window_do_not_open_the_breaker() {
 }
 
 #[test]
-fn slow_successes_open_it_where_they_count_as_failures() {
+fn slow_successes_open_the_breaker_if_they_count_as_failures() {
     for (fails, state) in [(true, State::Open), (false, State::Closed)] {
         let longer_than = Span::from_millis(1_000);
         let slow = Some(Slow { longer_than, fails });
@@ -131,7 +133,7 @@ fn slow_successes_open_it_where_they_count_as_failures() {
 }
 
 #[test]
-fn a_slow_probe_is_no_recovery() {
+fn a_slow_probe_counts_as_a_failure() {
     let longer_than = Span::from_millis(1_000);
     let slow = Some(Slow {
         longer_than,
@@ -235,7 +237,7 @@ fn a_count_based_window_holds_the_latest_calls() {
 }
 
 #[test]
-fn many_slow_calls_open_it_though_each_succeeds() {
+fn the_slow_call_rate_opens_the_breaker_without_failures() {
     let mut breaker = breaker(by_rate(Window::Calls(10)));
     for (millis, state) in [(101, Closed), (101, Closed), (100, Closed), (150, Open)] {
         let permit = breaker.allow(START).expect("closed");
@@ -263,7 +265,7 @@ fn a_new_interval_resets_the_failure_count() {
 }
 
 #[test]
-fn an_interval_without_length_never_ends() {
+fn a_zero_interval_never_resets_the_counts() {
     let window = Window::Interval(Span::ZERO);
     let trip = Trip::Failures { count: 3, window };
     let mut breaker = breaker(BreakerSettings {
@@ -298,14 +300,21 @@ fn a_released_probe_permit_can_be_reused() {
 fn forcing_a_state_twice_is_one_transition() {
     let mut breaker = breaker(BreakerSettings::default());
     breaker.force_half_open(at(1));
-    assert_eq!(arrows(&mut breaker), [], "only an open one is probed");
+    assert_eq!(
+        state_changes(&mut breaker),
+        [],
+        "only an open one is probed"
+    );
     breaker.force_open(at(2));
     breaker.force_open(at(3));
     breaker.force_half_open(at(4));
     breaker.force_half_open(at(5));
     breaker.force_open(at(6));
-    assert_eq!(arrows(&mut breaker), [(2, Open), (4, HalfOpen), (6, Open)]);
-    assert_eq!(arrows(&mut breaker), [], "each is told once");
+    assert_eq!(
+        state_changes(&mut breaker),
+        [(2, Open), (4, HalfOpen), (6, Open)]
+    );
+    assert_eq!(state_changes(&mut breaker), [], "each is told once");
 }
 
 #[test]

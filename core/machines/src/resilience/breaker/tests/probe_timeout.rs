@@ -18,7 +18,7 @@ fn an_overdue_probe_reopens_the_breaker_and_its_result_is_ignored() {
     let probe = breaker.allow(at(30_500)).unwrap();
     assert_eq!(breaker.allow(at(31_499)), Err(Rejected { state: HalfOpen }));
     breaker.success(at(31_500), probe);
-    assert_eq!(arrows(&mut breaker)[2..], [(31_500, Open)]);
+    assert_eq!(state_changes(&mut breaker)[2..], [(31_500, Open)]);
 }
 
 #[test]
@@ -27,7 +27,7 @@ fn the_open_period_starts_at_the_timeout_even_without_calls() {
     breaker.allow(at(30_000)).unwrap();
     call(&mut breaker, at(61_000), false);
     let expected = [(31_000, Open), (61_000, HalfOpen), (61_000, Closed)];
-    assert_eq!(arrows(&mut breaker)[2..], expected);
+    assert_eq!(state_changes(&mut breaker)[2..], expected);
 }
 
 #[test]

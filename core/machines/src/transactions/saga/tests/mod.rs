@@ -1,4 +1,4 @@
-//! A golden dialogue, a table of a participant's answers, every crash point, and random faults.
+//! A golden trace, a table of a participant's answers, every crash point, and random faults.
 
 mod world;
 
@@ -57,7 +57,7 @@ fn orchestrator() -> Orchestrator<Command, char> {
     Orchestrator::recover(SagaSettings::default(), &[], &mut Vec::new())
 }
 
-fn tell(
+fn step_orchestrator(
     orchestrator: &mut Orchestrator<Command, char>,
     input: Input<Command, char>,
 ) -> Vec<Output<Command, char>> {
@@ -86,34 +86,38 @@ const DONE: Record<Command> = Record::Done { saga: 7, step: 0 };
 fn a_transfer_debits_one_account_and_credits_the_other() {
     let mut saga = orchestrator();
     let first = [Output::Persist(begun()), act(0, 0, debit(0, 100)), timer(1)];
-    assert_eq!(tell(&mut saga, begin()), first);
+    assert_eq!(step_orchestrator(&mut saga, begin()), first);
     let second = [Output::Persist(DONE), act(1, 1, credit(1, 100)), timer(1)];
     let acted = |step| Input::Received(Report::Acted(key(step)));
-    assert_eq!(tell(&mut saga, acted(0)), second);
-    assert_eq!(tell(&mut saga, acted(0)), [], "twice");
+    assert_eq!(step_orchestrator(&mut saga, acted(0)), second);
+    assert_eq!(step_orchestrator(&mut saga, acted(0)), [], "twice");
     let last = Output::Persist(Record::Done { saga: 7, step: 1 });
     let ended = [
         last.clone(),
         Output::CancelTimer(7),
         reply(SagaOutcome::Completed),
     ];
-    assert_eq!(tell(&mut saga, acted(1)), ended);
-    assert_eq!(tell(&mut saga, begin()), ended, "the client asks again");
+    assert_eq!(step_orchestrator(&mut saga, acted(1)), ended);
+    assert_eq!(
+        step_orchestrator(&mut saga, begin()),
+        ended,
+        "the client asks again"
+    );
 }
 
 #[test]
 fn a_rejected_credit_refunds_the_debit() {
     let mut saga = orchestrator();
-    tell(&mut saga, begin());
-    tell(&mut saga, Input::Received(Report::Acted(key(0))));
+    step_orchestrator(&mut saga, begin());
+    step_orchestrator(&mut saga, Input::Received(Report::Acted(key(0))));
     let aborted = Output::Persist(Record::Aborted { saga: 7, left: 1 });
     let back = [aborted.clone(), compensate(0, 0, credit(0, 100)), timer(1)];
     assert_eq!(
-        tell(&mut saga, Input::Received(Report::Refused(key(1)))),
+        step_orchestrator(&mut saga, Input::Received(Report::Refused(key(1)))),
         back
     );
     let again = [aborted, compensate(0, 0, credit(0, 100)), timer(2)];
-    assert_eq!(tell(&mut saga, Input::TimedOut(7)), again);
+    assert_eq!(step_orchestrator(&mut saga, Input::TimedOut(7)), again);
     let compensated = Output::Persist(Record::Compensated { saga: 7, step: 0 });
     let ended = [
         compensated,
@@ -121,11 +125,11 @@ fn a_rejected_credit_refunds_the_debit() {
         reply(SagaOutcome::Compensated),
     ];
     assert_eq!(
-        tell(&mut saga, Input::Received(Report::Compensated(key(0)))),
+        step_orchestrator(&mut saga, Input::Received(Report::Compensated(key(0)))),
         ended
     );
     assert_eq!(
-        tell(&mut saga, Input::Received(Report::Acted(key(1)))),
+        step_orchestrator(&mut saga, Input::Received(Report::Acted(key(1)))),
         [],
         "late"
     );
@@ -134,37 +138,37 @@ fn a_rejected_credit_refunds_the_debit() {
 #[test]
 fn a_step_that_stays_unanswered_is_compensated_too() {
     let mut saga = orchestrator();
-    tell(&mut saga, begin());
-    tell(&mut saga, Input::Received(Report::Acted(key(0))));
+    step_orchestrator(&mut saga, begin());
+    step_orchestrator(&mut saga, Input::Received(Report::Acted(key(0))));
     for attempt in 2..=5 {
         let again = [
             Output::Persist(DONE),
             act(1, 1, credit(1, 100)),
             timer(attempt),
         ];
-        assert_eq!(tell(&mut saga, Input::TimedOut(7)), again);
+        assert_eq!(step_orchestrator(&mut saga, Input::TimedOut(7)), again);
     }
     let aborted = Output::Persist(Record::Aborted { saga: 7, left: 2 });
     let back = [aborted, compensate(1, 1, debit(1, 100)), timer(1)];
-    assert_eq!(tell(&mut saga, Input::TimedOut(7)), back);
+    assert_eq!(step_orchestrator(&mut saga, Input::TimedOut(7)), back);
 }
 
 #[test]
 fn a_saga_that_times_out_aborts_once() {
     let mut saga = orchestrator();
-    tell(&mut saga, begin());
+    step_orchestrator(&mut saga, begin());
     let aborted = Output::Persist(Record::Aborted { saga: 7, left: 1 });
     let back = [aborted, compensate(0, 0, credit(0, 100)), timer(1)];
-    assert_eq!(tell(&mut saga, Input::Overdue(7)), back);
-    assert_eq!(tell(&mut saga, Input::Overdue(7)), []);
+    assert_eq!(step_orchestrator(&mut saga, Input::Overdue(7)), back);
+    assert_eq!(step_orchestrator(&mut saga, Input::Overdue(7)), []);
 }
 
 #[test]
 fn parallel_steps_are_started_and_compensated_together() {
     let mut saga = orchestrator();
     let steps = transfer((0, 0), (1, 1), 100);
-    let joined = |(place, step): (usize, &Step<Command>)| Step {
-        joined: place == 1,
+    let joined = |(index, step): (usize, &Step<Command>)| Step {
+        joined: index == 1,
         ..*step
     };
     let steps: Arc<[_]> = steps.iter().enumerate().map(joined).collect();
@@ -175,13 +179,16 @@ fn parallel_steps_are_started_and_compensated_together() {
     };
     let (debited, credited) = (act(0, 0, debit(0, 100)), act(1, 1, credit(1, 100)));
     assert_eq!(
-        tell(&mut saga, input)[1..],
+        step_orchestrator(&mut saga, input)[1..],
         [debited, credited.clone(), timer(1)]
     );
-    assert_eq!(tell(&mut saga, Input::Received(Report::Acted(key(0)))), []);
+    assert_eq!(
+        step_orchestrator(&mut saga, Input::Received(Report::Acted(key(0)))),
+        []
+    );
     assert!(!saga.awaits(Report::Acted(key(0))) && saga.awaits(Report::Acted(key(1))));
     assert_eq!(
-        tell(&mut saga, Input::TimedOut(7))[1..],
+        step_orchestrator(&mut saga, Input::TimedOut(7))[1..],
         [credited, timer(2)]
     );
     let back = [
@@ -191,13 +198,16 @@ fn parallel_steps_are_started_and_compensated_together() {
         timer(1),
     ];
     assert_eq!(
-        tell(&mut saga, Input::Received(Report::Refused(key(1)))),
+        step_orchestrator(&mut saga, Input::Received(Report::Refused(key(1)))),
         back
     );
     let compensated = |step| Input::Received(Report::Compensated(key(step)));
-    assert_eq!(tell(&mut saga, compensated(1)), []);
+    assert_eq!(step_orchestrator(&mut saga, compensated(1)), []);
     let record = Record::Compensated { saga: 7, step: 0 };
-    assert_eq!(tell(&mut saga, compensated(0))[0], Output::Persist(record));
+    assert_eq!(
+        step_orchestrator(&mut saga, compensated(0))[0],
+        Output::Persist(record)
+    );
 }
 
 #[test]
@@ -207,17 +217,17 @@ fn an_abandoned_compensation_resumes_when_the_client_retries() {
         ..SagaSettings::default()
     };
     let mut saga = Orchestrator::recover(settings, &[], &mut Vec::new());
-    tell(&mut saga, begin());
-    tell(&mut saga, Input::Received(Report::Acted(key(0))));
-    tell(&mut saga, Input::Received(Report::Refused(key(1))));
-    tell(&mut saga, Input::TimedOut(7));
+    step_orchestrator(&mut saga, begin());
+    step_orchestrator(&mut saga, Input::Received(Report::Acted(key(0))));
+    step_orchestrator(&mut saga, Input::Received(Report::Refused(key(1))));
+    step_orchestrator(&mut saga, Input::TimedOut(7));
     let given_up = [Output::CancelTimer(7), answer(SagaReply::GivenUp)];
-    assert_eq!(tell(&mut saga, Input::TimedOut(7)), given_up);
+    assert_eq!(step_orchestrator(&mut saga, Input::TimedOut(7)), given_up);
     assert!(saga.state(7).given_up);
     let aborted = Output::Persist(Record::Aborted { saga: 7, left: 1 });
     let again = [aborted, compensate(0, 0, credit(0, 100)), timer(1)];
-    assert_eq!(tell(&mut saga, begin()), again);
-    tell(&mut saga, Input::Received(Report::Compensated(key(0))));
+    assert_eq!(step_orchestrator(&mut saga, begin()), again);
+    step_orchestrator(&mut saga, Input::Received(Report::Compensated(key(0))));
     assert_eq!(
         saga.state(7).phase,
         Some(Phase::Ended(SagaOutcome::Compensated)),
@@ -228,37 +238,41 @@ fn an_abandoned_compensation_resumes_when_the_client_retries() {
 #[test]
 fn a_client_retry_sends_no_second_command() {
     let mut saga = orchestrator();
-    tell(&mut saga, begin());
-    assert_eq!(tell(&mut saga, begin()), [], "acting");
-    tell(&mut saga, Input::Received(Report::Acted(key(0))));
-    tell(&mut saga, Input::Received(Report::Refused(key(1))));
-    assert_eq!(tell(&mut saga, begin()), [], "compensating");
+    step_orchestrator(&mut saga, begin());
+    assert_eq!(step_orchestrator(&mut saga, begin()), [], "acting");
+    step_orchestrator(&mut saga, Input::Received(Report::Acted(key(0))));
+    step_orchestrator(&mut saga, Input::Received(Report::Refused(key(1))));
+    assert_eq!(step_orchestrator(&mut saga, begin()), [], "compensating");
     assert!(!saga.state(7).given_up);
 }
 
 #[test]
 fn a_report_for_another_step_is_ignored() {
     let mut saga = orchestrator();
-    tell(&mut saga, begin());
-    tell(&mut saga, Input::Received(Report::Acted(key(0))));
+    step_orchestrator(&mut saga, begin());
+    step_orchestrator(&mut saga, Input::Received(Report::Acted(key(0))));
     let acting = Some(Phase::Acting { step: 1 });
     for report in [Report::Acted(key(0)), Report::Refused(key(0))] {
-        assert_eq!(tell(&mut saga, Input::Received(report)), [], "{report:?}");
+        assert_eq!(
+            step_orchestrator(&mut saga, Input::Received(report)),
+            [],
+            "{report:?}"
+        );
         assert_eq!(saga.state(7).phase, acting);
     }
-    (1..=5).for_each(|_| drop(tell(&mut saga, Input::TimedOut(7))));
+    (1..=5).for_each(|_| drop(step_orchestrator(&mut saga, Input::TimedOut(7))));
     let compensating = Some(Phase::Compensating { left: 2 });
     assert_eq!(saga.state(7).phase, compensating);
     let early = Input::Received(Report::Compensated(key(0)));
-    assert_eq!(tell(&mut saga, early), []);
+    assert_eq!(step_orchestrator(&mut saga, early), []);
     assert_eq!(saga.state(7).phase, compensating);
 }
 
 #[test]
-fn a_saga_is_known_by_its_steps_once_it_has_begun() {
+fn a_started_saga_exposes_its_steps() {
     let mut saga = orchestrator();
     assert_eq!(saga.steps(7), None);
-    tell(&mut saga, begin());
+    step_orchestrator(&mut saga, begin());
     assert_eq!(saga.steps(7), Some(&*transfer((0, 0), (1, 1), 100)));
     let phases: Vec<_> = saga.phases().collect();
     assert_eq!(phases, [(7, Phase::Acting { step: 0 })]);
@@ -267,17 +281,17 @@ fn a_saga_is_known_by_its_steps_once_it_has_begun() {
 #[test]
 fn new_settings_apply_from_the_next_command() {
     let mut saga = orchestrator();
-    tell(&mut saga, begin());
+    step_orchestrator(&mut saga, begin());
     saga.configure(SagaSettings {
         attempts: 1,
         ..SagaSettings::default()
     });
-    tell(&mut saga, Input::TimedOut(7));
+    step_orchestrator(&mut saga, Input::TimedOut(7));
     assert_eq!(saga.state(7).phase, Some(Phase::Compensating { left: 1 }));
 }
 
 #[test]
-fn an_outcome_is_what_all_steps_have_in_common() {
+fn an_outcome_must_agree_with_every_step() {
     use Effect::{Acted, Compensated, Refused};
     for (effects, completed, compensated) in [
         ([Some(Acted), Some(Acted)], true, false),

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 /// Process number of the orchestrator; participants have the numbers below.
 pub(super) const ORCHESTRATOR: u32 = 3;
 /// Opening balance of the one account of each participant, which has the participant's number.
-const OPENED: i64 = 1_000;
+const OPENING_BALANCE: i64 = 1_000;
 
 #[derive(Clone, Debug)]
 enum Event {
@@ -48,7 +48,7 @@ pub(super) struct World {
     participants: Vec<Participant>,
     entries: Vec<Vec<Entry>>,
     incarnations: [u32; 4],
-    /// Event of the present timer of each saga.
+    /// Event of the current timer of each saga.
     timers: BTreeMap<u64, u64>,
     /// Pending events by time and number.
     events: BTreeMap<(Instant, u64), Planned>,
@@ -72,7 +72,7 @@ impl World {
             orchestrator: Orchestrator::recover(settings, &[], &mut Vec::new()),
             log: Vec::new(),
             participants: (0..ORCHESTRATOR)
-                .map(|one| Participant::recover(&[(one, OPENED)], &[]))
+                .map(|account| Participant::recover(&[(account, OPENING_BALANCE)], &[]))
                 .collect(),
             entries: vec![Vec::new(); ORCHESTRATOR as usize],
             incarnations: [0; 4],
@@ -98,7 +98,7 @@ impl World {
             }
             self.happened += 1;
             assert!(self.happened < 100_000, "it never ends");
-            self.happen(number, event);
+            self.handle_event(number, event);
             for (after, process) in crashes {
                 if *after == self.happened {
                     self.crash(*process);
@@ -109,7 +109,7 @@ impl World {
                 self.crash((unlucky.second() * 4.0) as u32);
             }
         }
-        self.judge();
+        self.check_invariants();
     }
 
     fn draw(&mut self) -> Draw {
@@ -126,7 +126,7 @@ impl World {
             .insert((self.now + span, self.draws), (part_of, event));
     }
 
-    fn travel(&mut self, event: &Event) {
+    fn transmit(&mut self, event: &Event) {
         let luck = self.draw();
         let copies = 1 + u32::from(luck.second() < self.trouble.loss)
             - u32::from(luck.chance(self.trouble.loss));
@@ -141,20 +141,20 @@ impl World {
         }
     }
 
-    fn happen(&mut self, number: u64, event: Event) {
+    fn handle_event(&mut self, number: u64, event: Event) {
         match event {
             Event::Ask(saga) => self.ask(saga),
-            Event::Order { to, order } => self.travel(&Event::Arrive { to, order }),
+            Event::Order { to, order } => self.transmit(&Event::Arrive { to, order }),
             Event::Arrive { to, order } => self.order(to, order),
-            Event::Report(report) => self.travel(&Event::Hear(report)),
-            Event::Hear(report) => self.tell(Input::Received(report)),
+            Event::Report(report) => self.transmit(&Event::Hear(report)),
+            Event::Hear(report) => self.step_orchestrator(Input::Received(report)),
             Event::Written(entry) => {
                 let owner = entry.account as usize % self.entries.len();
                 self.entries[owner].push(entry);
             }
             Event::Logged(record) => self.log.push(record),
             Event::Timer(saga) if self.timers.get(&saga) == Some(&number) => {
-                self.tell(Input::TimedOut(saga));
+                self.step_orchestrator(Input::TimedOut(saga));
             }
             Event::Timer(_) => {}
             Event::SagaReply(saga, outcome) => {
@@ -171,7 +171,7 @@ impl World {
                 u64::from(request),
                 Arc::clone(&self.sagas[request as usize]),
             );
-            self.tell(Input::Begin {
+            self.step_orchestrator(Input::Begin {
                 request,
                 saga,
                 steps,
@@ -180,13 +180,13 @@ impl World {
         }
     }
 
-    fn tell(&mut self, input: Input<Command, u32>) {
+    fn step_orchestrator(&mut self, input: Input<Command, u32>) {
         let mut out = Vec::new();
         self.orchestrator.step(input, &mut out);
-        self.carry_out(out);
+        self.execute(out);
     }
 
-    fn carry_out(&mut self, out: Vec<Output<Command, u32>>) {
+    fn execute(&mut self, out: Vec<Output<Command, u32>>) {
         let here = Some(ORCHESTRATOR);
         let mut wait = Span::ZERO;
         for output in out {
@@ -242,10 +242,11 @@ impl World {
         if process == ORCHESTRATOR {
             let mut out = Vec::new();
             self.orchestrator = Orchestrator::recover(self.settings, &self.log, &mut out);
-            self.carry_out(out);
+            self.execute(out);
         } else {
             let log = &self.entries[process as usize];
-            self.participants[process as usize] = Participant::recover(&[(process, OPENED)], log);
+            self.participants[process as usize] =
+                Participant::recover(&[(process, OPENING_BALANCE)], log);
         }
     }
 
@@ -254,11 +255,11 @@ impl World {
     }
 
     /// Checks that nothing is stuck, every saga is atomic, and money is conserved.
-    fn judge(&self) {
+    fn check_invariants(&self) {
         let total: i64 = self.participants.iter().map(Participant::total).sum();
         assert_eq!(
             total,
-            OPENED * i64::from(ORCHESTRATOR),
+            OPENING_BALANCE * i64::from(ORCHESTRATOR),
             "money is conserved"
         );
         for (id, phase) in self.orchestrator.phases() {
@@ -269,8 +270,8 @@ impl World {
                 "saga {id} is over, as its client was told"
             );
             let steps = (0..).zip(self.sagas[id as usize].iter());
-            let effect = |(step, one): (u32, &Step<Command>)| {
-                self.participants[one.participant as usize].effect(Key { saga: id, step })
+            let effect = |(step, definition): (u32, &Step<Command>)| {
+                self.participants[definition.participant as usize].effect(Key { saga: id, step })
             };
             let effects: Vec<_> = steps.map(effect).collect();
             assert!(

@@ -10,7 +10,7 @@ use netsplit_base::machine;
 use super::{Answer, Decision, Key, Order, Patience, Peers};
 use crate::transactions::saga::Command;
 use std::collections::VecDeque;
-use termination::{Claim, TimeoutAction};
+use termination::{BackupBallot, TimeoutAction};
 
 /// A transaction branch: one participant's part of a transaction.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -98,7 +98,7 @@ struct PreparedBranch {
     /// Volatile: the action to take when the decision times out.
     on_timeout: TimeoutAction,
     /// Volatile: the highest ballot of a backup coordinator.
-    claim: Claim,
+    ballot: BackupBallot,
 }
 
 impl Turn {
@@ -144,7 +144,7 @@ pub struct Participant {
     /// Durable: the committed branches.
     done: SortedMap<Key, Branch>,
     /// Durable: the aborted branches that peers may ask about.
-    forgotten: SortedSet<Key>,
+    aborted: SortedSet<Key>,
     /// Holders are rebuilt from the prepared branches; wait queues are volatile.
     locks: SortedMap<u32, Lock>,
     /// Volatile: the account that each part waits for.
@@ -174,7 +174,7 @@ impl Participant {
         }
         let in_doubt: Vec<_> = participant.prepared.keys().copied().collect();
         for key in in_doubt {
-            participant.ask(key, out);
+            participant.request_decision(key, out);
         }
         participant
     }
@@ -203,9 +203,9 @@ impl Participant {
                 Order::Commit(key) => self.commit(from, key, out),
                 Order::Abort(key) => self.abort(key, out),
                 Order::PreCommit(key) => self.pre_commit(from, key, out),
-                Order::Inquire(key) => self.inform(from, key, out),
+                Order::Inquire(key) => self.report_state(from, key, out),
             },
-            ParticipantInput::Heard(message) => self.hear(message, out),
+            ParticipantInput::Heard(message) => self.handle_peer_message(message, out),
             ParticipantInput::TimedOut(key) => self.time_out(key, out),
         }
     }
@@ -238,6 +238,7 @@ impl Participant {
     /// Votes on a branch, or queues it until its account is unlocked.
     fn prepare(&mut self, branch: Branch, willing: bool, out: &mut Vec<ParticipantOutput>) {
         let Branch { key, command, .. } = branch;
+        // A delayed `Prepare` must not reopen a decided branch.
         match self.decision(key) {
             Some(Decision::Committed) => return,
             Some(Decision::Aborted) => {
@@ -260,7 +261,14 @@ impl Participant {
         let Branch {
             key, coordinator, ..
         } = branch;
-        let promised = self.prepared.get(&key).map(|doubt| doubt.ready);
+        debug_assert!(
+            self.locks
+                .get(&branch.command.change().0)
+                .is_none_or(|lock| lock.holder == branch.holder()),
+            "a branch never votes while another transaction locks its account"
+        );
+        let promised = self.prepared.get(&key).map(|prepared| prepared.ready);
+        // A yes vote cannot be withdrawn, even by a crash: the coordinator may already have committed on it.
         if promised.is_some() || willing && self.covers(branch.command) {
             // Persist again for a duplicate, because the first record may not be durable yet.
             let turn = Turn::promised(promised.unwrap_or_default());
@@ -280,19 +288,19 @@ impl Participant {
         let lock = self.locks.get(&account);
         let promised = lock.into_iter().flat_map(|lock| &lock.promised);
         let debits = promised.filter_map(|key| {
-            let doubt = self.prepared.get(key)?;
-            Some(doubt.branch.command.change().1.min(0))
+            let prepared = self.prepared.get(key)?;
+            Some(prepared.branch.command.change().1.min(0))
         });
-        let least = debits.sum::<i64>() + change.min(0);
+        let total_debit = debits.sum::<i64>() + change.min(0);
         self.balance(account)
-            .is_some_and(|balance| least == 0 || balance + least >= 0)
+            .is_some_and(|balance| total_debit == 0 || balance + total_debit >= 0)
     }
 
     fn commit(&mut self, from: u32, key: Key, out: &mut Vec<ParticipantOutput>) {
-        let promised = self.prepared.get(&key).map(|doubt| doubt.branch);
+        let promised = self.prepared.get(&key).map(|prepared| prepared.branch);
         let Some(branch) = promised.or_else(|| self.done.get(&key).copied()) else {
             // The participants may have aborted without the coordinator.
-            if self.forgotten.contains(&key) {
+            if self.aborted.contains(&key) {
                 out.push(answer(from, Answer::No(key)));
             }
             return;
@@ -301,14 +309,14 @@ impl Participant {
         // Persist again for a duplicate, because the first record may not be durable yet.
         self.persist(branch, Turn::Committed, out);
         out.push(answer(from, Answer::Done(key)));
-        self.go_on(branch, out);
+        self.pass_lock_on(branch, out);
     }
 
     fn abort(&mut self, key: Key, out: &mut Vec<ParticipantOutput>) {
-        if let Some(branch) = self.prepared.get(&key).map(|doubt| doubt.branch) {
+        if let Some(branch) = self.prepared.get(&key).map(|prepared| prepared.branch) {
             out.push(machine::Output::CancelTimer(key));
             self.persist(branch, Turn::Aborted, out);
-            self.go_on(branch, out);
+            self.pass_lock_on(branch, out);
             return;
         }
         let account = self.waiting.remove(&key);
@@ -318,8 +326,8 @@ impl Participant {
     }
 
     fn wait(&self, key: Key, out: &mut Vec<ParticipantOutput>) {
-        if let Some(doubt) = self.prepared.get(&key) {
-            let (min, max) = doubt.on_timeout.wait(self.patience);
+        if let Some(prepared) = self.prepared.get(&key) {
+            let (min, max) = prepared.on_timeout.wait(self.patience);
             out.push(machine::Output::SetTimer {
                 timer: key,
                 min,
@@ -329,8 +337,8 @@ impl Participant {
     }
 
     /// Passes a finished branch's account lock to the next waiting transaction, if the lock is now free.
-    fn go_on(&mut self, over: Branch, out: &mut Vec<ParticipantOutput>) {
-        let (account, _) = over.command.change();
+    fn pass_lock_on(&mut self, finished: Branch, out: &mut Vec<ParticipantOutput>) {
+        let (account, _) = finished.command.change();
         while let Some(lock) = self.locks.get_mut(&account)
             && lock.promised.is_empty()
         {
@@ -340,11 +348,11 @@ impl Participant {
             };
             lock.holder = next;
             let waiting = std::mem::take(&mut lock.waiting);
-            let (own, others) = waiting
+            let (granted, others) = waiting
                 .into_iter()
                 .partition::<VecDeque<_>, _>(|(branch, _)| branch.holder() == next);
             lock.waiting = others;
-            for (branch, willing) in own {
+            for (branch, willing) in granted {
                 self.waiting.remove(&branch.key);
                 self.vote(branch, willing, out);
             }
@@ -363,13 +371,14 @@ impl Participant {
         let (account, change) = branch.command.change();
         match turn {
             Turn::Prepared | Turn::PreCommitted => {
-                let doubt = self.prepared.entry(key).or_insert_with(|| PreparedBranch {
+                let prepared = self.prepared.entry(key).or_insert_with(|| PreparedBranch {
                     branch,
                     ready: false,
                     on_timeout: TimeoutAction::of(&branch),
-                    claim: Claim::default(),
+                    ballot: BackupBallot::default(),
                 });
-                doubt.ready = turn == Turn::PreCommitted;
+                prepared.ready = turn == Turn::PreCommitted;
+                // The lock is held until the decision, so that no other transaction spends the funds that the vote relies on.
                 let lock = self.locks.entry(account).or_insert_with(|| Lock {
                     holder: branch.holder(),
                     promised: SortedSet::new(),
@@ -386,8 +395,9 @@ impl Participant {
                     }
                 }
                 if turn == Turn::Aborted && branch.peers.is_some() {
-                    self.forgotten.insert(key);
+                    self.aborted.insert(key);
                 }
+                // A resent commit is logged again, but must change the balance only once.
                 if turn == Turn::Committed && self.done.insert(key, branch).is_none() {
                     *self.balances.entry(account).or_default() += change;
                     self.total += change;

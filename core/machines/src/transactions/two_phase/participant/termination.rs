@@ -56,7 +56,7 @@ pub enum PeerWord {
 }
 
 /// A backup coordinator's ballot: its round and branch index.
-pub(super) type Claim = (u32, Reverse<u32>);
+pub(super) type BackupBallot = (u32, Reverse<u32>);
 
 /// The action that a participant takes when the decision times out.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -96,7 +96,7 @@ impl Participant {
     pub fn decision(&self, key: Key) -> Option<Decision> {
         if self.is_done(key) {
             Some(Decision::Committed)
-        } else if self.forgotten.contains(&key) {
+        } else if self.aborted.contains(&key) {
             Some(Decision::Aborted)
         } else {
             None
@@ -105,8 +105,8 @@ impl Participant {
 
     /// Handles the timeout of an in-doubt branch.
     pub(super) fn time_out(&mut self, key: Key, out: &mut Vec<ParticipantOutput>) {
-        match self.prepared.get(&key).map(|doubt| &doubt.on_timeout) {
-            Some(TimeoutAction::Ask(_)) => self.ask(key, out),
+        match self.prepared.get(&key).map(|prepared| &prepared.on_timeout) {
+            Some(TimeoutAction::Ask(_)) => self.request_decision(key, out),
             Some(TimeoutAction::TakeOver) => self.take_over(key, out),
             Some(TimeoutAction::Lead(_)) => self.decide(key, out),
             None => {}
@@ -114,17 +114,17 @@ impl Participant {
     }
 
     /// Requests the decision from the coordinator and any peers.
-    pub(super) fn ask(&mut self, key: Key, out: &mut Vec<ParticipantOutput>) {
-        let Some(doubt) = self.prepared.get_mut(&key) else {
+    pub(super) fn request_decision(&mut self, key: Key, out: &mut Vec<ParticipantOutput>) {
+        let Some(prepared) = self.prepared.get_mut(&key) else {
             return;
         };
-        let asked = match doubt.on_timeout {
+        let asked = match prepared.on_timeout {
             TimeoutAction::Ask(asked) => asked,
             TimeoutAction::TakeOver | TimeoutAction::Lead(_) => 0,
         };
-        doubt.on_timeout = TimeoutAction::Ask(asked + 1);
-        out.push(answer(doubt.branch.coordinator, Answer::Ask(key)));
-        tell_peers(&doubt.branch, PeerWord::Asks, out);
+        prepared.on_timeout = TimeoutAction::Ask(asked + 1);
+        out.push(answer(prepared.branch.coordinator, Answer::Ask(key)));
+        broadcast(&prepared.branch, PeerWord::Asks, out);
         self.wait(key, out);
     }
 
@@ -132,22 +132,22 @@ impl Participant {
     pub(super) fn pre_commit(&mut self, from: u32, key: Key, out: &mut Vec<ParticipantOutput>) {
         match self.prepared.get(&key) {
             // Too late: this participant has already taken over as backup coordinator.
-            Some(doubt) if matches!(doubt.on_timeout, TimeoutAction::Lead(_)) => {}
-            Some(doubt) => {
-                self.persist(doubt.branch, Turn::PreCommitted, out);
+            Some(prepared) if matches!(prepared.on_timeout, TimeoutAction::Lead(_)) => {}
+            Some(prepared) => {
+                self.persist(prepared.branch, Turn::PreCommitted, out);
                 out.push(answer(from, Answer::Ready(key)));
                 self.wait(key, out);
             }
-            None => self.inform(from, key, out),
+            None => self.report_state(from, key, out),
         }
     }
 
     /// Reports the state of a branch to the coordinator.
-    pub(super) fn inform(&mut self, from: u32, key: Key, out: &mut Vec<ParticipantOutput>) {
+    pub(super) fn report_state(&mut self, from: u32, key: Key, out: &mut Vec<ParticipantOutput>) {
         let says = match self.decision(key) {
             Some(Decision::Committed) => Answer::Done(key),
             Some(Decision::Aborted) => Answer::No(key),
-            None => match self.prepared.get(&key).map(|doubt| &doubt.on_timeout) {
+            None => match self.prepared.get(&key).map(|prepared| &prepared.on_timeout) {
                 Some(TimeoutAction::Ask(_)) => Answer::Ask(key),
                 // The termination protocol will decide this branch.
                 Some(TimeoutAction::TakeOver | TimeoutAction::Lead(_)) => return,
@@ -162,17 +162,21 @@ impl Participant {
     }
 
     /// Handles a message from another participant.
-    pub(super) fn hear(&mut self, message: PeerMessage, out: &mut Vec<ParticipantOutput>) {
+    pub(super) fn handle_peer_message(
+        &mut self,
+        message: PeerMessage,
+        out: &mut Vec<ParticipantOutput>,
+    ) {
         let PeerMessage { key, from, word } = message;
         match word {
             PeerWord::Follow { round, ready } => {
                 self.follow(key, (round, Reverse(from)), ready, out);
             }
             PeerWord::Follows => self.count_follower(key, from, out),
-            PeerWord::Decided(decision) => self.settle(key, decision, out),
+            PeerWord::Decided(decision) => self.apply_decision(key, decision, out),
             PeerWord::Asks => {
                 if let Some(decision) = self.decision(key) {
-                    out.push(tell(key, from, PeerWord::Decided(decision)));
+                    out.push(send_to_peer(key, from, PeerWord::Decided(decision)));
                 }
             }
         }
@@ -180,31 +184,37 @@ impl Participant {
 
     /// Becomes the backup coordinator. Peers must adopt its state before it decides, so that a successor would decide the same.
     fn take_over(&mut self, key: Key, out: &mut Vec<ParticipantOutput>) {
-        let Some(doubt) = self.prepared.get_mut(&key) else {
+        let Some(prepared) = self.prepared.get_mut(&key) else {
             return;
         };
-        let round = doubt.claim.0 + 1;
-        doubt.claim = (round, Reverse(key.part));
-        doubt.on_timeout = TimeoutAction::Lead(others(&doubt.branch).collect());
-        let ready = doubt.ready;
-        tell_peers(&doubt.branch, PeerWord::Follow { round, ready }, out);
+        let round = prepared.ballot.0 + 1;
+        prepared.ballot = (round, Reverse(key.part));
+        prepared.on_timeout = TimeoutAction::Lead(others(&prepared.branch).collect());
+        let ready = prepared.ready;
+        broadcast(&prepared.branch, PeerWord::Follow { round, ready }, out);
         self.wait(key, out);
     }
 
     /// Adopts the state of a backup coordinator with a higher ballot.
-    fn follow(&mut self, key: Key, claim: Claim, ready: bool, out: &mut Vec<ParticipantOutput>) {
-        let (_, Reverse(from)) = claim;
+    fn follow(
+        &mut self,
+        key: Key,
+        ballot: BackupBallot,
+        ready: bool,
+        out: &mut Vec<ParticipantOutput>,
+    ) {
+        let (_, Reverse(from)) = ballot;
         let says = if let Some(decision) = self.decision(key) {
             PeerWord::Decided(decision)
-        } else if let Some(doubt) = self.prepared.get_mut(&key) {
-            if claim <= doubt.claim {
+        } else if let Some(prepared) = self.prepared.get_mut(&key) {
+            if ballot <= prepared.ballot {
                 return;
             }
-            doubt.claim = claim;
-            if let TimeoutAction::Lead(_) = doubt.on_timeout {
-                doubt.on_timeout = TimeoutAction::TakeOver;
+            prepared.ballot = ballot;
+            if let TimeoutAction::Lead(_) = prepared.on_timeout {
+                prepared.on_timeout = TimeoutAction::TakeOver;
             }
-            let branch = doubt.branch;
+            let branch = prepared.branch;
             self.persist(branch, Turn::promised(ready), out);
             self.wait(key, out);
             PeerWord::Follows
@@ -213,12 +223,12 @@ impl Participant {
             self.abort(key, out);
             PeerWord::Follows
         };
-        out.push(tell(key, from, says));
+        out.push(send_to_peer(key, from, says));
     }
 
     fn count_follower(&mut self, key: Key, from: u32, out: &mut Vec<ParticipantOutput>) {
-        if let Some(doubt) = self.prepared.get_mut(&key)
-            && let TimeoutAction::Lead(missing) = &mut doubt.on_timeout
+        if let Some(prepared) = self.prepared.get_mut(&key)
+            && let TimeoutAction::Lead(missing) = &mut prepared.on_timeout
         {
             missing.remove(&from);
             if missing.is_empty() {
@@ -230,43 +240,43 @@ impl Participant {
     /// Decides as backup coordinator, once all live peers have adopted its state.
     fn decide(&mut self, key: Key, out: &mut Vec<ParticipantOutput>) {
         let decision = match self.prepared.get(&key) {
-            Some(doubt) if doubt.ready => Decision::Committed,
+            Some(prepared) if prepared.ready => Decision::Committed,
             Some(_) | None => Decision::Aborted,
         };
-        self.settle(key, decision, out);
+        self.apply_decision(key, decision, out);
     }
 
     /// Applies a decision of the termination protocol. The backup coordinator also broadcasts it.
-    fn settle(&mut self, key: Key, decision: Decision, out: &mut Vec<ParticipantOutput>) {
-        let Some(doubt) = self.prepared.get(&key) else {
+    fn apply_decision(&mut self, key: Key, decision: Decision, out: &mut Vec<ParticipantOutput>) {
+        let Some(prepared) = self.prepared.get(&key) else {
             return;
         };
-        let branch = doubt.branch;
-        let leads = matches!(doubt.on_timeout, TimeoutAction::Lead(_));
+        let branch = prepared.branch;
+        let leads = matches!(prepared.on_timeout, TimeoutAction::Lead(_));
         match decision {
             Decision::Committed => self.commit(branch.coordinator, key, out),
             Decision::Aborted => self.abort(key, out),
         }
         if leads {
-            tell_peers(&branch, PeerWord::Decided(decision), out);
+            broadcast(&branch, PeerWord::Decided(decision), out);
         }
     }
 }
 
 /// The indices of the other branches; empty without a termination protocol.
 fn others(branch: &Branch) -> impl Iterator<Item = u32> + use<> {
-    let own = branch.key.part;
-    (0..branch.peers.map_or(0, |peers| peers.parts)).filter(move |part| *part != own)
+    let local_part = branch.key.part;
+    (0..branch.peers.map_or(0, |peers| peers.parts)).filter(move |part| *part != local_part)
 }
 
-fn tell_peers(branch: &Branch, word: PeerWord, out: &mut Vec<ParticipantOutput>) {
-    out.extend(others(branch).map(|part| tell(branch.key, part, word)));
+fn broadcast(branch: &Branch, word: PeerWord, out: &mut Vec<ParticipantOutput>) {
+    out.extend(others(branch).map(|part| send_to_peer(branch.key, part, word)));
 }
 
-fn tell(own: Key, to: u32, word: PeerWord) -> ParticipantOutput {
+fn send_to_peer(sender: Key, to: u32, word: PeerWord) -> ParticipantOutput {
     let message = PeerMessage {
-        key: Key { part: to, ..own },
-        from: own.part,
+        key: Key { part: to, ..sender },
+        from: sender.part,
         word,
     };
     machine::Output::Send {

@@ -1,5 +1,5 @@
 //! Every run of a coordinator and two participants, breadth first: messages arrive in any order, never, or repeatedly; disks lag;
-//! anybody crashes at any moment.
+//! any process crashes at any moment.
 //!
 //! A sent message stays available, so that it may arrive at any time. Crashes and timeouts are bounded, so that runs end.
 
@@ -144,8 +144,9 @@ fn opened(account: u32) -> [(u32, i64); 1] {
 impl World {
     fn new() -> Self {
         let patience = Patience::default();
-        let participant = |one| {
-            let participant = Participant::recover(patience, &opened(one), &[], &mut Vec::new());
+        let participant = |account| {
+            let participant =
+                Participant::recover(patience, &opened(account), &[], &mut Vec::new());
             (participant, Disk::empty())
         };
         Self {
@@ -161,7 +162,7 @@ impl World {
     }
 
     fn actions(&self, bounds: Bounds) -> Vec<Action> {
-        let sent = (0..self.sent.len()).filter(|place| match self.sent[*place].1 {
+        let sent = (0..self.sent.len()).filter(|index| match self.sent[*index].1 {
             Sent::Order { to, .. } => self.participants[to as usize].1.is_free(),
             Sent::Answer { .. } => self.log.is_free(),
         });
@@ -172,12 +173,16 @@ impl World {
         if !self.log.writes.is_empty() {
             actions.push(Action::SyncCoordinator);
         }
-        for (one, (participant, disk)) in (0..).zip(&self.participants) {
+        for (process, (participant, disk)) in (0..).zip(&self.participants) {
             if !disk.writes.is_empty() {
-                actions.push(Action::Sync(one));
+                actions.push(Action::Sync(process));
             }
             if self.timeouts < bounds.timeouts {
-                actions.extend(participant.in_doubt().map(|key| Action::Doubt(one, key)));
+                actions.extend(
+                    participant
+                        .in_doubt()
+                        .map(|key| Action::Doubt(process, key)),
+                );
             }
         }
         if self.timeouts < bounds.timeouts {
@@ -193,41 +198,41 @@ impl World {
         match action {
             Action::Begin => {
                 self.begun += 1;
-                self.tell(CoordinatorInput::Begin {
+                self.step_coordinator(CoordinatorInput::Begin {
                     request: 0,
                     transaction: self.begun - 1,
                     parts: Arc::new([(0, debit(0, 60)), (1, credit(1, 60))]),
                     phases: Phases::Two,
                 });
             }
-            Action::Deliver(place) => match self.sent[place].1 {
+            Action::Deliver(index) => match self.sent[index].1 {
                 Sent::Order { to, order } => self.order(to, order),
                 Sent::Answer { from, answer } => {
-                    self.tell(CoordinatorInput::Received { from, answer });
+                    self.step_coordinator(CoordinatorInput::Received { from, answer });
                 }
             },
             Action::TimeOut(transaction) => {
                 self.timeouts += 1;
-                self.tell(CoordinatorInput::TimedOut(transaction));
+                self.step_coordinator(CoordinatorInput::TimedOut(transaction));
             }
-            Action::Doubt(one, key) => {
+            Action::Doubt(process, key) => {
                 self.timeouts += 1;
-                self.step(one, ParticipantInput::TimedOut(key));
+                self.step(process, ParticipantInput::TimedOut(key));
             }
             Action::SyncCoordinator => {
                 let sent = self
                     .log
-                    .sync(|one, other| transaction(one) == transaction(other));
+                    .sync(|left, right| transaction(left) == transaction(right));
                 self.send_orders(sent);
             }
-            Action::Sync(one) => {
-                let sent = self.participants[one as usize]
+            Action::Sync(process) => {
+                let sent = self.participants[process as usize]
                     .1
-                    .sync(|one, other| one.branch.key == other.branch.key);
-                self.send_answers(one, sent);
+                    .sync(|left, right| left.branch.key == right.branch.key);
+                self.send_answers(process, sent);
             }
             Action::CrashCoordinator => self.crash_coordinator(),
-            Action::Crash(one) => self.crash(one),
+            Action::Crash(process) => self.crash(process),
         }
     }
 
@@ -235,14 +240,14 @@ impl World {
     fn sync_all(&mut self) -> bool {
         let mut lags = !self.log.writes.is_empty();
         self.act(Action::SyncCoordinator);
-        for one in 0..self.participants.len() as u32 {
-            lags |= !self.participants[one as usize].1.writes.is_empty();
-            self.act(Action::Sync(one));
+        for process in 0..self.participants.len() as u32 {
+            lags |= !self.participants[process as usize].1.writes.is_empty();
+            self.act(Action::Sync(process));
         }
         lags
     }
 
-    fn tell(&mut self, input: CoordinatorInput<Command, u32>) {
+    fn step_coordinator(&mut self, input: CoordinatorInput<Command, u32>) {
         let mut out = Vec::new();
         self.coordinator.step(input, &mut out);
         let sent = self.log.take(out);
@@ -258,12 +263,12 @@ impl World {
         self.step(to, input);
     }
 
-    fn step(&mut self, one: u32, input: ParticipantInput) {
-        let (participant, disk) = &mut self.participants[one as usize];
+    fn step(&mut self, process: u32, input: ParticipantInput) {
+        let (participant, disk) = &mut self.participants[process as usize];
         let mut out = Vec::new();
         participant.step(input, &mut out);
         let sent = disk.take(out);
-        self.send_answers(one, sent);
+        self.send_answers(process, sent);
     }
 
     fn crash_coordinator(&mut self) {
@@ -276,15 +281,15 @@ impl World {
         self.send_orders(sent);
     }
 
-    fn crash(&mut self, one: u32) {
+    fn crash(&mut self, process: u32) {
         self.crashes += 1;
-        let (participant, disk) = &mut self.participants[one as usize];
+        let (participant, disk) = &mut self.participants[process as usize];
         disk.writes.clear();
         let mut out = Vec::new();
         let patience = Patience::default();
-        *participant = Participant::recover(patience, &opened(one), &disk.log, &mut out);
+        *participant = Participant::recover(patience, &opened(process), &disk.log, &mut out);
         let sent = disk.take(out);
-        self.send_answers(one, sent);
+        self.send_answers(process, sent);
     }
 
     fn send_orders(&mut self, sent: Vec<(u32, Order<Command>)>) {
@@ -303,9 +308,12 @@ impl World {
     }
 
     fn send(&mut self, message: Sent) {
-        let own = hash(&message);
-        if let Err(place) = self.sent.binary_search_by_key(&own, |(hash, _)| *hash) {
-            self.sent.insert(place, (own, message));
+        let message_hash = hash(&message);
+        if let Err(index) = self
+            .sent
+            .binary_search_by_key(&message_hash, |(hash, _)| *hash)
+        {
+            self.sent.insert(index, (message_hash, message));
         }
     }
 
@@ -318,12 +326,12 @@ impl World {
                     life,
                     part,
                 };
-                let [(one, _), (other, _)] = &self.participants[..] else {
+                let [(payer, _), (payee, _)] = &self.participants[..] else {
                     panic!("there are two");
                 };
-                let done = [one.is_done(key(0)), other.is_done(key(1))];
-                let promised = [(one, key(0)), (other, key(1))]
-                    .map(|(own, key)| own.in_doubt().any(|other| other == key));
+                let done = [payer.is_done(key(0)), payee.is_done(key(1))];
+                let promised = [(payer, key(0)), (payee, key(1))]
+                    .map(|(participant, key)| participant.in_doubt().any(|other| other == key));
                 let parted =
                     done[0] && !(done[1] || promised[1]) || done[1] && !(done[0] || promised[0]);
                 assert!(
@@ -345,7 +353,7 @@ impl World {
             let records = disk
                 .log
                 .iter()
-                .filter(|one| one.branch.key.transaction == 0);
+                .filter(|record| record.branch.key.transaction == 0);
             records.fold(Stage::Working, |stage, record| match record.turn {
                 // A late prepare command is executed again, and then aborted again.
                 Turn::Prepared | Turn::PreCommitted => stage.max(Stage::Prepared),
@@ -357,7 +365,11 @@ impl World {
     }
 
     fn is_done(&self) -> bool {
-        let total: i64 = self.participants.iter().map(|(own, _)| own.total()).sum();
+        let total: i64 = self
+            .participants
+            .iter()
+            .map(|(participant, _)| participant.total())
+            .sum();
         self.begun > 0 && total == 200 && self.participants[0].0.total() < 100
     }
 }

@@ -1,4 +1,4 @@
-//! A golden dialogue, who waits for whom, and every run of a small group.
+//! A golden trace, lock waits, and exhaustive runs of a small group.
 
 mod exhaustive;
 mod specification;
@@ -31,7 +31,7 @@ fn credit(account: u32, amount: u32) -> Command {
     Command::Credit { account, amount }
 }
 
-type Told = CoordinatorOutput<Command, char>;
+type TestOutput = CoordinatorOutput<Command, char>;
 
 fn begin(request: char) -> CoordinatorInput<Command, char> {
     CoordinatorInput::Begin {
@@ -45,16 +45,16 @@ fn begin(request: char) -> CoordinatorInput<Command, char> {
 fn coordinator(
     life: u32,
     log: &[CoordinatorRecord<Command>],
-) -> (Coordinator<Command, char>, Vec<Told>) {
+) -> (Coordinator<Command, char>, Vec<TestOutput>) {
     let mut out = Vec::new();
     let coordinator = Coordinator::recover(Patience::default(), life, log, &mut out);
     (coordinator, out)
 }
 
-fn tell(
+fn step_coordinator(
     coordinator: &mut Coordinator<Command, char>,
     input: CoordinatorInput<Command, char>,
-) -> Vec<Told> {
+) -> Vec<TestOutput> {
     let mut out = Vec::new();
     coordinator.step(input, &mut out);
     out
@@ -65,17 +65,17 @@ fn hear(answer: Answer) -> CoordinatorInput<Command, char> {
     CoordinatorInput::Received { from, answer }
 }
 
-fn send(message: Order<Command>) -> Told {
+fn send(message: Order<Command>) -> TestOutput {
     let to = message.key().part;
     machine::Output::Send { to, message }
 }
 
-fn timer(attempt: u32) -> Told {
+fn timer(attempt: u32) -> TestOutput {
     let (min, max) = Patience::default().wait(attempt);
     machine::Output::SetTimer { timer: 7, min, max }
 }
 
-fn reply(request: char, answer: Decision) -> Told {
+fn reply(request: char, answer: Decision) -> TestOutput {
     machine::Output::Reply { request, answer }
 }
 
@@ -100,10 +100,13 @@ fn prepare(part: u32) -> Order<Command> {
 fn a_unanimous_yes_vote_commits_every_branch() {
     let (mut coordinator, _) = coordinator(0, &[]);
     let asked = [send(prepare(0)), send(prepare(1)), timer(1)];
-    assert_eq!(tell(&mut coordinator, begin('a')), asked);
-    assert_eq!(tell(&mut coordinator, hear(Answer::Yes(key(1)))), []);
+    assert_eq!(step_coordinator(&mut coordinator, begin('a')), asked);
     assert_eq!(
-        tell(&mut coordinator, hear(Answer::Yes(key(1)))),
+        step_coordinator(&mut coordinator, hear(Answer::Yes(key(1)))),
+        []
+    );
+    assert_eq!(
+        step_coordinator(&mut coordinator, hear(Answer::Yes(key(1)))),
         [],
         "twice"
     );
@@ -114,13 +117,22 @@ fn a_unanimous_yes_vote_commits_every_branch() {
         send(Order::Commit(key(1))),
         timer(1),
     ];
-    assert_eq!(tell(&mut coordinator, hear(Answer::Yes(key(0)))), decided);
-    assert_eq!(tell(&mut coordinator, hear(Answer::Done(key(0)))), []);
+    assert_eq!(
+        step_coordinator(&mut coordinator, hear(Answer::Yes(key(0)))),
+        decided
+    );
+    assert_eq!(
+        step_coordinator(&mut coordinator, hear(Answer::Done(key(0)))),
+        []
+    );
     let ended = machine::Output::Persist(CoordinatorRecord::Ended { transaction: 7 });
     let last = [machine::Output::CancelTimer(7), ended];
-    assert_eq!(tell(&mut coordinator, hear(Answer::Done(key(1)))), last);
     assert_eq!(
-        tell(&mut coordinator, begin('b')),
+        step_coordinator(&mut coordinator, hear(Answer::Done(key(1)))),
+        last
+    );
+    assert_eq!(
+        step_coordinator(&mut coordinator, begin('b')),
         [reply('b', Decision::Committed)]
     );
 }
@@ -128,24 +140,27 @@ fn a_unanimous_yes_vote_commits_every_branch() {
 #[test]
 fn one_no_vote_aborts_without_a_log_record() {
     let (mut coordinator, _) = coordinator(0, &[]);
-    tell(&mut coordinator, begin('a'));
-    tell(&mut coordinator, hear(Answer::Yes(key(0))));
+    step_coordinator(&mut coordinator, begin('a'));
+    step_coordinator(&mut coordinator, hear(Answer::Yes(key(0))));
     let aborted = [
         machine::Output::CancelTimer(7),
         send(Order::Abort(key(0))),
         send(Order::Abort(key(1))),
         reply('a', Decision::Aborted),
     ];
-    assert_eq!(tell(&mut coordinator, hear(Answer::No(key(1)))), aborted);
-    let late = tell(&mut coordinator, hear(Answer::Yes(key(0))));
+    assert_eq!(
+        step_coordinator(&mut coordinator, hear(Answer::No(key(1)))),
+        aborted
+    );
+    let late = step_coordinator(&mut coordinator, hear(Answer::Yes(key(0))));
     assert_eq!(late, [send(Order::Abort(key(0)))]);
 }
 
 #[test]
-fn a_vote_that_never_comes_is_a_no() {
+fn a_vote_timeout_aborts_the_transaction() {
     let (mut coordinator, _) = coordinator(0, &[]);
-    tell(&mut coordinator, begin('a'));
-    let out = tell(&mut coordinator, CoordinatorInput::TimedOut(7));
+    step_coordinator(&mut coordinator, begin('a'));
+    let out = step_coordinator(&mut coordinator, CoordinatorInput::TimedOut(7));
     assert_eq!(out.last(), Some(&reply('a', Decision::Aborted)));
 }
 
@@ -154,7 +169,10 @@ fn a_transaction_missing_from_the_log_is_presumed_aborted() {
     let (mut undecided, out) = coordinator(1, &[]);
     assert_eq!(out, []);
     let ask = || hear(Answer::Ask(key(0)));
-    assert_eq!(tell(&mut undecided, ask()), [send(Order::Abort(key(0)))]);
+    assert_eq!(
+        step_coordinator(&mut undecided, ask()),
+        [send(Order::Abort(key(0)))]
+    );
     let (mut decided, out) = coordinator(1, &[committed()]);
     let again = [
         send(Order::Commit(key(0))),
@@ -162,7 +180,7 @@ fn a_transaction_missing_from_the_log_is_presumed_aborted() {
         timer(1),
     ];
     assert_eq!(out, again, "it tells them by itself");
-    let told = tell(&mut decided, ask());
+    let told = step_coordinator(&mut decided, ask());
     assert_eq!(told.last(), Some(&send(Order::Commit(key(0)))));
 }
 
@@ -182,10 +200,10 @@ fn order(participant: &mut Participant, order: Order<Command>) -> Vec<Answer> {
         willing: true,
     };
     participant.step(input, &mut out);
-    said(out)
+    answers_in(out)
 }
 
-fn said(out: Vec<ParticipantOutput>) -> Vec<Answer> {
+fn answers_in(out: Vec<ParticipantOutput>) -> Vec<Answer> {
     let sent = out.into_iter().filter_map(|output| match output {
         machine::Output::Send {
             message: ParticipantMessage::Answer(answer),
@@ -217,11 +235,14 @@ fn of_transaction(transaction: u64, command: Command) -> (Key, Order<Command>) {
 #[test]
 fn a_branch_waits_for_a_locked_account_until_the_decision() {
     let (mut participant, _) = participant(&[]);
-    let [(first, one), (second, two), (third, three)] =
-        [1, 2, 3].map(|transaction| of_transaction(transaction, debit(0, 60)));
-    assert_eq!(order(&mut participant, one), [Answer::Yes(first)]);
-    assert_eq!(order(&mut participant, two), []);
-    assert_eq!(order(&mut participant, three), []);
+    let [
+        (first, prepare_first),
+        (second, prepare_second),
+        (third, prepare_third),
+    ] = [1, 2, 3].map(|transaction| of_transaction(transaction, debit(0, 60)));
+    assert_eq!(order(&mut participant, prepare_first), [Answer::Yes(first)]);
+    assert_eq!(order(&mut participant, prepare_second), []);
+    assert_eq!(order(&mut participant, prepare_third), []);
     // After a debit of 60, the balance does not cover another 60.
     let answers = [Answer::Done(first), Answer::No(second), Answer::No(third)];
     assert_eq!(order(&mut participant, Order::Commit(first)), answers);
@@ -236,9 +257,12 @@ fn a_branch_waits_for_a_locked_account_until_the_decision() {
 #[test]
 fn an_abort_frees_the_account_and_those_that_wait_for_it() {
     let (mut participant, _) = participant(&[]);
-    let [(first, one), (second, two), (third, three)] =
-        [1, 2, 3].map(|transaction| of_transaction(transaction, debit(0, 60)));
-    for prepare in [one, two, three] {
+    let [
+        (first, prepare_first),
+        (second, prepare_second),
+        (third, prepare_third),
+    ] = [1, 2, 3].map(|transaction| of_transaction(transaction, debit(0, 60)));
+    for prepare in [prepare_first, prepare_second, prepare_third] {
         order(&mut participant, prepare);
     }
     assert_eq!(order(&mut participant, Order::Abort(second)), []);
@@ -299,7 +323,7 @@ fn a_prepared_branch_and_its_lock_survive_a_crash() {
         | machine::Output::Reply { .. } => None,
     });
     let (mut after, out) = participant(&log.collect::<Vec<_>>());
-    assert_eq!(said(out), [Answer::Ask(key)]);
+    assert_eq!(answers_in(out), [Answer::Ask(key)]);
     let (_, other) = of_transaction(2, credit(0, 1));
     assert_eq!(order(&mut after, other), [], "it is locked");
     assert_eq!(after.in_doubt().collect::<Vec<_>>(), [key]);
@@ -316,6 +340,6 @@ fn a_branch_that_votes_no_takes_no_lock() {
         willing: false,
     };
     participant.step(input, &mut out);
-    assert_eq!(said(out), [Answer::No(key)]);
+    assert_eq!(answers_in(out), [Answer::No(key)]);
     assert_eq!(order(&mut participant, prepare), [Answer::Yes(key)]);
 }

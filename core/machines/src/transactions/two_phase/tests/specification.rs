@@ -1,4 +1,4 @@
-//! The specification `TwoPhase`, whose states have been counted by others. `exhaustive` holds every step of the machines against it.
+//! The TLA+ specification `TwoPhase`, whose state counts are published. `exhaustive` checks that every step of the machines refines it.
 //!
 //! Source: Gray and Lamport 2006, "Consensus on transaction commit", appendix A.2.
 
@@ -41,15 +41,15 @@ impl State {
         let has_all = self.heard.count_ones() as usize == participants.len();
         rule(is_open && has_all, &|next| next.stages.0 = Stage::Committed);
         rule(is_open, &|next| next.stages.0 = Stage::Aborted);
-        for (one, stage) in participants.iter().enumerate() {
-            let (bit, works) = (1 << one, *stage == Stage::Working);
+        for (participant, stage) in participants.iter().enumerate() {
+            let (bit, works) = (1 << participant, *stage == Stage::Working);
             rule(is_open && self.said & bit != 0, &|next| next.heard |= bit);
             rule(works, &|next| {
-                next.stages.1[one] = Stage::Prepared;
+                next.stages.1[participant] = Stage::Prepared;
                 next.said |= bit;
             });
-            rule(works, &|next| next.stages.1[one] = Stage::Aborted);
-            rule(!is_open, &|next| next.stages.1[one] = *coordinator);
+            rule(works, &|next| next.stages.1[participant] = Stage::Aborted);
+            rule(!is_open, &|next| next.stages.1[participant] = *coordinator);
         }
         all
     }
@@ -86,7 +86,7 @@ pub(super) fn steps(participants: usize) -> BTreeSet<(Stages, Stages)> {
 
 /// The expected counts are those of TLC and Stateright.
 #[test]
-fn it_has_the_known_number_of_states() {
+fn the_state_count_matches_tlc_and_stateright() {
     assert_eq!(
         [3, 5].map(|participants| states(participants).len()),
         [288, 8_832]

@@ -1,7 +1,7 @@
-//! Runs of three-phase commit in which processes crash and messages come in time, breadth first; and a run in which they do not.
+//! Breadth-first search of three-phase commit under crashes, with timely and with late messages.
 //!
-//! In time: a timer runs out only when no message is on its way, and none before a surely shorter one. With a process may go any of
-//! the messages that it has just sent, so that only some hear of them.
+//! With timely messages, a timer expires only when no message is in flight and no strictly shorter timer is set. A crash may lose any of
+//! the messages that the process has just sent, so a broadcast can be partial.
 
 use netsplit_base::machine::Output;
 use netsplit_base::time::Span;
@@ -23,7 +23,7 @@ const PATIENCE: Patience = Patience {
 const LIMIT: usize = 2_000;
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-enum Word {
+enum Payload {
     Order(Order<Command>),
     Said(ParticipantMessage),
 }
@@ -33,7 +33,7 @@ enum Word {
 struct Sent {
     from: u32,
     to: u32,
-    word: Word,
+    word: Payload,
 }
 
 /// A transaction with one participant per branch. The coordinator is numbered after the participants.
@@ -111,7 +111,7 @@ impl World {
                 .collect::<Arc<[_]>>(),
             phases: Phases::Three,
         };
-        world.tell(begin);
+        world.step_coordinator(begin);
         world
     }
 
@@ -128,14 +128,14 @@ impl World {
         let places = 0..self.sent.len();
         let lost = places
             .clone()
-            .filter(|place| !self.is_up(self.sent[*place].from));
+            .filter(|index| !self.is_up(self.sent[*index].from));
         let mut actions: Vec<_> = lost
             .map(Action::Lose)
             .chain(places.map(Action::Deliver))
             .collect();
         if self.timeouts < bounds.timeouts {
             let timers = self.timers.keys().copied();
-            let timers = timers.filter(|timer| !bounds.timely || self.may_run_out(*timer));
+            let timers = timers.filter(|timer| !bounds.timely || self.may_expire(*timer));
             actions.extend(timers.map(Action::TimeOut));
         }
         for process in 0..=self.leader() {
@@ -148,7 +148,7 @@ impl World {
         actions
     }
 
-    fn may_run_out(&self, timer: u32) -> bool {
+    fn may_expire(&self, timer: u32) -> bool {
         let (shortest, _) = self.timers[&timer];
         self.sent.is_empty()
             && self
@@ -159,18 +159,18 @@ impl World {
 
     fn act(&mut self, action: Action) {
         match action {
-            Action::Deliver(place) => {
-                let sent = self.sent.remove(place);
+            Action::Deliver(index) => {
+                let sent = self.sent.remove(index);
                 self.deliver(sent);
             }
-            Action::Lose(place) => {
-                self.sent.remove(place);
+            Action::Lose(index) => {
+                self.sent.remove(index);
             }
             Action::TimeOut(process) => {
                 self.timeouts += 1;
                 self.timers.remove(&process);
                 if process == self.leader() {
-                    self.tell(CoordinatorInput::TimedOut(7));
+                    self.step_coordinator(CoordinatorInput::TimedOut(7));
                 } else {
                     self.step(process, ParticipantInput::TimedOut(key(process)));
                 }
@@ -193,7 +193,7 @@ impl World {
             return;
         }
         match word {
-            Word::Order(order) => {
+            Payload::Order(order) => {
                 let willing = true;
                 self.step(
                     to,
@@ -204,11 +204,11 @@ impl World {
                     },
                 );
             }
-            Word::Said(ParticipantMessage::Peer(message)) => {
+            Payload::Said(ParticipantMessage::Peer(message)) => {
                 self.step(to, ParticipantInput::Heard(message));
             }
-            Word::Said(ParticipantMessage::Answer(answer)) => {
-                self.tell(CoordinatorInput::Received { from, answer });
+            Payload::Said(ParticipantMessage::Answer(answer)) => {
+                self.step_coordinator(CoordinatorInput::Received { from, answer });
             }
         }
     }
@@ -229,7 +229,7 @@ impl World {
         }
     }
 
-    fn tell(&mut self, input: CoordinatorInput<Command, ()>) {
+    fn step_coordinator(&mut self, input: CoordinatorInput<Command, ()>) {
         let mut out = Vec::new();
         if let Some(coordinator) = &mut self.coordinator {
             coordinator.step(input, &mut out);
@@ -250,7 +250,7 @@ impl World {
         for output in out {
             match output {
                 Output::Persist(record) => self.decisions.push(record),
-                Output::Send { to, message } => self.send(from, to, Word::Order(message)),
+                Output::Send { to, message } => self.send(from, to, Payload::Order(message)),
                 Output::SetTimer { min, max, .. } => {
                     self.timers.insert(from, (min, max));
                 }
@@ -272,7 +272,7 @@ impl World {
                         log.push(record);
                     }
                 }
-                Output::Send { to, message } => self.send(from, to, Word::Said(message)),
+                Output::Send { to, message } => self.send(from, to, Payload::Said(message)),
                 Output::SetTimer { min, max, .. } => {
                     self.timers.insert(from, (min, max));
                 }
@@ -284,10 +284,10 @@ impl World {
         }
     }
 
-    fn send(&mut self, from: u32, to: u32, word: Word) {
+    fn send(&mut self, from: u32, to: u32, word: Payload) {
         let sent = Sent { from, to, word };
-        let place = self.sent.partition_point(|other| hash(other) < hash(&sent));
-        self.sent.insert(place, sent);
+        let index = self.sent.partition_point(|other| hash(other) < hash(&sent));
+        self.sent.insert(index, sent);
     }
 
     /// The final decisions of all processes. More than one violates atomicity.
@@ -318,9 +318,10 @@ impl World {
             }
         }
         let participants = (0..).zip(&self.participants);
-        let in_doubt = participants.filter(|(_, own)| {
-            own.as_ref()
-                .is_some_and(|own| own.in_doubt().next().is_some())
+        let in_doubt = participants.filter(|(_, participant)| {
+            participant
+                .as_ref()
+                .is_some_and(|participant| participant.in_doubt().next().is_some())
         });
         in_doubt.map(|(process, _)| process).collect()
     }

@@ -1,8 +1,8 @@
-//! Every run of three servers that choose a value for two or three clients, counted beside another model checker.
+//! Every run of three servers that choose a value for two or three clients, with state counts compared to Stateright's.
 //!
-//! The world is that of the example `paxos` of Stateright: each client writes once to a server of its own, and then reads from the
-//! next one; a server answers reads when it knows what was chosen; messages arrive in any order or never, and nobody crashes.
-//! There as here a message that changes nothing stays where it is, so both see the same worlds if the rules are the same.
+//! The model is Stateright's `paxos` example: each client writes once to a server of its own, and then reads from the
+//! next one; a server answers reads when it knows what was chosen; messages arrive in any order or never, and no server crashes.
+//! In both checkers a message without effect stays in flight, so equal rules give equal state counts.
 
 use super::super::{Accepted, Ballot, Decree};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -63,66 +63,68 @@ impl World {
         }
     }
 
-    fn say(&mut self, from: u32, to: u32, said: ModelMessage) {
-        *self.sent.entry((from, to, said)).or_default() += 1;
+    fn send(&mut self, from: u32, to: u32, payload: ModelMessage) {
+        *self.sent.entry((from, to, payload)).or_default() += 1;
     }
 
-    fn tell_others(&mut self, me: u32, said: &ModelMessage) {
+    fn broadcast(&mut self, me: u32, payload: &ModelMessage) {
         let others = (0..SERVERS).filter(|other| *other != me);
-        others.for_each(|to| self.say(me, to, *said));
+        others.for_each(|to| self.send(me, to, *payload));
     }
 
     /// The state after a message is delivered; `None` if it is unchanged.
     fn after(&self, message: &(u32, u32, ModelMessage)) -> Option<Self> {
         let mut after = self.clone();
-        let (from, to, said) = *message;
+        let (from, to, payload) = *message;
         if let Some(count) = after.sent.get_mut(message) {
             *count -= 1;
         }
         after.sent.retain(|_, count| *count > 0);
         let changes = match to.checked_sub(SERVERS) {
-            Some(client) => after.answer(client, &said),
-            None => after.serve(to, from, said),
+            Some(client) => after.answer(client, &payload),
+            None => after.serve(to, from, payload),
         };
         changes.then_some(after)
     }
 
-    fn answer(&mut self, client: u32, said: &ModelMessage) -> bool {
+    fn answer(&mut self, client: u32, payload: &ModelMessage) -> bool {
         let done: Vec<_> = self.clients.iter().map(|client| client.done).collect();
-        let own = &mut self.clients[client as usize];
-        match (said, own.done) {
+        let client_state = &mut self.clients[client as usize];
+        match (payload, client_state.done) {
             (ModelMessage::PutOk, 0) => {
-                (own.done, own.before) = (1, done);
-                own.before[client as usize] = 0;
-                self.say(SERVERS + client, (client + 1) % SERVERS, ModelMessage::Get);
+                (client_state.done, client_state.before) = (1, done);
+                client_state.before[client as usize] = 0;
+                self.send(SERVERS + client, (client + 1) % SERVERS, ModelMessage::Get);
             }
-            (ModelMessage::GetOk(value), 1) => (own.done, own.read) = (2, Some(*value)),
+            (ModelMessage::GetOk(value), 1) => {
+                (client_state.done, client_state.read) = (2, Some(*value))
+            }
             (_, _) => return false,
         }
         true
     }
 
-    fn serve(&mut self, me: u32, from: u32, said: ModelMessage) -> bool {
+    fn serve(&mut self, me: u32, from: u32, payload: ModelMessage) -> bool {
         let server = &mut self.servers[me as usize];
         if server.decided {
             let value = server.decree.accepted.as_ref().map(|last| last.value);
             let answer = value
-                .filter(|_| said == ModelMessage::Get)
+                .filter(|_| payload == ModelMessage::Get)
                 .map(ModelMessage::GetOk);
             let answers = answer.is_some();
-            if let Some(said) = answer {
-                self.say(me, from, said);
+            if let Some(payload) = answer {
+                self.send(me, from, payload);
             }
             return answers;
         }
-        match said {
+        match payload {
             ModelMessage::Put if server.asked.is_none() => self.stand(me, from - SERVERS),
             ModelMessage::Prepare(ballot) => {
                 let Ok(accepted) = server.decree.prepare(ballot) else {
                     return false;
                 };
                 let accepted = accepted.map(|last| (last.ballot, last.value));
-                self.say(me, from, ModelMessage::Promise(ballot, accepted));
+                self.send(me, from, ModelMessage::Promise(ballot, accepted));
             }
             ModelMessage::Promise(ballot, accepted) => {
                 return self.promised(me, from, ballot, accepted);
@@ -131,7 +133,7 @@ impl World {
                 if server.decree.accept(ballot, value).is_err() {
                     return false;
                 }
-                self.say(me, from, ModelMessage::Accepted(ballot));
+                self.send(me, from, ModelMessage::Accepted(ballot));
             }
             ModelMessage::Accepted(ballot) => return self.accepted(me, from, ballot),
             ModelMessage::Decided(ballot, value) => {
@@ -157,7 +159,7 @@ impl World {
         server
             .decree
             .count_promise(me, ballot, accepted, QUORUM, new);
-        self.tell_others(me, &ModelMessage::Prepare(ballot));
+        self.broadcast(me, &ModelMessage::Prepare(ballot));
     }
 
     fn promised(
@@ -172,14 +174,14 @@ impl World {
             return false;
         }
         let accepted = accepted.map(|(ballot, value)| Accepted { ballot, value });
-        let own = server.asked.expect("it has asked for promises");
+        let requester = server.asked.expect("it has asked for promises");
         let proposed = server
             .decree
-            .count_promise(from, ballot, accepted, QUORUM, || own);
+            .count_promise(from, ballot, accepted, QUORUM, || requester);
         if let Some(value) = proposed {
             server.decree.accept(ballot, value).expect("it is its own");
             server.decree.count_accept(me, ballot, QUORUM);
-            self.tell_others(me, &ModelMessage::Accept(ballot, value));
+            self.broadcast(me, &ModelMessage::Accept(ballot, value));
         }
         true
     }
@@ -191,8 +193,8 @@ impl World {
         }
         if let Some(value) = server.decree.count_accept(from, ballot, QUORUM) {
             server.decided = true;
-            self.tell_others(me, &ModelMessage::Decided(ballot, value));
-            self.say(me, SERVERS + value, ModelMessage::PutOk);
+            self.broadcast(me, &ModelMessage::Decided(ballot, value));
+            self.send(me, SERVERS + value, ModelMessage::PutOk);
         }
         true
     }

@@ -17,12 +17,12 @@ fn accepted(round: u64, value: char) -> Accepted<char> {
 
 #[test]
 fn ballots_of_two_proposers_are_never_equal() {
-    let (one, other) = (Ballot::default().next(0), Ballot::default().next(1));
-    assert!(one < other && other < one.next(0));
+    let (first, second) = (Ballot::default().next(0), Ballot::default().next(1));
+    assert!(first < second && second < first.next(0));
 }
 
 #[test]
-fn an_acceptor_promises_only_greater_ballots_and_tells_what_it_accepted() {
+fn an_acceptor_promises_only_higher_ballots_and_reports_its_accepted_value() {
     let mut decree = Decree::default();
     assert_eq!(decree.prepare(ballot(2, 0)), Ok(None));
     assert_eq!(decree.prepare(ballot(1, 1)), Err(ballot(2, 0)));
@@ -51,30 +51,34 @@ fn a_proposer_takes_over_the_value_of_the_highest_ballot() {
         ([Some(accepted(2, 'b')), Some(accepted(1, 'a'))], 'b'),
     ] {
         let mut decree = Decree::default();
-        let own = decree.stand(0, ballot(7, 1));
-        assert_eq!(own, ballot(8, 0));
+        let current = decree.stand(0, ballot(7, 1));
+        assert_eq!(current, ballot(8, 0));
         let [first, second] = others;
-        let counted = decree.count_promise(1, own, first, QUORUM, || 'n');
+        let counted = decree.count_promise(1, current, first, QUORUM, || 'n');
         assert_eq!(counted, None, "one is no quorum");
-        let counted = decree.count_promise(2, own, second, QUORUM, || 'n');
+        let counted = decree.count_promise(2, current, second, QUORUM, || 'n');
         assert_eq!(counted, Some(expected));
     }
 }
 
 #[test]
-fn a_value_is_chosen_once_and_only_by_answers_to_the_present_ballot() {
+fn a_value_is_chosen_once_by_a_quorum_in_the_current_ballot() {
     let mut decree = Decree::default();
     let old = decree.stand(0, Ballot::default());
-    let own = decree.stand(0, Ballot::default());
+    let current = decree.stand(0, Ballot::default());
     for from in [1, 2] {
         assert_eq!(decree.count_promise(from, old, None, QUORUM, || 'o'), None);
     }
-    assert_eq!(decree.count_accept(1, own, QUORUM), None, "not proposed");
+    assert_eq!(
+        decree.count_accept(1, current, QUORUM),
+        None,
+        "not proposed"
+    );
     let mut decree = Decree::default();
-    let own = decree.stand(0, Ballot::default());
+    let current = decree.stand(0, Ballot::default());
     for from in [1, 1, 2] {
-        decree.count_promise(from, own, None, QUORUM, || 'n');
+        decree.count_promise(from, current, None, QUORUM, || 'n');
     }
-    let chosen = [1, 1, 2, 0].map(|from| decree.count_accept(from, own, QUORUM));
+    let chosen = [1, 1, 2, 0].map(|from| decree.count_accept(from, current, QUORUM));
     assert_eq!(chosen, [None, None, Some('n'), None]);
 }

@@ -1,4 +1,4 @@
-//! Scripted steps of one process of three: when it proposes, gives way, and learns.
+//! Scripted steps of one process of three: proposing, backing off and learning.
 
 use netsplit_base::machine::Output;
 use netsplit_base::time::Span;
@@ -17,7 +17,7 @@ fn receive(process: &mut Process, from: u32, message: PaxosMessage<u32>) -> supe
     step(process, Input::Received { from, message })
 }
 
-fn ask(process: &mut Process, request: u32) -> super::Out {
+fn submit(process: &mut Process, request: u32) -> super::Out {
     let command = ClientCommand::Execute {
         stamp: None,
         command: request,
@@ -30,8 +30,8 @@ const fn ballot(round: u64, proposer: u32) -> Ballot {
 }
 
 /// The range of the last timer set, if any.
-fn waits(out: &super::Out) -> Option<(Span, Span)> {
-    out.iter().rev().find_map(|doing| match doing {
+fn timer_range(out: &super::Out) -> Option<(Span, Span)> {
+    out.iter().rev().find_map(|effect| match effect {
         Output::SetTimer { min, max, .. } => Some((*min, *max)),
         Output::Send { .. }
         | Output::Persist(_)
@@ -51,47 +51,56 @@ fn promise(ballot: Ballot) -> PaxosMessage<u32> {
 #[test]
 fn a_ballot_is_sent_only_once_it_is_durable() {
     let mut process = Process::recover(0, parameters(3, 0), &[]);
-    let out = ask(&mut process, 7);
-    let own = Record::Promised {
+    let out = submit(&mut process, 7);
+    let promise_record = Record::Promised {
         decree: 1,
         ballot: ballot(1, 0),
     };
-    assert_eq!(out[0], Output::Persist(own));
+    assert_eq!(out[0], Output::Persist(promise_record));
     let sent = out
         .iter()
-        .filter(|doing| matches!(doing, Output::Send { .. }));
+        .filter(|effect| matches!(effect, Output::Send { .. }));
     assert_eq!(sent.count(), 3);
 }
 
-/// It may have proposed another value in that ballot before it crashed.
+/// The process may have proposed another value in that ballot before it crashed.
 #[test]
 fn a_ballot_from_before_a_restart_proposes_nothing() {
-    let own = ballot(1, 0);
+    let old_ballot = ballot(1, 0);
     let record = Record::Promised {
         decree: 1,
-        ballot: own,
+        ballot: old_ballot,
     };
     let mut process = Process::recover(0, parameters(3, 0), &[record]);
     for from in [1, 2] {
-        assert_eq!(receive(&mut process, from, promise(own)), []);
+        assert_eq!(receive(&mut process, from, promise(old_ballot)), []);
     }
-    ask(&mut process, 7);
+    submit(&mut process, 7);
     assert_eq!(process.ballot(), ballot(2, 0));
 }
 
 #[test]
 fn a_proposer_backs_off_when_a_majority_refuses_it() {
     let mut process = Process::recover(3, parameters(3, 1), &[]);
-    ask(&mut process, 7);
+    submit(&mut process, 7);
     let refused = PaxosMessage::Refused {
         decree: 1,
         ballot: ballot(1, 3),
         promised: ballot(4, 5),
     };
-    assert_eq!(waits(&receive(&mut process, 0, refused.clone())), None);
-    assert_eq!(waits(&receive(&mut process, 0, refused.clone())), None);
+    assert_eq!(
+        timer_range(&receive(&mut process, 0, refused.clone())),
+        None
+    );
+    assert_eq!(
+        timer_range(&receive(&mut process, 0, refused.clone())),
+        None
+    );
     let out = receive(&mut process, 2, refused.clone());
-    assert_eq!(waits(&out), Some((Span::ZERO, parameters(3, 1).backoff)));
+    assert_eq!(
+        timer_range(&out),
+        Some((Span::ZERO, parameters(3, 1).backoff))
+    );
     assert_eq!(receive(&mut process, 1, refused), [], "it has given up");
     step(&mut process, Input::Timer(Timer::Ballot));
     assert_eq!(process.ballot(), ballot(5, 3), "above all that it heard of");
@@ -100,13 +109,16 @@ fn a_proposer_backs_off_when_a_majority_refuses_it() {
 #[test]
 fn an_acceptor_that_promises_another_ballot_gives_up_its_own() {
     let mut process = Process::recover(0, parameters(3, 0), &[]);
-    ask(&mut process, 7);
+    submit(&mut process, 7);
     let prepare = PaxosMessage::Prepare {
         decree: 1,
         ballot: ballot(1, 2),
     };
     let out = receive(&mut process, 2, prepare);
-    assert_eq!(waits(&out), Some((Span::ZERO, parameters(3, 0).backoff)));
+    assert_eq!(
+        timer_range(&out),
+        Some((Span::ZERO, parameters(3, 0).backoff))
+    );
     assert_eq!(receive(&mut process, 1, promise(ballot(1, 0))), []);
 }
 

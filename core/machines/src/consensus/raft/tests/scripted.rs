@@ -22,10 +22,10 @@ fn is_about_votes(message: &RaftMessage<u32, Journal>) -> bool {
 }
 
 /// Makes a replica time out until it leads; others receive only messages about votes.
-fn elect_in_silence(cluster: &mut Cluster, node: u32) {
+fn elect_without_replicating(cluster: &mut Cluster, node: u32) {
     for _ in 0..3 {
-        cluster.give(node, Input::Timer(Timer::Election));
-        cluster.hear(is_about_votes);
+        cluster.feed_input(node, Input::Timer(Timer::Election));
+        cluster.deliver_matching(is_about_votes);
         if cluster.leader().is_some_and(|leader| leader.me() == node) {
             return;
         }
@@ -36,21 +36,21 @@ fn elect_in_silence(cluster: &mut Cluster, node: u32) {
 /// Figure 8: replica 0 replicates its entry of term 1 to a majority in term 3 and crashes; replica 1, whose entry is of
 /// term 2, leads next and overwrites it. Counting copies of earlier terms would commit an entry that is lost.
 #[test]
-fn figure_8() {
+fn an_earlier_terms_entry_on_a_majority_can_be_overwritten() {
     let parameters = Parameters {
         max_batch: 1,
         ..Parameters::default()
     };
     let mut cluster = Cluster::new(3, parameters, 0);
-    elect_in_silence(&mut cluster, 0);
+    elect_without_replicating(&mut cluster, 0);
     cluster.crash(0);
-    elect_in_silence(&mut cluster, 1);
+    elect_without_replicating(&mut cluster, 1);
     cluster.crash(1);
     cluster.restart(0);
-    elect_in_silence(&mut cluster, 0);
-    cluster.give(0, Input::Timer(Timer::Heartbeat));
+    elect_without_replicating(&mut cluster, 0);
+    cluster.feed_input(0, Input::Timer(Timer::Heartbeat));
     let mut copied = false;
-    cluster.hear(|message| {
+    cluster.deliver_matching(|message| {
         let matched = Appended::Matched { index: 1 };
         copied |=
             matches!(message, RaftMessage::AppendEntriesReply { appended, .. } if *appended == matched);
@@ -59,7 +59,7 @@ fn figure_8() {
     assert!(copied);
     cluster.crash(0);
     cluster.restart(1);
-    elect_in_silence(&mut cluster, 1);
+    elect_without_replicating(&mut cluster, 1);
     let leader = cluster.leader().unwrap();
     assert_eq!((leader.term(), leader.commit_index()), (4, 0));
 }
@@ -81,13 +81,13 @@ fn read_behind_a_partition(read_mode: ReadMode) -> Vec<(u64, ClientReply<u64>)> 
         command: 42,
     };
     let request = WRITE;
-    cluster.give(new, Input::Request { request, command });
+    cluster.feed_input(new, Input::Request { request, command });
     (0..100).for_each(|_| cluster.fault_free_millisecond());
     assert_eq!(cluster.replies, [(WRITE, ClientReply::Done(1))]);
     cluster.replies.clear();
     let command = ClientCommand::Read(());
     let request = READ;
-    cluster.give(old, Input::Request { request, command });
+    cluster.feed_input(old, Input::Request { request, command });
     (0..300).for_each(|_| cluster.fault_free_millisecond());
     cluster.heal();
     (0..300).for_each(|_| cluster.fault_free_millisecond());
@@ -184,7 +184,7 @@ fn a_retried_compare_and_set_gets_the_first_reply() {
     ] {
         store.step(Instant::ZERO, input, &mut out);
     }
-    out.retain(|doing| matches!(doing, Output::Reply { .. }));
+    out.retain(|effect| matches!(effect, Output::Reply { .. }));
     let written = |request| Output::Reply {
         request,
         answer: ClientReply::Done(key_value::CommandResult::Written),

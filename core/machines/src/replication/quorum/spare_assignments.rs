@@ -10,18 +10,18 @@ use super::{QuorumSettings, Ring};
 
 /// A coordinator's view of which processes are reachable.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
-pub(super) struct Presence {
+pub(super) struct Reachability {
     /// The time of the last message from each process.
     heard: SortedMap<u32, Instant>,
-    away: SortedSet<u32>,
+    unreachable: SortedSet<u32>,
     /// The time of the first read that was routed to each process since its last message.
     awaited: SortedMap<u32, Instant>,
 }
 
-impl Presence {
-    pub(super) fn hear(&mut self, now: Instant, of: u32) {
+impl Reachability {
+    pub(super) fn mark_reachable(&mut self, now: Instant, of: u32) {
         self.heard.insert(of, now);
-        self.away.remove(&of);
+        self.unreachable.remove(&of);
         self.awaited.remove(&of);
     }
 
@@ -40,22 +40,22 @@ impl Presence {
     pub(super) fn miss(&mut self, now: Instant, process: u32, patience: Span) {
         let heard = self.heard.get(&process);
         if heard.is_none_or(|at| *at + patience <= now) {
-            self.away.insert(process);
+            self.unreachable.insert(process);
         }
     }
 
-    pub(super) fn is_away(&self, process: u32) -> bool {
-        self.away.contains(&process)
+    pub(super) fn is_unreachable(&self, process: u32) -> bool {
+        self.unreachable.contains(&process)
     }
 }
 
 /// The spares of one operation, keyed by the replica that each replaces.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
-pub(super) struct StandIns(SortedMap<u32, u32>);
+pub(super) struct SpareAssignments(SortedMap<u32, u32>);
 
-impl StandIns {
+impl SpareAssignments {
     /// The replica that a response from `from` counts for; `None` for an unassigned spare.
-    pub(super) fn place_of(&self, from: u32, ring: Ring) -> Option<u32> {
+    pub(super) fn replica_for(&self, from: u32, ring: Ring) -> Option<u32> {
         if from < ring.nodes() {
             return Some(from);
         }
@@ -67,16 +67,16 @@ impl StandIns {
     pub(super) fn next(
         &mut self,
         home: u32,
-        presence: &Presence,
+        reachability: &Reachability,
         settings: &QuorumSettings,
     ) -> Option<u32> {
-        let is_there = |spare: &u32| !presence.is_away(*spare);
+        let is_there = |spare: &u32| !reachability.is_unreachable(*spare);
         if self.0.get(&home).is_some_and(is_there) {
             return None;
         }
         let spares = settings.replicas..settings.replicas + settings.spares;
         let unused = spares.filter(|spare| self.0.values().all(|used| used != spare));
-        let next = unused.min_by_key(|spare| (presence.is_away(*spare), *spare))?;
+        let next = unused.min_by_key(|spare| (reachability.is_unreachable(*spare), *spare))?;
         self.0.insert(home, next);
         Some(next)
     }

@@ -1,4 +1,4 @@
-//! Golden dialogues: every message of an election, a replication and the repair of a conflict.
+//! Golden traces: every message of an election, a replication and the repair of a conflict.
 
 use netsplit_base::machine::Output;
 use netsplit_base::time::Instant;
@@ -12,10 +12,10 @@ use super::{Journal, Replica, TestEffect, TestInput};
 use std::fmt::Write as _;
 
 /// Three replicas with instant, in-order message delivery and instant syncs.
-struct Stage {
+struct ScriptedCluster {
     replicas: Vec<Replica>,
     /// Messages in flight.
-    said: Vec<(u32, u32, RaftMessage<u32, Journal>)>,
+    in_transit: Vec<(u32, u32, RaftMessage<u32, Journal>)>,
     text: String,
 }
 
@@ -26,7 +26,8 @@ fn entries<'a>(entries: impl Iterator<Item = &'a Entry<u32>>) -> String {
         Content::Payload(Payload::Command { command, .. }) => format!("{}:{command}", entry.term),
         Content::Configuration(who) => {
             let list = |members: Members| members.iter().map(|member| member.to_string());
-            let [old, new] = [who.outgoing, who.members].map(|one| list(one).collect::<String>());
+            let [old, new] =
+                [who.outgoing, who.members].map(|members| list(members).collect::<String>());
             let and = if old.is_empty() { "" } else { "+" };
             format!("{}:members {old}{and}{new}", entry.term)
         }
@@ -38,7 +39,7 @@ fn position(Position { term, index }: Position) -> String {
     format!("{index} (term {term})")
 }
 
-fn say(message: &RaftMessage<u32, Journal>) -> String {
+fn describe(message: &RaftMessage<u32, Journal>) -> String {
     match message {
         RaftMessage::PreVote { term, last_log } => {
             format!(
@@ -86,28 +87,28 @@ fn say(message: &RaftMessage<u32, Journal>) -> String {
     }
 }
 
-impl Stage {
+impl ScriptedCluster {
     fn new(parameters: Parameters, disks: [Durable<u32, Journal>; 3]) -> Self {
         let replica =
             |(me, disk)| Replica::recover(me, Members::first(3), parameters, disk, &mut Vec::new());
         Self {
             replicas: (0..).zip(disks).map(replica).collect(),
-            said: Vec::new(),
+            in_transit: Vec::new(),
             text: String::new(),
         }
     }
 
-    fn give(&mut self, to: u32, input: TestInput) {
+    fn feed_input(&mut self, to: u32, input: TestInput) {
         let mut out = Vec::new();
         self.replicas[to as usize].step(Instant::ZERO, input, &mut out);
-        let writes = |doing: &&TestEffect| matches!(doing, Output::Persist(_));
+        let writes = |effect: &&TestEffect| matches!(effect, Output::Persist(_));
         let records = out.iter().filter(writes).count() as u64;
-        for doing in out {
-            match doing {
+        for effect in out {
+            match effect {
                 Output::Send {
                     to: receiver,
                     message,
-                } => self.said.push((to, receiver, message)),
+                } => self.in_transit.push((to, receiver, message)),
                 Output::Reply { request, answer } => {
                     writeln!(self.text, "{to} -> client {request}: {answer:?}").unwrap();
                 }
@@ -115,19 +116,19 @@ impl Stage {
             }
         }
         if records > 0 {
-            self.give(to, Input::Persisted { records });
+            self.feed_input(to, Input::Persisted { records });
         }
     }
 
     /// Passes an input to a replica, and delivers the resulting messages among the listed replicas.
     fn play(&mut self, cue: &str, to: u32, input: TestInput, present: &[u32]) {
         writeln!(self.text, "{cue}").unwrap();
-        self.give(to, input);
-        while !self.said.is_empty() {
-            let (from, to, message) = self.said.remove(0);
+        self.feed_input(to, input);
+        while !self.in_transit.is_empty() {
+            let (from, to, message) = self.in_transit.remove(0);
             if present.contains(&to) {
-                writeln!(self.text, "{from} -> {to}: {}", say(&message)).unwrap();
-                self.give(to, Input::Received { from, message });
+                writeln!(self.text, "{from} -> {to}: {}", describe(&message)).unwrap();
+                self.feed_input(to, Input::Received { from, message });
             }
         }
     }
@@ -170,17 +171,17 @@ fn disk(term: u64, terms: &[u64]) -> Durable<u32, Journal> {
 }
 
 #[test]
-fn an_election_and_a_replication() {
-    let mut stage = Stage::new(Parameters::default(), Default::default());
-    stage.play("0 times out", 0, Input::Timer(Timer::Election), &[0, 1, 2]);
-    stage.play(
+fn election_and_replication_match_the_golden_trace() {
+    let mut cluster = ScriptedCluster::new(Parameters::default(), Default::default());
+    cluster.play("0 times out", 0, Input::Timer(Timer::Election), &[0, 1, 2]);
+    cluster.play(
         "a client asks, and 2 hears nothing",
         0,
         command(42),
         &[0, 1],
     );
-    stage.play("a heartbeat", 0, Input::Timer(Timer::Heartbeat), &[0, 1, 2]);
-    stage.expect(
+    cluster.play("a heartbeat", 0, Input::Timer(Timer::Heartbeat), &[0, 1, 2]);
+    cluster.expect(
         "
         0 times out
         0 -> 1: RequestVote term 1, log ends at 0 (term 0)
@@ -207,14 +208,14 @@ fn an_election_and_a_replication() {
 }
 
 #[test]
-fn an_election_with_pre_vote() {
+fn pre_vote_matches_the_golden_trace() {
     let parameters = Parameters {
         pre_vote: true,
         ..Parameters::default()
     };
-    let mut stage = Stage::new(parameters, Default::default());
-    stage.play("0 times out", 0, Input::Timer(Timer::Election), &[0, 1]);
-    stage.expect(
+    let mut cluster = ScriptedCluster::new(parameters, Default::default());
+    cluster.play("0 times out", 0, Input::Timer(Timer::Election), &[0, 1]);
+    cluster.expect(
         "
         0 times out
         0 -> 1: PreVote after term 0, log ends at 0 (term 0)
@@ -228,16 +229,16 @@ fn an_election_with_pre_vote() {
 }
 
 #[test]
-fn the_repair_of_a_conflict() {
+fn log_repair_matches_the_golden_trace() {
     // Figure 7: the follower has a tail of a leader of term 2 that never committed it.
     let long = disk(2, &[1, 1, 2, 2, 2]);
-    let mut stage = Stage::new(
+    let mut cluster = ScriptedCluster::new(
         Parameters::default(),
         [disk(3, &[1, 1, 3, 3]), long, disk(3, &[1, 1, 3, 3])],
     );
-    stage.play("0 times out", 0, Input::Timer(Timer::Election), &[0, 1, 2]);
-    assert_eq!(stage.replicas[0].log(), stage.replicas[1].log());
-    stage.expect(
+    cluster.play("0 times out", 0, Input::Timer(Timer::Election), &[0, 1, 2]);
+    assert_eq!(cluster.replicas[0].log(), cluster.replicas[1].log());
+    cluster.expect(
         "
         0 times out
         0 -> 1: RequestVote term 4, log ends at 4 (term 3)
