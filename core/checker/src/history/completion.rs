@@ -26,7 +26,7 @@ pub(super) fn outcome(event: &HistoryEvent) -> Completion {
     }
 }
 
-/// The reason of a failure.
+/// The error of a failed operation.
 fn reason(event: &HistoryEvent) -> Option<&Form> {
     let named = event.value.as_ref().filter(|value| value.name().is_some());
     event.error.as_ref().or(named)
@@ -49,13 +49,13 @@ const MISMATCH: [&str; 12] = [
 ];
 
 /// Words for a mismatch of something other than the value, which reveals nothing about the value.
-const OF_OTHERS: [&str; 8] = [
+const NON_VALUE_MISMATCHES: [&str; 8] = [
     "version", "revision", "epoch", "leader", "cluster", "type", "schema", "checksum",
 ];
 
 /// True if an error says that a compare-and-set found another value than the expected one.
 ///
-/// The first word of a vector decides, or the type of a map: the rest is prose.
+/// Only a vector's first word or a map's type is examined; the rest is free text.
 pub(super) fn is_mismatch(error: &Form) -> bool {
     let name = match error {
         Form::List(items) => return items.first().is_some_and(is_mismatch),
@@ -70,20 +70,23 @@ pub(super) fn is_mismatch(error: &Form) -> bool {
     let letters = name.chars().filter(|letter| letter.is_alphanumeric());
     let plain: String = letters.flat_map(char::to_lowercase).collect();
     let has = |word: &&str| plain.contains(word);
-    MISMATCH.iter().any(has) && !OF_OTHERS.iter().any(has)
+    MISMATCH.iter().any(has) && !NON_VALUE_MISMATCHES.iter().any(has)
 }
 
 /// True if a completion can belong to an invocation.
-pub(super) fn is_of(invocation: &HistoryEvent, completion: &HistoryEvent) -> bool {
+pub(super) fn can_complete(invocation: &HistoryEvent, completion: &HistoryEvent) -> bool {
     invocation.function == completion.function
-        && !other_key(invocation, completion)
-        && !(invocation.function.asks_by_value() && other_value(invocation, completion))
+        && !key_differs(invocation, completion)
+        && !(invocation.function.takes_argument() && value_differs(invocation, completion))
 }
 
 /// Rejects a completion whose key or value differs from its invocation's.
-pub(super) fn matching(invocation: &HistoryEvent, completion: &HistoryEvent) -> Result<(), Issue> {
-    let of_value = || invocation.function.asks_by_value() && other_value(invocation, completion);
-    let (name, found, began) = if other_key(invocation, completion) {
+pub(super) fn check_matches(
+    invocation: &HistoryEvent,
+    completion: &HistoryEvent,
+) -> Result<(), Issue> {
+    let of_value = || invocation.function.takes_argument() && value_differs(invocation, completion);
+    let (name, found, began) = if key_differs(invocation, completion) {
         ("key", &completion.key, &invocation.key)
     } else if of_value() {
         ("value", &completion.value, &invocation.value)
@@ -103,22 +106,22 @@ pub(super) fn matching(invocation: &HistoryEvent, completion: &HistoryEvent) -> 
     ))
 }
 
-fn other_key(invocation: &HistoryEvent, completion: &HistoryEvent) -> bool {
+fn key_differs(invocation: &HistoryEvent, completion: &HistoryEvent) -> bool {
     let began = invocation.key.as_ref().unwrap_or(&Form::Nil);
-    said(completion.key.as_ref()).is_some_and(|key| key != began)
+    non_nil(completion.key.as_ref()).is_some_and(|key| key != began)
 }
 
 /// True if the values differ. A completion may omit the value, and an unsuccessful one may replace it with a reason.
-fn other_value(invocation: &HistoryEvent, completion: &HistoryEvent) -> bool {
+fn value_differs(invocation: &HistoryEvent, completion: &HistoryEvent) -> bool {
     let began = invocation.value.as_ref().unwrap_or(&Form::Nil);
     let is_reason = |value: &Form| {
         let is_free = completion.kind != Kind::Ok && completion.error.is_none();
         is_free && value.name().is_some()
     };
-    said(completion.value.as_ref()).is_some_and(|value| value != began && !is_reason(value))
+    non_nil(completion.value.as_ref()).is_some_and(|value| value != began && !is_reason(value))
 }
 
 /// Treats a nil field as absent, as many libraries do.
-fn said(field: Option<&Form>) -> Option<&Form> {
+fn non_nil(field: Option<&Form>) -> Option<&Form> {
     field.filter(|form| **form != Form::Nil)
 }

@@ -18,20 +18,20 @@ use super::form::Form;
 use super::operation::Value;
 use super::options::ReadOptions;
 
-/// Parses the text, and converts each operation map with `of`.
+/// Parses the text, and converts each operation map with `convert`.
 pub(super) fn entries<'o, T>(
     text: &str,
     options: &'o ReadOptions,
-    of: fn(Fields<'o>) -> Result<Option<T>, Issue>,
+    convert: fn(Fields<'o>) -> Result<Option<T>, Issue>,
 ) -> Result<Vec<T>, Issue> {
     let mut reader = Reader::at_line(text, 1);
     let mut entries = Vec::new();
-    // Vectors are entered rather than read: a large one never stands in memory as a tree.
+    // Stream the items of a top-level vector, so that a large history is never in memory as one tree.
     loop {
         while reader.enter()? {}
         let line = reader.line();
         match reader.form()? {
-            Some(form) => entries.extend(of(fields(line, form, options)?)?),
+            Some(form) => entries.extend(convert(fields(line, form, options)?)?),
             None if reader.is_at_end()? => return Ok(entries),
             None => {}
         }

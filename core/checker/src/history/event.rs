@@ -17,17 +17,17 @@ pub(super) struct HistoryEvent {
     pub(super) function: Function,
     pub(super) key: Option<Form>,
     pub(super) value: Option<Form>,
-    /// Reason of a failure.
+    /// The error of a failed operation.
     pub(super) error: Option<Form>,
-    /// Nanoseconds.
+    /// The timestamp in nanoseconds.
     pub(super) time: Option<u64>,
-    /// Place in the order of all events.
+    /// The event's position in the history.
     pub(super) index: Option<u64>,
 }
 
 impl HistoryEvent {
-    /// True if it is an invocation with a list of lists.
-    pub(super) fn asks_nested_lists(&self) -> bool {
+    /// True for an invocation whose argument is a list of lists, as in a transaction.
+    pub(super) fn has_nested_argument(&self) -> bool {
         let Some(Form::List(items)) = &self.value else {
             return false;
         };
@@ -35,8 +35,8 @@ impl HistoryEvent {
     }
 }
 
-/// An event of any function.
-pub(super) struct PlainEvent {
+/// An event of a Jepsen workload, whose function may have any name.
+pub(super) struct WorkloadEvent {
     pub(super) line: u32,
     pub(super) process: String,
     pub(super) kind: Kind,
@@ -46,7 +46,7 @@ pub(super) struct PlainEvent {
     pub(super) index: Option<u64>,
 }
 
-/// The process of events that name none.
+/// The process name for events without a `process` field.
 pub(super) const UNNAMED: &str = "(unnamed)";
 
 /// Type of an event.
@@ -70,7 +70,7 @@ pub(super) enum Function {
 }
 
 impl Function {
-    /// The function of that name.
+    /// Looks a function up by name.
     pub(super) fn of(name: &str) -> Option<Self> {
         match name {
             "read" | "get" => Some(Self::Read),
@@ -83,7 +83,7 @@ impl Function {
         }
     }
 
-    /// The name in a sentence, with its article.
+    /// The function's name with its article, for error messages.
     pub(super) fn name(self) -> &'static str {
         match self {
             Self::Read => "a read",
@@ -97,13 +97,13 @@ impl Function {
 
     /// True if the invocation's value is an argument. A read's value is its result, and a lock operation's is an annotation such as a
     /// fencing token.
-    pub(super) fn asks_by_value(self) -> bool {
+    pub(super) fn takes_argument(self) -> bool {
         matches!(self, Self::Write | Self::CompareAndSet | Self::Append)
     }
 }
 
 /// The error for a field with an invalid value.
-pub(super) fn wrong(line: u32, name: &str, found: &Form, allowed: &str) -> Issue {
+pub(super) fn invalid_field(line: u32, name: &str, found: &Form, allowed: &str) -> Issue {
     let found = Value::from(found.clone());
     at_line(line, format!("expected {allowed}, found {name} {found}"))
 }

@@ -3,7 +3,7 @@
 use netsplit_base::params::{Issue, shorten};
 
 use super::error::at_line;
-use super::event::{Function, HistoryEvent, Kind, PlainEvent, UNNAMED, wrong};
+use super::event::{Function, HistoryEvent, Kind, UNNAMED, WorkloadEvent, invalid_field};
 use super::form::Form;
 use super::operation::WriteOrder;
 use super::options::ReadOptions;
@@ -164,8 +164,8 @@ impl<'o> Fields<'o> {
         !has(Field::Type) && has(Field::Call) && has(Field::Input)
     }
 
-    /// An event of any function, or `None` for a nemesis event.
-    pub(super) fn plain(mut self) -> Result<Option<PlainEvent>, Issue> {
+    /// Converts the fields to a workload event; `None` for a nemesis event.
+    pub(super) fn plain(mut self) -> Result<Option<WorkloadEvent>, Issue> {
         let line = self.line;
         let process = match self.take(Field::Process) {
             Some(form) if form.name() == Some("nemesis") => return Ok(None),
@@ -178,20 +178,20 @@ impl<'o> Fields<'o> {
         let form = form.unwrap_or_else(|| Form::Keyword("txn".to_owned()));
         let function = form
             .name()
-            .ok_or_else(|| wrong(line, "f", &form, "a name"))?
+            .ok_or_else(|| invalid_field(line, "f", &form, "a name"))?
             .to_owned();
-        Ok(Some(PlainEvent {
+        Ok(Some(WorkloadEvent {
             line,
             process,
             kind,
             function,
             value: self.take(Field::Value),
-            time: self.whole(Field::Time, "a non-negative integer (nanoseconds)")?,
-            index: self.whole(Field::Index, "a non-negative integer")?,
+            time: self.parse_unsigned(Field::Time, "a non-negative integer (nanoseconds)")?,
+            index: self.parse_unsigned(Field::Index, "a non-negative integer")?,
         }))
     }
 
-    /// True if the event's function is one of these.
+    /// True if the event's function is in `functions`.
     pub(super) fn calls_any(mut self, functions: &[&str]) -> bool {
         let function = self.take(Field::Function);
         function
@@ -203,7 +203,7 @@ impl<'o> Fields<'o> {
     /// A register, key-value or lock event, or `None` for a nemesis event.
     pub(super) fn event(mut self) -> Result<Option<HistoryEvent>, Issue> {
         let line = self.line;
-        // Tests also keep objects of their own under this name.
+        // Some Jepsen tests store unrelated objects in the `session` field.
         let session = self
             .take(Field::Session)
             .and_then(|form| process(line, Field::Session, form).ok());
@@ -226,8 +226,8 @@ impl<'o> Fields<'o> {
             key: self.take(Field::Key),
             value,
             error: self.take(Field::Error).filter(is_error),
-            time: self.whole(Field::Time, "a non-negative integer (nanoseconds)")?,
-            index: self.whole(Field::Index, "a non-negative integer")?,
+            time: self.parse_unsigned(Field::Time, "a non-negative integer (nanoseconds)")?,
+            index: self.parse_unsigned(Field::Index, "a non-negative integer")?,
         }))
     }
 
@@ -236,7 +236,7 @@ impl<'o> Fields<'o> {
         let order = self.take(Field::WriteOrder).map(|form| match form.name() {
             Some("causal") => Ok(WriteOrder::Causal),
             Some("real-time") => Ok(WriteOrder::RealTime),
-            _ => Err(wrong(
+            _ => Err(invalid_field(
                 self.line,
                 "write-order",
                 &form,
@@ -265,18 +265,18 @@ impl<'o> Fields<'o> {
             None => (Field::Value, Field::Value.name().to_owned()),
         };
         self.take(field)
-            .ok_or_else(|| without_value(self.line, &name))
+            .ok_or_else(|| missing_value_error(self.line, &name))
     }
 
-    fn whole(&mut self, field: Field, allowed: &str) -> Result<Option<u64>, Issue> {
+    fn parse_unsigned(&mut self, field: Field, allowed: &str) -> Result<Option<u64>, Issue> {
         let form = self.take(field);
-        form.map(|form| whole(self.line, field.name(), &form, allowed))
+        form.map(|form| parse_unsigned(self.line, field.name(), &form, allowed))
             .transpose()
     }
 }
 
 /// The error for a successful read without a value.
-pub(super) fn without_value(line: u32, name: &str) -> Issue {
+pub(super) fn missing_value_error(line: u32, name: &str) -> Issue {
     at_line(
         line,
         format!(
@@ -285,7 +285,7 @@ pub(super) fn without_value(line: u32, name: &str) -> Issue {
     )
 }
 
-fn is_whole(number: &str) -> bool {
+fn is_integer(number: &str) -> bool {
     number.bytes().all(|byte| byte.is_ascii_digit())
 }
 
@@ -293,20 +293,30 @@ fn is_whole(number: &str) -> bool {
 pub(super) fn process(line: u32, field: Field, form: Form) -> Result<String, Issue> {
     match form {
         Form::Int(number) => Ok(number.to_string()),
-        Form::Number(digits) if is_whole(&digits) => Ok(digits),
+        Form::Number(digits) if is_integer(&digits) => Ok(digits),
         Form::Text(name) | Form::Keyword(name) => Ok(name),
-        other => Err(wrong(line, field.name(), &other, "a number or a name")),
+        other => Err(invalid_field(
+            line,
+            field.name(),
+            &other,
+            "a number or a name",
+        )),
     }
 }
 
-/// A whole number that is not negative.
-pub(super) fn whole(line: u32, name: &str, form: &Form, allowed: &str) -> Result<u64, Issue> {
+/// Parses a non-negative integer.
+pub(super) fn parse_unsigned(
+    line: u32,
+    name: &str,
+    form: &Form,
+    allowed: &str,
+) -> Result<u64, Issue> {
     let number = match form {
         Form::Int(number) => u64::try_from(*number).ok(),
         Form::Number(digits) => digits.parse().ok(),
         _ => None,
     };
-    number.ok_or_else(|| wrong(line, name, form, allowed))
+    number.ok_or_else(|| invalid_field(line, name, form, allowed))
 }
 
 /// False for nil, `false` and the empty string, which all mean "no error".
@@ -326,14 +336,19 @@ fn kind(line: u32, form: &Form) -> Result<Kind, Issue> {
         Some("ok") => Ok(Kind::Ok),
         Some("fail") => Ok(Kind::Fail),
         Some("info") => Ok(Kind::Info),
-        _ => Err(wrong(line, "type", form, "invoke, ok, fail or info")),
+        _ => Err(invalid_field(
+            line,
+            "type",
+            form,
+            "invoke, ok, fail or info",
+        )),
     }
 }
 
 fn function(line: u32, form: &Form) -> Result<Function, Issue> {
     let function = form.name().and_then(Function::of);
     function.ok_or_else(|| {
-        wrong(
+        invalid_field(
             line,
             "f",
             form,

@@ -13,23 +13,23 @@ pub(super) enum Form {
     /// Any other number, in canonical form.
     Number(String),
     Text(String),
-    /// Without its colon.
+    /// A keyword, without its colon.
     Keyword(String),
     Symbol(String),
     /// A boolean, a character, `##Inf` or a pattern, as it is written.
     Literal(String),
     /// A vector or a list.
     List(Vec<Form>),
-    /// Sorted, each item once.
+    /// A set, sorted and without duplicates.
     Set(Vec<Form>),
-    /// Sorted, each name once.
+    /// A map, sorted by its unique keys.
     Map(Vec<(Form, Form)>),
     /// A form and the tag before it.
     Tagged(String, Box<Form>),
 }
 
 impl Form {
-    /// The text of a keyword or a text.
+    /// The text of a keyword or a string.
     pub(super) fn name(&self) -> Option<&str> {
         match self {
             Self::Keyword(name) | Self::Text(name) => Some(name),
@@ -37,22 +37,24 @@ impl Form {
         }
     }
 
-    /// A set of these items, or an item that occurs twice.
+    /// Builds a set. The error is a duplicate item.
     pub(super) fn set(mut items: Vec<Self>) -> Result<Self, Self> {
         netsplit_base::sort::ascending(&mut items);
-        let twice = items.windows(2).find(|two| two[0] == two[1]);
-        match twice {
-            Some(two) => Err(two[0].clone()),
+        let duplicate = items.windows(2).find(|pair| pair[0] == pair[1]);
+        match duplicate {
+            Some(pair) => Err(pair[0].clone()),
             None => Ok(Self::Set(items)),
         }
     }
 
-    /// A map of these pairs, or a name that occurs twice.
+    /// Builds a map. The error is a duplicate key.
     pub(super) fn map(mut pairs: Vec<(Self, Self)>) -> Result<Self, Self> {
-        netsplit_base::sort::by(&mut pairs, |one, other| one.0.cmp(&other.0));
-        let twice = pairs.windows(2).find(|two| two[0].0 == two[1].0);
-        match twice {
-            Some(two) => Err(two[0].0.clone()),
+        netsplit_base::sort::by(&mut pairs, |(key, _), (next_key, _)| key.cmp(&next_key));
+        let duplicate = pairs
+            .windows(2)
+            .find(|adjacent| adjacent[0].0 == adjacent[1].0);
+        match duplicate {
+            Some(adjacent) => Err(adjacent[0].0.clone()),
             None => Ok(Self::Map(pairs)),
         }
     }
@@ -73,8 +75,8 @@ impl fmt::Display for Form {
             Self::Text(text) => write!(f, "{text:?}"),
             Self::Keyword(name) => write!(f, ":{name}"),
             Self::Number(text) | Self::Symbol(text) | Self::Literal(text) => f.write_str(text),
-            Self::List(items) => listed(f, "[", items, "]"),
-            Self::Set(items) => listed(f, "#{", items, "}"),
+            Self::List(items) => write_list(f, "[", items, "]"),
+            Self::Set(items) => write_list(f, "#{", items, "}"),
             Self::Map(pairs) => {
                 f.write_str("{")?;
                 for (index, (name, value)) in pairs.iter().enumerate() {
@@ -88,7 +90,7 @@ impl fmt::Display for Form {
     }
 }
 
-fn listed(f: &mut fmt::Formatter<'_>, open: &str, items: &[Form], close: &str) -> fmt::Result {
+fn write_list(f: &mut fmt::Formatter<'_>, open: &str, items: &[Form], close: &str) -> fmt::Result {
     f.write_str(open)?;
     for (index, item) in items.iter().enumerate() {
         write!(f, "{}{item}", if index > 0 { " " } else { "" })?;

@@ -1,4 +1,4 @@
-//! Formats: reads a history in any notation that is supported.
+//! Detects the format of a history file and parses it.
 
 use netsplit_base::params::{Issue, shorten};
 
@@ -47,7 +47,7 @@ pub fn read_with(bytes: &[u8], options: &ReadOptions) -> Result<ReadHistory, Iss
     history(entries, options)
 }
 
-/// Reads the end-to-end events that a history has beside the operations of its store. Without any, reads those operations.
+/// Parses the history's `end-to-end` events (client requests). If it has none, parses its store operations.
 pub(crate) fn read_sessions(bytes: &[u8], options: &ReadOptions) -> Result<ReadHistory, Issue> {
     let events = values_of(bytes, "end-to-end", Fields::end_to_end)?;
     if events.is_empty() {
@@ -66,34 +66,34 @@ pub(crate) fn write_order(bytes: &[u8]) -> Result<WriteOrder, Issue> {
 fn values_of<T>(
     bytes: &[u8],
     field: &str,
-    of: fn(Fields<'static>) -> Result<Option<T>, Issue>,
+    convert: fn(Fields<'static>) -> Result<Option<T>, Issue>,
 ) -> Result<Vec<T>, Issue> {
     let text = text(bytes)?;
     if !text.contains(field) || matches!(format(text)?, Format::JepsenLog) {
         return Ok(Vec::new());
     }
-    events(bytes, of)
+    events(bytes, convert)
 }
 
-/// Options for histories whose checkers know where keys and values are.
-static PLAIN: ReadOptions = ReadOptions {
+/// Parser options for workload histories, whose checkers extract keys and values themselves.
+static WORKLOAD_OPTIONS: ReadOptions = ReadOptions {
     keys: Keys::Detect,
     read_value: None,
 };
 
-/// Reads the events of a history, each made of its fields.
+/// Parses a history, and converts the fields of each event with `convert`.
 ///
 /// # Errors
 /// Returns the first parse error, with its line.
 pub(super) fn events<T>(
     bytes: &[u8],
-    of: fn(Fields<'static>) -> Result<Option<T>, Issue>,
+    convert: fn(Fields<'static>) -> Result<Option<T>, Issue>,
 ) -> Result<Vec<T>, Issue> {
     let text = text(bytes)?;
     match format(text)? {
-        Format::Json => json::entries(text, &PLAIN, of),
-        Format::EdnMaps => edn_maps::entries(text, &PLAIN, of),
-        Format::JepsenLog => jepsen_log::entries(text, &PLAIN, of),
+        Format::Json => json::entries(text, &WORKLOAD_OPTIONS, convert),
+        Format::EdnMaps => edn_maps::entries(text, &WORKLOAD_OPTIONS, convert),
+        Format::JepsenLog => jepsen_log::entries(text, &WORKLOAD_OPTIONS, convert),
     }
 }
 
@@ -114,7 +114,7 @@ fn history(entries: Vec<Entry>, options: &ReadOptions) -> Result<ReadHistory, Is
         }
     }
     if let Some(first) = records.first() {
-        let keys = keys::of_records(first.invocation.line, options.keys)?;
+        let keys = keys::for_records(first.invocation.line, options.keys)?;
         if keys == Keys::None {
             for record in &mut records {
                 record.invocation.key = None;
@@ -133,7 +133,7 @@ fn history(entries: Vec<Entry>, options: &ReadOptions) -> Result<ReadHistory, Is
         ));
     }
     let keys = keys::place(&mut events, options.keys)?;
-    let has_nested_lists = events.iter().any(HistoryEvent::asks_nested_lists);
+    let has_nested_lists = events.iter().any(HistoryEvent::has_nested_argument);
     let history = pairing::history(events)?;
     Ok(ReadHistory {
         history,
@@ -142,8 +142,8 @@ fn history(entries: Vec<Entry>, options: &ReadOptions) -> Result<ReadHistory, Is
     })
 }
 
-/// First bytes of files that are not text, each with a name for such files.
-const PACKED: [(&[u8], &str); 8] = [
+/// The magic numbers of binary file formats, each with the format's name.
+const BINARY_SIGNATURES: [(&[u8], &str); 8] = [
     (b"\x1f\x8b", "a gzip file"),
     (b"\x28\xb5\x2f\xfd", "a Zstandard file"),
     (b"\xfd7zXZ\0", "an xz file"),
@@ -161,14 +161,17 @@ fn text(bytes: &[u8]) -> Result<&str, Issue> {
             bytes.len()
         )));
     }
-    if let Some((_, name)) = PACKED.iter().find(|(mark, _)| bytes.starts_with(mark)) {
+    if let Some((_, name)) = BINARY_SIGNATURES
+        .iter()
+        .find(|(mark, _)| bytes.starts_with(mark))
+    {
         return Err(at_line(1, format!("expected UTF-8 text, found {name}")));
     }
-    let text = std::str::from_utf8(bytes).map_err(|problem| not_text(bytes, problem))?;
+    let text = std::str::from_utf8(bytes).map_err(|problem| invalid_utf8_error(bytes, problem))?;
     Ok(text.strip_prefix('\u{feff}').unwrap_or(text))
 }
 
-/// Notation of a file.
+/// The syntax of a history file.
 #[derive(Clone, Copy)]
 enum Format {
     Json,
@@ -176,7 +179,7 @@ enum Format {
     JepsenLog,
 }
 
-/// Looks at the first thing that is neither blank nor a comment: a character or two tell the formats apart.
+/// Detects the format from the first characters after any whitespace and comments.
 fn format(text: &str) -> Result<Format, Issue> {
     let (line, start) = start(text);
     let mut marks = start.chars().filter(|c| !c.is_whitespace());
@@ -186,7 +189,7 @@ fn format(text: &str) -> Result<Format, Issue> {
         ))),
         (Some('{'), Some('"'), _) | (Some('['), Some('{'), Some('"')) => Ok(Format::Json),
         (Some('{' | '[' | '(' | '#' | '^'), ..) => Ok(Format::EdnMaps),
-        _ if jepsen_log::looks_like(text) => Ok(Format::JepsenLog),
+        _ if jepsen_log::has_operation_line(text) => Ok(Format::JepsenLog),
         _ => Err(at_line(
             line,
             format!(
@@ -213,7 +216,7 @@ fn start(text: &str) -> (u32, &str) {
     }
 }
 
-fn not_text(bytes: &[u8], problem: std::str::Utf8Error) -> Issue {
+fn invalid_utf8_error(bytes: &[u8], problem: std::str::Utf8Error) -> Issue {
     let before = bytes[..problem.valid_up_to()].split(|byte| *byte == b'\n');
     at_line(before.count() as u32, "the history is not valid UTF-8 text")
 }

@@ -7,9 +7,9 @@
 //! INFO  jepsen.util - 5   :fail   :cas    [1 2]   [:temporarily-unavailable "not a leader"]
 //! ```
 //!
-//! A line is of interest where a process is followed by `:invoke`, `:ok`, `:fail` or `:info`; then come the function,
-//! the value, and the error if there is one, which may be any text. All other lines are ignored. The time of day that some have
-//! is ignored too: it is too coarse to order operations, and the order of the lines is exact. Source: jepsen.util/log-op.
+//! An operation line has a process, a type (`:invoke`, `:ok`, `:fail` or `:info`), a function, a value and an optional free-text
+//! error. Other lines are ignored. So are timestamps, which are too coarse to order operations; the line order is exact.
+//! Source: jepsen.util/log-op.
 
 use netsplit_base::params::Issue;
 
@@ -19,32 +19,32 @@ use super::fields::{Field, Fields};
 use super::form::Form;
 use super::options::ReadOptions;
 
-/// The words that stand for the type of a line.
+/// The event types that mark an operation line.
 const KINDS: [&str; 4] = [":invoke", ":ok", ":fail", ":info"];
 
 /// True if the text has an operation line.
-pub(super) fn looks_like(text: &str) -> bool {
+pub(super) fn has_operation_line(text: &str) -> bool {
     text.lines().any(|line| split(line).is_some())
 }
 
-/// The entries of a text.
+/// Parses the log, and converts each operation line with `convert`.
 pub(super) fn entries<'o, T>(
     text: &str,
     options: &'o ReadOptions,
-    of: fn(Fields<'o>) -> Result<Option<T>, Issue>,
+    convert: fn(Fields<'o>) -> Result<Option<T>, Issue>,
 ) -> Result<Vec<T>, Issue> {
     let mut entries = Vec::new();
     for (index, line) in text.lines().enumerate() {
         if let Some((process, rest)) = split(line)
             && !process.starts_with(':')
         {
-            entries.extend(of(fields(index as u32 + 1, process, rest, options)?)?);
+            entries.extend(convert(fields(index as u32 + 1, process, rest, options)?)?);
         }
     }
     Ok(entries)
 }
 
-/// The process, and the line from the type on.
+/// Splits an operation line into its process and the rest, which starts with the event type.
 fn split(line: &str) -> Option<(&str, &str)> {
     let mut process = "";
     for word in line.split_whitespace() {
@@ -75,7 +75,7 @@ fn fields<'o>(
     let mut fields = Fields::new(line, options);
     fields.set(Field::Process, Some(Form::Text(process.to_owned())))?;
     let kind = reader.form()?;
-    let says_why = matches!(kind.as_ref().and_then(Form::name), Some("fail" | "info"));
+    let may_have_error = matches!(kind.as_ref().and_then(Form::name), Some("fail" | "info"));
     fields.set(Field::Type, kind)?;
     fields.set(Field::Function, reader.form()?)?;
     let before = reader.rest();
@@ -85,7 +85,7 @@ fn fields<'o>(
             fields.set(Field::Error, error(reader.rest()))?;
         }
         // An unparsable exception may replace the value.
-        Err(_) if says_why => fields.set(Field::Error, error(before))?,
+        Err(_) if may_have_error => fields.set(Field::Error, error(before))?,
         Err(issue) => return Err(issue),
     }
     Ok(fields)
@@ -94,7 +94,7 @@ fn fields<'o>(
 /// Parses an error as EDN, or else keeps it as a string.
 fn error(text: &str) -> Option<Form> {
     let text = text.trim();
-    let form = edn::only_form(text).ok().flatten();
+    let form = edn::parse_single_form(text).ok().flatten();
     let as_text = || (!text.is_empty()).then(|| Form::Text(text.to_owned()));
     form.or_else(as_text)
 }

@@ -31,14 +31,14 @@ use super::form::Form;
 use super::number::Decimal;
 use super::options::ReadOptions;
 
-/// Deeper nesting of a value is refused, as in EDN.
-const DEEPEST: u32 = 64;
+/// The maximum nesting depth, as in the EDN parser.
+const MAX_DEPTH: u32 = 64;
 
-/// Parses the text, and converts each object with `of`.
+/// Parses the text, and converts each object with `convert`.
 pub(super) fn entries<'o, T>(
     text: &str,
     options: &'o ReadOptions,
-    of: fn(Fields<'o>) -> Result<Option<T>, Issue>,
+    convert: fn(Fields<'o>) -> Result<Option<T>, Issue>,
 ) -> Result<Vec<T>, Issue> {
     let objects = if text.trim_start().starts_with('[') {
         array(text)?
@@ -53,7 +53,7 @@ pub(super) fn entries<'o, T>(
     let mut entries = Vec::new();
     for object in objects {
         let line = lines.line_of(object.get());
-        entries.extend(of(fields(line, object.get(), options)?)?);
+        entries.extend(convert(fields(line, object.get(), options)?)?);
     }
     Ok(entries)
 }
@@ -62,7 +62,7 @@ fn array(text: &str) -> Result<Vec<&RawValue>, Issue> {
     serde_json::from_str(text).map_err(|error| {
         let line = error.line() as u32;
         let found = text.lines().nth(error.line().saturating_sub(1));
-        refused(
+        syntax_error(
             line,
             found.unwrap_or_default(),
             "a complete JSON array",
@@ -71,7 +71,7 @@ fn array(text: &str) -> Result<Vec<&RawValue>, Issue> {
     })
 }
 
-/// All values of a text, one after another.
+/// Splits concatenated JSON values.
 fn stream(text: &str) -> Result<Vec<&RawValue>, Issue> {
     let mut values = serde_json::Deserializer::from_str(text).into_iter();
     let mut read = Vec::new();
@@ -89,13 +89,13 @@ fn stream(text: &str) -> Result<Vec<&RawValue>, Issue> {
                 };
                 let line = lines.line_at(begin);
                 let found = text[begin..].lines().next().unwrap_or_default();
-                return Err(refused(line, found, "a complete JSON object", &error));
+                return Err(syntax_error(line, found, "a complete JSON object", &error));
             }
         }
     }
 }
 
-/// Counts the lines of a text; positions must be asked for in ascending order.
+/// Maps byte offsets to line numbers. Offsets must be queried in ascending order.
 struct Lines<'a> {
     text: &'a str,
     at: usize,
@@ -116,7 +116,7 @@ impl Lines<'_> {
     }
 }
 
-fn refused(line: u32, found: &str, allowed: &str, error: &serde_json::Error) -> Issue {
+fn syntax_error(line: u32, found: &str, allowed: &str, error: &serde_json::Error) -> Issue {
     let error = error.to_string();
     let why = error.split(" at line ").next().unwrap_or_default();
     at_line(
@@ -129,7 +129,7 @@ fn refused(line: u32, found: &str, allowed: &str, error: &serde_json::Error) -> 
 }
 
 fn fields<'o>(line: u32, text: &str, options: &'o ReadOptions) -> Result<Fields<'o>, Issue> {
-    let wrong = |error| refused(line, text, "a JSON object", &error);
+    let wrong = |error| syntax_error(line, text, "a JSON object", &error);
     let object: Object<'_> = serde_json::from_str(text).map_err(wrong)?;
     let mut fields = Fields::new(line, options);
     for (name, value) in object.0 {
@@ -140,7 +140,7 @@ fn fields<'o>(line: u32, text: &str, options: &'o ReadOptions) -> Result<Fields<
     Ok(fields)
 }
 
-/// An object whose values are not read yet, with its fields in the order of the text.
+/// A JSON object with unparsed values, in source order.
 struct Object<'a>(Vec<(String, &'a RawValue)>);
 
 impl<'de> Deserialize<'de> for Object<'de> {
@@ -167,12 +167,12 @@ impl<'de> Visitor<'de> for ObjectVisitor {
     }
 }
 
-/// The form of a value whose text is known to be JSON.
+/// Converts valid JSON text to a [`Form`].
 fn form(line: u32, text: &str) -> Result<Form, Issue> {
     Reader { line, rest: text }.form(0)
 }
 
-/// Reads the form of a value in one pass. Numbers are read from their text, since floats and 64 bits would round them.
+/// A single-pass JSON parser. It keeps the digits of numbers, which `f64` and `i64` could round.
 struct Reader<'a> {
     line: u32,
     rest: &'a str,
@@ -180,8 +180,8 @@ struct Reader<'a> {
 
 impl<'a> Reader<'a> {
     fn form(&mut self, depth: u32) -> Result<Form, Issue> {
-        if depth > DEEPEST {
-            let problem = format!("the JSON is nested more than {DEEPEST} levels deep");
+        if depth > MAX_DEPTH {
+            let problem = format!("the JSON is nested more than {MAX_DEPTH} levels deep");
             return Err(at_line(self.line, problem));
         }
         match self.next() {
@@ -199,7 +199,7 @@ impl<'a> Reader<'a> {
 
     fn list(&mut self, depth: u32) -> Result<Form, Issue> {
         let mut items = Vec::new();
-        while self.goes_on(b']') {
+        while self.has_next_item(b']') {
             items.push(self.form(depth + 1)?);
         }
         Ok(Form::List(items))
@@ -207,17 +207,17 @@ impl<'a> Reader<'a> {
 
     fn object(&mut self, depth: u32) -> Result<Form, Issue> {
         let mut pairs = Vec::new();
-        while self.goes_on(b'}') {
+        while self.has_next_item(b'}') {
             let name = Form::Text(self.text()?);
             self.next();
             self.take(":".len());
             pairs.push((name, self.form(depth + 1)?));
         }
-        Form::map(pairs).map_err(|name| twice(self.line, &name))
+        Form::map(pairs).map_err(|name| duplicate_key_error(self.line, &name))
     }
 
     /// Consumes an opening bracket or a comma. At the end of the collection, consumes the closing bracket and returns false.
-    fn goes_on(&mut self, end: u8) -> bool {
+    fn has_next_item(&mut self, end: u8) -> bool {
         let is_over = self.next() == Some(end);
         self.take(1);
         if !is_over && self.next() == Some(end) {
@@ -239,14 +239,14 @@ impl<'a> Reader<'a> {
         taken
     }
 
-    /// Takes a number, or a word such as `null`.
+    /// Consumes a number or a literal such as `null`.
     fn word(&mut self) -> &'a str {
         let ends = |byte: u8| matches!(byte, b',' | b']' | b'}') || byte.is_ascii_whitespace();
         let length = self.rest.bytes().position(ends);
         self.take(length.unwrap_or(self.rest.len()))
     }
 
-    /// Takes a text with its quotes.
+    /// Consumes a quoted string.
     fn text(&mut self) -> Result<String, Issue> {
         let mut is_escaped = false;
         let ends = |byte: u8| {
@@ -256,13 +256,14 @@ impl<'a> Reader<'a> {
         };
         let length = self.rest.bytes().skip(1).position(ends);
         let text = self.take(length.map_or(self.rest.len(), |length| length + 2));
-        serde_json::from_str(text).map_err(|error| refused(self.line, text, "a JSON value", &error))
+        serde_json::from_str(text)
+            .map_err(|error| syntax_error(self.line, text, "a JSON value", &error))
     }
 }
 
 fn number(line: u32, text: &str) -> Result<Form, Issue> {
-    if let Ok(whole) = text.parse() {
-        return Ok(Form::Int(whole));
+    if let Ok(integer) = text.parse() {
+        return Ok(Form::Int(integer));
     }
     let number = Decimal::parse(text).map(|number| Form::number(number.to_string()));
     number.ok_or_else(|| {
@@ -271,7 +272,7 @@ fn number(line: u32, text: &str) -> Result<Form, Issue> {
     })
 }
 
-fn twice(line: u32, name: &Form) -> Issue {
+fn duplicate_key_error(line: u32, name: &Form) -> Issue {
     let name = shorten(&name.to_string());
     at_line(
         line,
@@ -279,8 +280,8 @@ fn twice(line: u32, name: &Form) -> Issue {
     )
 }
 
-/// The form of a text that is one JSON value.
-pub(super) fn only_form(text: &str) -> Option<Form> {
+/// Parses text that contains exactly one JSON value.
+pub(super) fn parse_single_form(text: &str) -> Option<Form> {
     let value: &RawValue = serde_json::from_str(text).ok()?;
     form(1, value.get()).ok()
 }

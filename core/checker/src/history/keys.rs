@@ -1,11 +1,11 @@
-//! Keys of operations: a field of their own, or the first part of the value.
+//! Finds each operation's key, either in the `key` field or in a `[key value]` tuple.
 
 use std::str::FromStr;
 
 use netsplit_base::params::{Issue, choose};
 
 use super::error::at_line;
-use super::event::{Function, HistoryEvent, Kind, wrong};
+use super::event::{Function, HistoryEvent, Kind, invalid_field};
 use super::form::Form;
 
 /// Where a history stores each operation's key: in its own field, or in a tuple with the value.
@@ -53,10 +53,10 @@ impl FromStr for Keys {
     }
 }
 
-/// Gives each event its key; returns the place where the keys were found.
+/// Sets the key of each event, and returns where the keys were stored.
 pub(super) fn place(events: &mut [HistoryEvent], wanted: Keys) -> Result<Keys, Issue> {
     let keys = match wanted {
-        Keys::Detect => detected(events)?,
+        Keys::Detect => detect_location(events)?,
         other => other,
     };
     match keys {
@@ -67,7 +67,7 @@ pub(super) fn place(events: &mut [HistoryEvent], wanted: Keys) -> Result<Keys, I
     Ok(keys)
 }
 
-fn detected(events: &[HistoryEvent]) -> Result<Keys, Issue> {
+fn detect_location(events: &[HistoryEvent]) -> Result<Keys, Issue> {
     let has_key = |event: &HistoryEvent| event.key.as_ref().is_some_and(|key| *key != Form::Nil);
     let is_tuple = |event: &HistoryEvent| match &event.value {
         Some(Form::List(pair)) => pair.len() == 2 && pair[1] == Form::Nil,
@@ -84,7 +84,7 @@ fn detected(events: &[HistoryEvent]) -> Result<Keys, Issue> {
     }
     match reads().find(|event| !is_tuple(event)) {
         None => Ok(Keys::Tuples),
-        Some(other) => Err(wrong(
+        Some(other) => Err(invalid_field(
             other.line,
             "a read invoked with",
             other.value.as_ref().unwrap_or(&Form::Nil),
@@ -98,13 +98,13 @@ fn detected(events: &[HistoryEvent]) -> Result<Keys, Issue> {
 
 /// Takes the key of an event out of its value.
 fn split(event: &mut HistoryEvent) -> Result<(), Issue> {
-    let says_nothing = match (event.kind, event.function, &event.value) {
+    let is_uninformative = match (event.kind, event.function, &event.value) {
         (Kind::Ok, Function::Read, _) | (Kind::Invoke, ..) => false,
         (_, _, None | Some(Form::Nil)) => true,
         (Kind::Fail | Kind::Info, _, Some(value)) => value.name().is_some(),
         (Kind::Ok, ..) => false,
     };
-    if says_nothing {
+    if is_uninformative {
         return Ok(());
     }
     match event.value.take() {
@@ -117,13 +117,13 @@ fn split(event: &mut HistoryEvent) -> Result<(), Issue> {
         other => {
             let found = other.unwrap_or(Form::Nil);
             let allowed = "a tuple [key value] such as [7 3] (or use --keys none)";
-            Err(wrong(event.line, "value", &found, allowed))
+            Err(invalid_field(event.line, "value", &found, allowed))
         }
     }
 }
 
-/// Refuses tuples where records name the key of an operation themselves.
-pub(super) fn of_records(line: u32, wanted: Keys) -> Result<Keys, Issue> {
+/// Rejects tuple keys for operation records, which have a `key` field.
+pub(super) fn for_records(line: u32, wanted: Keys) -> Result<Keys, Issue> {
     match wanted {
         Keys::Detect | Keys::Field => Ok(Keys::Field),
         Keys::None => Ok(Keys::None),

@@ -13,8 +13,8 @@ impl FromStr for Value {
     /// starts like EDN but is malformed is an error.
     fn from_str(text: &str) -> Result<Self, String> {
         let as_text = || Self::Text(text.to_owned());
-        let read =
-            edn::only_form(text).or_else(|issue| json::only_form(text).map(Some).ok_or(issue));
+        let read = edn::parse_single_form(text)
+            .or_else(|issue| json::parse_single_form(text).map(Some).ok_or(issue));
         match read {
             Ok(Some(Form::Symbol(word))) if word == "null" => Ok(Self::Nil),
             Ok(None | Some(Form::Symbol(_))) => Ok(as_text()),
@@ -28,7 +28,7 @@ impl FromStr for Value {
     }
 }
 
-/// True if a text begins as EDN does, rather than as plain text.
+/// True if the text starts with EDN syntax.
 fn begins_as_edn(text: &str) -> bool {
     let text = text.trim_start();
     let unsigned = text.strip_prefix(['-', '+']).unwrap_or(text);

@@ -1,7 +1,7 @@
 //! Decimal numbers of any length, compared exactly.
 //!
-//! A number is the text of its digits, never a float: 2^64 and 2^64 + 1 are two values, and so are `0.1` and
-//! `0.1000000000000000055`. Equal numbers have one spelling, so values are compared as texts.
+//! Numbers are stored as digit strings, so 2^64 differs from 2^64 + 1, and `0.1` from `0.1000000000000000055`. Each number has one
+//! canonical spelling, so values can be compared as strings.
 
 use std::fmt;
 
@@ -15,14 +15,14 @@ pub(super) struct Decimal {
     exponent: i64,
 }
 
-/// Largest exponent that is read: beyond it, sums with lengths of texts might overflow.
-const LARGEST_EXPONENT: u64 = 1_000_000_000_000_000;
+/// The largest accepted exponent. Adding a digit count to a larger one could overflow.
+const MAX_EXPONENT: u64 = 1_000_000_000_000_000;
 
 /// Maximum number of zeros printed before switching to exponent notation.
-const MOST_ZEROS: i64 = 400;
+const MAX_ZEROS: i64 = 400;
 
 impl Decimal {
-    /// Reads `[+-]digits[.digits][e[+-]digits]`; `None` for any other text and for exponents beyond all reason.
+    /// Parses `[+-]digits[.digits][e[+-]digits]`; `None` for other text, or if the exponent is too large.
     pub(super) fn parse(text: &str) -> Option<Self> {
         let (is_negative, text) = match text.strip_prefix(['-', '+']) {
             Some(rest) => (text.starts_with('-'), rest),
@@ -45,7 +45,6 @@ impl Decimal {
     }
 }
 
-/// The length of a text.
 fn length(text: &str) -> i64 {
     text.len().cast_signed() as i64
 }
@@ -57,7 +56,7 @@ fn is_digits(text: &str) -> bool {
 fn parse_exponent(text: &str) -> Option<i64> {
     let digits = text.strip_prefix(['-', '+']).unwrap_or(text);
     let number: i64 = text.parse().ok()?;
-    (is_digits(digits) && number.unsigned_abs() <= LARGEST_EXPONENT).then_some(number)
+    (is_digits(digits) && number.unsigned_abs() <= MAX_EXPONENT).then_some(number)
 }
 
 impl fmt::Display for Decimal {
@@ -72,12 +71,12 @@ impl fmt::Display for Decimal {
         }
         let point = length(digits) + exponent;
         match exponent {
-            0..=MOST_ZEROS => write!(f, "{digits}{}", zeros(exponent)),
+            0..=MAX_ZEROS => write!(f, "{digits}{}", zeros(exponent)),
             ..0 if point > 0 => {
                 let (whole, fraction) = digits.split_at(point as usize);
                 write!(f, "{whole}.{fraction}")
             }
-            ..0 if -point <= MOST_ZEROS => write!(f, "0.{}{digits}", zeros(-point)),
+            ..0 if -point <= MAX_ZEROS => write!(f, "0.{}{digits}", zeros(-point)),
             _ => write!(f, "{digits}e{exponent}"),
         }
     }
@@ -91,7 +90,7 @@ fn zeros(count: i64) -> String {
 mod tests {
     use super::*;
 
-    fn spelled(text: &str) -> String {
+    fn canonical(text: &str) -> String {
         Decimal::parse(text).map_or_else(|| "none".to_owned(), |number| number.to_string())
     }
 
@@ -110,13 +109,13 @@ mod tests {
             (&["1e999999999999"], "1e999999999999"),
         ] {
             for text in texts {
-                assert_eq!(spelled(text), spelling, "{text}");
+                assert_eq!(canonical(text), spelling, "{text}");
             }
         }
     }
 
     #[test]
-    fn texts_that_are_no_numbers() {
+    fn malformed_numbers_are_rejected() {
         for text in [
             "",
             "-",

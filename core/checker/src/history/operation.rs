@@ -19,12 +19,12 @@ pub struct History {
     pub operations: Vec<Operation>,
 }
 
-/// What a history knows about the order of the writes of a key.
+/// The order of writes to a key, as a history declares it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum WriteOrder {
     /// A write replaces the writes that causally precede it.
     Causal,
-    /// It also replaces those that completed before it was invoked.
+    /// A write also replaces the writes that completed before it was invoked.
     RealTime,
 }
 
@@ -154,7 +154,11 @@ pub fn decimals(moments: impl IntoIterator<Item = Moment>) -> usize {
     let mut moments: Vec<u64> = moments.into_iter().map(|moment| moment.at).collect();
     sort::ascending(&mut moments);
     moments.dedup();
-    let apart = |unit: u64| moments.windows(2).all(|two| two[0] / unit != two[1] / unit);
+    let apart = |unit: u64| {
+        moments
+            .windows(2)
+            .all(|pair| pair[0] / unit != pair[1] / unit)
+    };
     match () {
         () if apart(1_000_000) => 3,
         () if apart(1_000) => 6,

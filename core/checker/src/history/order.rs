@@ -11,20 +11,22 @@ use super::error::at_line;
 use super::event::HistoryEvent;
 use super::operation::{Clock, Moment};
 
-/// Sorts events; returns the criterion, which also gives their moments.
+/// Sorts the events and returns the sort order, which also determines their timestamps.
 pub(super) fn sort(events: &mut [HistoryEvent]) -> Result<Order, Issue> {
-    let all = |has: fn(&HistoryEvent) -> bool| events.iter().all(has);
-    let has_times = all(|event| event.time.is_some());
-    if all(|event| event.index.is_some()) {
+    let every_event = |has: fn(&HistoryEvent) -> bool| events.iter().all(has);
+    let has_times = every_event(|event| event.time.is_some());
+    if every_event(|event| event.index.is_some()) {
         events.sort_by_key(|event| event.index);
-        each_index_once(events)?;
-        let rises = |one: fn(&HistoryEvent) -> Option<u64>| {
-            events.windows(2).all(|two| one(&two[0]) <= one(&two[1]))
+        check_unique_indices(events)?;
+        let is_ascending = |sort_key: fn(&HistoryEvent) -> Option<u64>| {
+            events
+                .windows(2)
+                .all(|pair| sort_key(&pair[0]) <= sort_key(&pair[1]))
         };
         let agrees = if has_times {
-            rises(|event| event.time)
+            is_ascending(|event| event.time)
         } else {
-            rises(|event| Some(u64::from(event.line)))
+            is_ascending(|event| Some(u64::from(event.line)))
         };
         return Ok(match (agrees, has_times) {
             (true, true) => Order::IndexWithTime,
@@ -39,27 +41,29 @@ pub(super) fn sort(events: &mut [HistoryEvent]) -> Result<Order, Issue> {
     Ok(Order::Lines)
 }
 
-fn each_index_once(events: &[HistoryEvent]) -> Result<(), Issue> {
-    let twice = events.windows(2).find(|two| two[0].index == two[1].index);
-    twice.map_or(Ok(()), |two| {
-        let index = two[1].index.unwrap_or_default();
-        let (one, other) = (two[0].line.min(two[1].line), two[0].line.max(two[1].line));
+fn check_unique_indices(events: &[HistoryEvent]) -> Result<(), Issue> {
+    let duplicate = events
+        .windows(2)
+        .find(|pair| pair[0].index == pair[1].index);
+    duplicate.map_or(Ok(()), |pair| {
+        let index = pair[1].index.unwrap_or_default();
+        let (first_line, second_line) = (pair[0].line.min(pair[1].line), pair[0].line.max(pair[1].line));
         Err(at_line(
-            other,
-            format!("index {index} is already used on line {one}; each event needs a unique index"),
+            second_line,
+            format!("index {index} is already used on line {first_line}; each event needs a unique index"),
         ))
     })
 }
 
-/// Criterion by which one event comes before another.
+/// The field by which events are ordered.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Order {
     /// By index. The times agree with it, and are used for display.
     IndexWithTime,
-    /// The index, with which times or lines do not agree.
+    /// By index, which contradicts the timestamps or the line order.
     Index,
     Time,
-    /// The place in the file.
+    /// By line number.
     Lines,
 }
 
@@ -72,7 +76,7 @@ impl Order {
         }
     }
 
-    /// The moment of an event; `turn` events come before it.
+    /// The timestamp of the event at position `turn`.
     pub(super) fn moment(self, event: &HistoryEvent, turn: u32) -> Moment {
         let time = event.time.unwrap_or_default();
         match self {

@@ -1,4 +1,4 @@
-//! Pairing: events become operations, each invocation with the completion of the same process.
+//! Builds operations by pairing each invocation with the next completion of its process.
 
 use std::collections::VecDeque;
 
@@ -6,9 +6,9 @@ use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::params::{Issue, shorten};
 use netsplit_base::sort;
 
-use super::completion::{is_of, matching, outcome};
+use super::completion::{can_complete, check_matches, outcome};
 use super::error::at_line;
-use super::event::{Function, HistoryEvent, Kind, wrong};
+use super::event::{Function, HistoryEvent, Kind, invalid_field};
 use super::form::Form;
 use super::operation::{Call, Clock, Completion, History, Moment, Operation, Value};
 use super::order::{self, Order};
@@ -21,7 +21,7 @@ pub(super) fn history(mut events: Vec<HistoryEvent>) -> Result<History, Issue> {
     let mut events = events.into_iter().zip(0..).peekable();
     while let Some((event, turn)) = events.next() {
         let at = order.moment(&event, turn);
-        let is_same = |(other, turn): &(HistoryEvent, u32)| order.moment(other, *turn) == at;
+        let is_same = |(next, turn): &(HistoryEvent, u32)| order.moment(next, *turn) == at;
         if !events.peek().is_some_and(is_same) {
             pairing.add(at, event)?;
             continue;
@@ -45,11 +45,11 @@ pub(super) fn history_of_records(mut records: Vec<Record>) -> Result<History, Is
         )
     };
     records.sort_by_key(ends);
-    let overlapping = overlapping(&records);
+    let overlapping = overlapping_clients(&records);
     let mut pairing = Pairing::default();
     for record in records {
         let (invocation, has_client) = (record.invocation, record.has_client);
-        // A client with several operations in flight is as many processes as it has operations.
+        // If a client's operations overlap, each of them gets a separate process.
         let process = if !has_client || overlapping.contains(&invocation.process) {
             pairing.new_process(invocation.process.clone())
         } else {
@@ -63,8 +63,8 @@ pub(super) fn history_of_records(mut records: Vec<Record>) -> Result<History, Is
     Ok(pairing.finish(Clock::Nanoseconds))
 }
 
-/// The clients that called while another call of theirs had not returned; records are in the order of their calls.
-fn overlapping(records: &[Record]) -> SortedSet<String> {
+/// The clients that have overlapping operations. `records` must be sorted by invocation time.
+fn overlapping_clients(records: &[Record]) -> SortedSet<String> {
     let mut free: SortedMap<&str, Option<u64>> = SortedMap::new();
     let mut overlapping = SortedSet::new();
     for record in records {
@@ -79,7 +79,7 @@ fn overlapping(records: &[Record]) -> SortedSet<String> {
     overlapping
 }
 
-/// State after some of the events.
+/// A history under construction.
 #[derive(Default)]
 struct Pairing {
     indices: SortedMap<String, u32>,
@@ -87,7 +87,7 @@ struct Pairing {
     processes: Vec<String>,
     keys: SortedMap<Value, u32>,
     operations: Vec<Operation>,
-    /// By process: its operation in flight, and the invocation of that.
+    /// For each process, the index and invocation event of its operation in flight.
     open: Vec<Option<(usize, HistoryEvent)>>,
 }
 
@@ -100,25 +100,25 @@ impl Pairing {
         }
     }
 
-    /// Adds the events of one moment, in an order that is possible for each process.
+    /// Adds simultaneous events, in an order that is valid for each process.
     fn add_all(&mut self, at: Moment, events: Vec<HistoryEvent>) -> Result<(), Issue> {
-        let mut turns: Vec<Turns> = Vec::new();
+        let mut turns: Vec<SimultaneousEvents> = Vec::new();
         let mut places = SortedMap::new();
         for event in events {
             let process = self.process(&event);
-            let place = *places.entry(process).or_insert(turns.len());
-            if place == turns.len() {
-                turns.push(Turns::default());
+            let index = *places.entry(process).or_insert(turns.len());
+            if index == turns.len() {
+                turns.push(SimultaneousEvents::default());
             }
             match event.kind {
-                Kind::Invoke => turns[place].invocations.push_back(event),
-                Kind::Ok | Kind::Fail | Kind::Info => turns[place].completions.push_back(event),
+                Kind::Invoke => turns[index].invocations.push_back(event),
+                Kind::Ok | Kind::Fail | Kind::Info => turns[index].completions.push_back(event),
             }
         }
         let mut processes: Vec<(u32, usize)> = places.into_iter().collect();
-        sort::by_key(&mut processes, |(_, place)| *place);
-        for (process, place) in processes {
-            while let Some(event) = turns[place].next(self.open[process as usize].as_ref()) {
+        sort::by_key(&mut processes, |(_, index)| *index);
+        for (process, index) in processes {
+            while let Some(event) = turns[index].next(self.open[process as usize].as_ref()) {
                 self.add(at, event)?;
             }
         }
@@ -142,7 +142,7 @@ impl Pairing {
         self.open.len() as u32 - 1
     }
 
-    /// An operation that is still in flight is left without completion: its outcome is unknown.
+    /// Starts an operation. If the process already has an operation in flight, that operation stays indeterminate.
     fn invoke(&mut self, process: u32, at: Moment, event: HistoryEvent) -> Result<(), Issue> {
         let call = call(&event)?;
         let next = self.keys.len() as u32;
@@ -165,15 +165,15 @@ impl Pairing {
     fn complete(&mut self, process: u32, at: Moment, event: &HistoryEvent) -> Result<(), Issue> {
         let open = self.open[process as usize].take();
         let Some((index, invocation)) = open else {
-            return Err(unmatched(event, "which has no operation in flight"));
+            return Err(unmatched_error(event, "which has no operation in flight"));
         };
         if invocation.function != event.function {
-            return Err(unmatched(
+            return Err(unmatched_error(
                 event,
                 "which has a different operation in flight",
             ));
         }
-        matching(&invocation, event)?;
+        check_matches(&invocation, event)?;
         let operation = &mut self.operations[index];
         operation.outcome = outcome(event);
         if operation.outcome != Completion::Unknown {
@@ -194,9 +194,9 @@ impl Pairing {
     }
 }
 
-/// Events of one process at one moment.
+/// The simultaneous events of one process.
 #[derive(Default)]
-struct Turns {
+struct SimultaneousEvents {
     invocations: VecDeque<HistoryEvent>,
     completions: VecDeque<HistoryEvent>,
 }
@@ -204,22 +204,22 @@ struct Turns {
 /// Maximum number of a process's simultaneous events searched for a match. Beyond it, line order decides.
 const LOOK_AHEAD: usize = 16;
 
-impl Turns {
+impl SimultaneousEvents {
     /// The next event: the completion of the operation in flight, if there is one; else an invocation, preferably one that
     /// completes at this moment too.
     fn next(&mut self, open: Option<&(usize, HistoryEvent)>) -> Option<HistoryEvent> {
-        if let Some(place) = open.and_then(|(_, invocation)| self.completion_of(invocation)) {
-            return self.completions.remove(place);
+        if let Some(index) = open.and_then(|(_, invocation)| self.completion_of(invocation)) {
+            return self.completions.remove(index);
         }
         let mut invocations = self.invocations.iter().take(LOOK_AHEAD);
-        let place = invocations.position(|invocation| self.completion_of(invocation).is_some());
-        let invocation = self.invocations.remove(place.unwrap_or(0));
+        let index = invocations.position(|invocation| self.completion_of(invocation).is_some());
+        let invocation = self.invocations.remove(index.unwrap_or(0));
         invocation.or_else(|| self.completions.pop_front())
     }
 
     fn completion_of(&self, invocation: &HistoryEvent) -> Option<usize> {
         let mut completions = self.completions.iter().take(LOOK_AHEAD);
-        completions.position(|completion| is_of(invocation, completion))
+        completions.position(|completion| can_complete(invocation, completion))
     }
 }
 
@@ -231,18 +231,15 @@ fn call(event: &HistoryEvent) -> Result<Call, Issue> {
         (Function::Acquire, _) => Ok(Call::Acquire),
         (Function::Release, _) => Ok(Call::Release),
         (Function::Write, _) => Ok(Call::Write(value())),
-        (Function::Append, Form::List(_) | Form::Set(_) | Form::Map(_) | Form::Nil) => Err(wrong(
-            event.line,
-            "append value",
-            form,
-            "a string or a number",
-        )),
+        (Function::Append, Form::List(_) | Form::Set(_) | Form::Map(_) | Form::Nil) => Err(
+            invalid_field(event.line, "append value", form, "a string or a number"),
+        ),
         (Function::Append, _) => Ok(Call::Append(value())),
         (Function::CompareAndSet, Form::List(pair)) if pair.len() == 2 => Ok(Call::CompareAndSet {
             expected: pair[0].clone().into(),
             new: pair[1].clone().into(),
         }),
-        (Function::CompareAndSet, other) => Err(wrong(
+        (Function::CompareAndSet, other) => Err(invalid_field(
             event.line,
             "cas value",
             other,
@@ -251,7 +248,7 @@ fn call(event: &HistoryEvent) -> Result<Call, Issue> {
     }
 }
 
-fn unmatched(event: &HistoryEvent, why: &str) -> Issue {
+fn unmatched_error(event: &HistoryEvent, why: &str) -> Issue {
     let process = shorten(&event.process);
     at_line(
         event.line,

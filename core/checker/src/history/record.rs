@@ -1,4 +1,4 @@
-//! Records of whole operations, as users of Porcupine log them: when it was called, when it returned, input and output.
+//! Parses Porcupine-style operation records, which have a call time, a return time, an input and an output.
 //!
 //! ```text
 //! {"ClientId": 0, "Input": {"Op": 1, "Key": "x", "Value": "a"}, "Call": 10, "Output": {}, "Return": 20}
@@ -20,8 +20,8 @@ use netsplit_base::params::Issue;
 
 use super::completion;
 use super::error::at_line;
-use super::event::{Function, HistoryEvent, Kind, wrong};
-use super::fields::{Field, Fields, is_error, plain, process, whole, without_value};
+use super::event::{Function, HistoryEvent, Kind, invalid_field};
+use super::fields::{Field, Fields, is_error, missing_value_error, parse_unsigned, plain, process};
 use super::form::Form;
 
 /// A whole operation: its invocation, and its completion if it has one.
@@ -42,7 +42,7 @@ impl Record {
     pub(super) fn of(fields: &mut Fields<'_>, read_value: Option<&str>) -> Result<Self, Issue> {
         let line = fields.line;
         let input = Object::of(fields.take(Field::Input), line, "input")?;
-        let called = times(fields.take(Field::Call), line, "call")?;
+        let called = parse_timestamp(fields.take(Field::Call), line, "call")?;
         let client = fields
             .take(Field::Client)
             .or_else(|| fields.take(Field::Process));
@@ -62,7 +62,7 @@ impl Record {
             time: called,
             index: None,
         };
-        let returned = times(fields.take(Field::Return), line, "return")?;
+        let returned = parse_timestamp(fields.take(Field::Return), line, "return")?;
         let output = Output {
             form: fields.take(Field::Output),
             error: fields.take(Field::Error).filter(is_error),
@@ -84,14 +84,14 @@ impl Record {
     }
 }
 
-fn times(form: Option<Form>, line: u32, name: &str) -> Result<Option<u64>, Issue> {
+fn parse_timestamp(form: Option<Form>, line: u32, name: &str) -> Result<Option<u64>, Issue> {
     match form {
         None | Some(Form::Nil) if name == "return" => Ok(None),
-        form => whole(line, name, &form.unwrap_or(Form::Nil), NANOSECONDS).map(Some),
+        form => parse_unsigned(line, name, &form.unwrap_or(Form::Nil), NANOSECONDS).map(Some),
     }
 }
 
-/// A map whose names are compared without case and underscores.
+/// A map whose keys are matched ignoring case and underscores.
 struct Object(Vec<(String, Form)>);
 
 impl Object {
@@ -100,7 +100,7 @@ impl Object {
             Some(Form::Map(pairs)) => Ok(Self::new(pairs)),
             other => {
                 let found = other.unwrap_or(Form::Nil);
-                Err(wrong(
+                Err(invalid_field(
                     line,
                     name,
                     &found,
@@ -115,9 +115,9 @@ impl Object {
         Self(pairs.into_iter().filter_map(named).collect())
     }
 
-    /// The first field with one of these names, in the order of the names.
+    /// The value of the first field in `names` that is present.
     fn get(&self, names: &[&str]) -> Option<&Form> {
-        let field = |name: &&str| self.0.iter().find(|(other, _)| other == name);
+        let field = |name: &&str| self.0.iter().find(|(field_name, _)| field_name == name);
         names.iter().find_map(field).map(|(_, form)| form)
     }
 }
@@ -129,10 +129,10 @@ fn function(input: &Object, line: u32) -> Result<Function, Issue> {
             format!("this record's input has no op field; set op to {OPERATIONS}"),
         ));
     };
-    let found = match op {
+    let function = match op {
         Form::Int(0) => Some(Function::Read),
         Form::Int(1) => Some(Function::Write),
-        Form::Int(2) if pair(input).is_some() => Some(Function::CompareAndSet),
+        Form::Int(2) if cas_arguments(input).is_some() => Some(Function::CompareAndSet),
         Form::Int(2) => Some(Function::Append),
         Form::Literal(literal) if literal == "true" => Some(Function::Read),
         Form::Literal(literal) if literal == "false" => Some(Function::Write),
@@ -141,11 +141,11 @@ fn function(input: &Object, line: u32) -> Result<Function, Issue> {
             name => Function::of(name),
         }),
     };
-    found.ok_or_else(|| wrong(line, "op", op, OPERATIONS))
+    function.ok_or_else(|| invalid_field(line, "op", op, OPERATIONS))
 }
 
 /// The two values of a compare-and-set: the expected one and the new one.
-fn pair(input: &Object) -> Option<Form> {
+fn cas_arguments(input: &Object) -> Option<Form> {
     const NAMES: [(&str, &str); 4] = [
         ("expected", "new"),
         ("old", "new"),
@@ -171,7 +171,7 @@ const VALUE: [&str; 3] = ["value", "val", "v"];
 fn input_value(input: &Object, function: Function) -> Option<Form> {
     match function {
         Function::Read | Function::Acquire | Function::Release => None,
-        Function::CompareAndSet => pair(input).or_else(|| input.get(&VALUE).cloned()),
+        Function::CompareAndSet => cas_arguments(input).or_else(|| input.get(&VALUE).cloned()),
         Function::Write | Function::Append => {
             let names = [&VALUE[..], &["arg1", "arg"]].concat();
             input.get(&names).cloned()
@@ -179,7 +179,7 @@ fn input_value(input: &Object, function: Function) -> Option<Form> {
     }
 }
 
-/// Answer of an operation.
+/// The `output` field of a record.
 struct Output<'o> {
     form: Option<Form>,
     error: Option<Form>,
@@ -195,20 +195,21 @@ impl Output<'_> {
             _ => None,
         };
         let field = |name| object.as_ref().and_then(|object| object.get(&[name]));
-        let is = |name, wanted: &str| matches!(field(name), Some(Form::Literal(found)) if found == wanted);
+        let has_literal = |name, wanted: &str| matches!(field(name), Some(Form::Literal(found)) if found == wanted);
         let error = self.error.clone();
         let error = error.or_else(|| field("error").or(field("err")).cloned());
-        let error = error.filter(|error| is_error(error) && !is_fine(error));
-        let is_refused = is("ok", "false") || self.form == Some(Form::Literal("false".to_owned()));
+        let error = error.filter(|error| is_error(error) && !is_ok_status(error));
+        let is_refused =
+            has_literal("ok", "false") || self.form == Some(Form::Literal("false".to_owned()));
         let kind = match error {
-            _ if is("unknown", "true") => return Ok(None),
+            _ if has_literal("unknown", "true") => return Ok(None),
             Some(error)
                 if function == Function::CompareAndSet && completion::is_mismatch(&error) =>
             {
                 Kind::Fail
             }
             Some(_) => return Ok(None),
-            None if can_be_refused(function) && is_refused => Kind::Fail,
+            None if can_return_false(function) && is_refused => Kind::Fail,
             None => Kind::Ok,
         };
         let value = match function {
@@ -226,7 +227,7 @@ impl Output<'_> {
 
     fn returned(&self, object: Option<&Object>, line: u32) -> Result<Form, Issue> {
         let Some(object) = object else {
-            let missing = || without_value(line, "output");
+            let missing = || missing_value_error(line, "output");
             return self.form.clone().ok_or_else(missing);
         };
         let named = self.read_value.map(plain);
@@ -238,13 +239,13 @@ impl Output<'_> {
         match value {
             _ if object.get(&["exists"]) == Some(&absent) => Ok(Form::Nil),
             Some(value) => Ok(value.clone()),
-            None => Err(without_value(line, "a value in its output")),
+            None => Err(missing_value_error(line, "a value in its output")),
         }
     }
 }
 
 /// True for functions that can return false without an error.
-fn can_be_refused(function: Function) -> bool {
+fn can_return_false(function: Function) -> bool {
     matches!(
         function,
         Function::CompareAndSet | Function::Acquire | Function::Release
@@ -252,6 +253,6 @@ fn can_be_refused(function: Function) -> bool {
 }
 
 /// True for the error value "ok", which some services report on success.
-fn is_fine(error: &Form) -> bool {
+fn is_ok_status(error: &Form) -> bool {
     error.name().is_some_and(|name| plain(name) == "ok")
 }

@@ -14,7 +14,7 @@ use netsplit_base::internal::SortedMap;
 use netsplit_base::params::{Issue, shorten};
 
 use super::error::at_line;
-use super::event::{Kind, PlainEvent, UNNAMED};
+use super::event::{Kind, UNNAMED, WorkloadEvent};
 use super::fields::Fields;
 use super::form::Form;
 use super::format;
@@ -109,11 +109,11 @@ impl From<Form> for Tree {
     }
 }
 
-/// Parts of a list that are printed before and after those that are left out.
-const ENDS: (usize, usize) = (2, 3);
+/// The numbers of leading and trailing items that are printed of a long list.
+const PRINTED_ITEMS: (usize, usize) = (2, 3);
 
 impl fmt::Display for Tree {
-    /// The value in a sentence: a long list without its middle.
+    /// Formats the value, eliding the middle of a long list.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (items, [start, gap, end]) = match self {
             Self::Leaf(Value::Text(word)) => return f.write_str(&shorten(word)),
@@ -127,7 +127,7 @@ impl fmt::Display for Tree {
                 (pairs.collect::<Vec<_>>(), ["{", ", ", "}"])
             }
         };
-        let (first, last) = ENDS;
+        let (first, last) = PRINTED_ITEMS;
         let inside = if items.len() > first + last + 1 {
             let (first, last) = (&items[..first], &items[items.len() - last..]);
             [&first.join(gap), "\u{2026}", &last.join(gap)].join(gap)
@@ -160,21 +160,21 @@ pub fn read(bytes: &[u8]) -> Result<Vec<Step>, Issue> {
                     let problem = "this operation overlaps another, so it needs a process field to match its invocation with its completion";
                     return Err(at_line(event.line, problem));
                 }
-                steps.push(Step::begun(event, turn));
+                steps.push(Step::from_invocation(event, turn));
                 continue;
             }
             Kind::Ok => End::Done,
             Kind::Fail => End::Failed,
             Kind::Info => End::Unknown,
         };
-        let Some(place) = open.remove(&event.process) else {
+        let Some(index) = open.remove(&event.process) else {
             let process = shorten(&event.process);
             let problem = format!(
                 "no invocation matches this completion for process {process}, which has no operation in flight"
             );
             return Err(at_line(event.line, problem));
         };
-        let step = &mut steps[place];
+        let step = &mut steps[index];
         step.end = end;
         if end != End::Unknown {
             step.turns.1 = turn;
@@ -201,22 +201,25 @@ pub(crate) fn is_workload(bytes: &[u8]) -> bool {
 }
 
 /// Reorders simultaneous events so that invocations precede completions, as far as the order of each process allows.
-fn overlap_ties(events: Vec<PlainEvent>) -> Vec<PlainEvent> {
-    let ties = || events.chunk_by(|one, other| one.time == other.time);
+fn overlap_ties(events: Vec<WorkloadEvent>) -> Vec<WorkloadEvent> {
+    let ties = || events.chunk_by(|event, next| event.time == next.time);
     if ties().count() == events.len() {
         return events;
     }
     let mut ranks = Vec::with_capacity(events.len());
     for tie in ties() {
         let mut spans = SortedMap::new();
-        for (place, event) in tie.iter().enumerate() {
-            spans.entry(&event.process).or_insert((place, place)).1 = place;
+        for (position, event) in tie.iter().enumerate() {
+            spans
+                .entry(&event.process)
+                .or_insert((position, position))
+                .1 = position;
         }
-        for (place, event) in tie.iter().enumerate() {
+        for (position, event) in tie.iter().enumerate() {
             let (first, last) = spans[&event.process];
             ranks.push(match event.kind {
-                Kind::Invoke => u8::from(place != first),
-                Kind::Ok | Kind::Fail | Kind::Info => 1 + u8::from(place == last),
+                Kind::Invoke => u8::from(position != first),
+                Kind::Ok | Kind::Fail | Kind::Info => 1 + u8::from(position == last),
             });
         }
     }
@@ -226,7 +229,7 @@ fn overlap_ties(events: Vec<PlainEvent>) -> Vec<PlainEvent> {
 }
 
 impl Step {
-    fn begun(event: PlainEvent, turn: u32) -> Self {
+    fn from_invocation(event: WorkloadEvent, turn: u32) -> Self {
         let asked = event.value.map_or(Tree::Leaf(Value::Nil), Tree::from);
         Self {
             line: event.line,

@@ -50,10 +50,10 @@ pub fn of_keys(judged: &JudgedKeys) -> Vec<Row> {
             client(&history.processes[operation.process as usize]),
             asked(operation),
             told(&judged.options, operation),
-            begun(history, operation, decimals),
+            format_invocation(history, operation, decimals),
             operation
                 .known()
-                .map_or_else(String::new, |at| when(history, at, decimals)),
+                .map_or_else(String::new, |at| format_time(history, at, decimals)),
         ],
         is_last: index == violation.last,
     };
@@ -119,16 +119,16 @@ pub fn told(options: &Options, operation: &Operation) -> String {
     }
 }
 
-/// Moment of its invocation; with a time, the line too, so that it is found in the file.
-fn begun(history: &History, operation: &Operation, decimals: usize) -> String {
-    let at = when(history, operation.invoked, decimals);
+/// Formats the invocation time. A timestamp is followed by the line number, to locate the operation in the file.
+fn format_invocation(history: &History, operation: &Operation, decimals: usize) -> String {
+    let at = format_time(history, operation.invoked, decimals);
     match history.clock {
         Clock::Lines => at,
         Clock::Nanoseconds | Clock::Index => format!("{at} (line {})", operation.source),
     }
 }
 
-fn when(history: &History, moment: Moment, decimals: usize) -> String {
+fn format_time(history: &History, moment: Moment, decimals: usize) -> String {
     match history.clock {
         Clock::Lines => format!("line {}", moment.at),
         Clock::Index => format!("index {}", moment.at),

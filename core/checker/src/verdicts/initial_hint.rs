@@ -26,8 +26,10 @@ pub(super) fn add(
         return;
     };
     // After a completed write, no initial value is visible, so the second check would be wasted.
-    let overwrites = |own: &Operation| {
-        own.key == last.key && own.outcome == Completion::Done && own.known() < Some(last.invoked)
+    let overwrites = |operation: &Operation| {
+        operation.key == last.key
+            && operation.outcome == Completion::Done
+            && operation.known() < Some(last.invoked)
     };
     if *seen == options.initial
         || guarantee == Guarantee::Linearizable && history.operations.iter().any(overwrites)
@@ -40,7 +42,7 @@ pub(super) fn add(
         ..options.clone()
     };
     if guarantees::check_in_order(history, &options, guarantee, order)
-        .is_ok_and(|own| own.holds == Holds::Yes)
+        .is_ok_and(|recheck| recheck.holds == Holds::Yes)
     {
         let _ = write!(
             finding.says,

@@ -69,8 +69,8 @@ impl FromStr for Consistency {
 
     fn from_str(text: &str) -> Result<Self, String> {
         let of_keys = text.parse().map(Self::Keys);
-        let found = of_keys.or_else(|_| text.parse().map(Self::Transactions));
-        found.map_err(|_: String| unknown_name(text, &listed(LEVELS.map(|(_, name)| name))))
+        let parsed = of_keys.or_else(|_| text.parse().map(Self::Transactions));
+        parsed.map_err(|_: String| unknown_name(text, &listed(LEVELS.map(|(_, name)| name))))
     }
 }
 
@@ -108,8 +108,8 @@ impl FromStr for ConsistencyModel {
 
     fn from_str(text: &str) -> Result<Self, String> {
         let of_keys = text.parse().map(Self::Keys);
-        let found = of_keys.or_else(|_| text.parse().map(Self::Transactions));
-        found.map_err(|_: String| unknown_name(text, &level_names()))
+        let parsed = of_keys.or_else(|_| text.parse().map(Self::Transactions));
+        parsed.map_err(|_: String| unknown_name(text, &level_names()))
     }
 }
 
@@ -235,7 +235,7 @@ pub fn check(
     let consistency = consistency.or(question.consistency.map(ConsistencyModel::from));
     if let Some(Judge::Workload(workload)) = question.judge {
         let steps = history::workload::read(bytes)?;
-        return judge_workload(workload, steps, question, consistency, begins);
+        return check_workload(workload, steps, question, consistency, begins);
     }
     let (read, order) = match consistency {
         Some(ConsistencyModel::Keys(guarantee)) if guarantee != Guarantee::Linearizable => (
@@ -247,12 +247,12 @@ pub fn check(
             WriteOrder::Causal,
         ),
     };
-    // A history that has other operations than those on keys may be a workload.
+    // A history with operations other than single-key ones may be a Jepsen workload.
     let is_plain = read.as_ref().is_ok_and(|read| !read.has_nested_lists);
     if !is_plain && question.judge.is_none() {
         let steps = history::workload::read(bytes);
         if let Some(workload) = steps.as_deref().ok().and_then(Workload::of) {
-            return judge_workload(workload, steps?, question, consistency, begins);
+            return check_workload(workload, steps?, question, consistency, begins);
         }
         if read.is_err() && history::workload::is_workload(bytes) {
             return Err(steps.err().unwrap_or_else(|| Issue::whole(
@@ -262,7 +262,7 @@ pub fn check(
     }
     let read = read?;
     Ok(Report {
-        judged: judge_keys(
+        judged: check_keys(
             read.history,
             read.keys,
             order,
@@ -275,7 +275,7 @@ pub fn check(
     })
 }
 
-fn judge_workload(
+fn check_workload(
     workload: Workload,
     steps: Vec<Step>,
     question: &Question,
@@ -309,26 +309,31 @@ fn level(
     let is_transactional = matches!(workload, Workload::ListAppend | Workload::RwRegister);
     match consistency {
         None => Ok(is_transactional.then(IsolationLevel::default)),
-        Some(other) if workload == Workload::MultiRegister => {
-            let fits = other == ConsistencyModel::Keys(Guarantee::Linearizable);
-            fits.then_some(None)
-                .ok_or_else(|| unfit(other, "the transactions", "linearizable"))
+        Some(requested) if workload == Workload::MultiRegister => {
+            let fits = requested == ConsistencyModel::Keys(Guarantee::Linearizable);
+            fits.then_some(None).ok_or_else(|| {
+                inapplicable_model_error(requested, "the transactions", "linearizable")
+            })
         }
         Some(ConsistencyModel::Transactions(level)) if is_transactional => Ok(Some(level)),
-        Some(other) if is_transactional => Err(unfit(other, "the transactions", &level_names())),
-        Some(other) => Err(unfit(other, "the workload", "none")),
+        Some(requested) if is_transactional => Err(inapplicable_model_error(
+            requested,
+            "the transactions",
+            &level_names(),
+        )),
+        Some(requested) => Err(inapplicable_model_error(requested, "the workload", "none")),
     }
 }
 
 /// The error for a consistency model that does not apply to this history.
-fn unfit(consistency: ConsistencyModel, of: &str, allowed: &str) -> Issue {
+fn inapplicable_model_error(consistency: ConsistencyModel, subject: &str, allowed: &str) -> Issue {
     Issue::whole(format!(
-        "expected a consistency model that applies to {of} of this history ({allowed}), found {}",
+        "expected a consistency model that applies to {subject} of this history ({allowed}), found {}",
         consistency.name()
     ))
 }
 
-fn judge_keys(
+fn check_keys(
     history: History,
     keys: Keys,
     order: WriteOrder,
@@ -339,9 +344,13 @@ fn judge_keys(
     let guarantee = match consistency {
         None => Guarantee::default(),
         Some(ConsistencyModel::Keys(guarantee)) => guarantee,
-        Some(other) => {
+        Some(requested) => {
             let allowed = listed(GUARANTEES.map(|(_, name)| name));
-            return Err(unfit(other, "the key-value operations", &allowed));
+            return Err(inapplicable_model_error(
+                requested,
+                "the key-value operations",
+                &allowed,
+            ));
         }
     };
     begins(history.operations.len());
@@ -354,11 +363,12 @@ fn judge_keys(
         model,
         ..question.options.clone()
     };
-    let mut finding =
-        guarantees::check_in_order(&history, &options, guarantee, order).map_err(by_line)?;
+    let mut finding = guarantees::check_in_order(&history, &options, guarantee, order)
+        .map_err(with_line_number)?;
     initial_hint::add(&mut finding, &history, &options, guarantee, order);
     let mut operations = history.operations.iter();
-    if finding.holds == Holds::Yes && !operations.any(|one| options.observes_state(one)) {
+    if finding.holds == Holds::Yes && !operations.any(|operation| options.observes_state(operation))
+    {
         finding.holds = Holds::Undecided;
         "Inconclusive: the history has no read that returned a value, so there is nothing to check."
             .clone_into(&mut finding.says);
@@ -374,7 +384,7 @@ fn judge_keys(
 }
 
 /// Relabels an error's operation number as a line number, which it is in a file.
-fn by_line(issue: Issue) -> Issue {
+fn with_line_number(issue: Issue) -> Issue {
     Issue {
         path: issue.path.replace("operation ", "line "),
         ..issue
@@ -393,42 +403,57 @@ mod tests {
         format!("{{:process 0, :type :{kind}, :f :{function}, :value {value}}}\n")
     }
 
-    /// The name of the judge that operations call for, each a function and what it was told.
-    fn called_for(operations: &[(&str, &str)]) -> &'static str {
-        let both = operations
-            .iter()
-            .map(|(function, told)| event("invoke", function, told) + &event("ok", function, told));
+    /// The name of the checker that is detected for `(function, value)` operations.
+    fn detected_checker(operations: &[(&str, &str)]) -> &'static str {
+        let both = operations.iter().map(|(function, value)| {
+            event("invoke", function, value) + &event("ok", function, value)
+        });
         let judged = judged(&both.collect::<String>()).unwrap();
         judged.judge().name()
     }
 
     #[test]
-    fn operations_call_for_their_judge() {
-        assert_eq!(called_for(&[("write", "1"), ("read", "1")]), "register");
-        assert_eq!(called_for(&[("cas", "[1 2]")]), "cas-register");
-        assert_eq!(called_for(&[("append", "\"a\"")]), "kv");
-        assert_eq!(called_for(&[("acquire", "nil")]), "mutex");
-        assert_eq!(called_for(&[("txn", "[[:append 1 1]]")]), "list-append");
-        assert_eq!(called_for(&[("txn", "[[:r 1 []]]")]), "list-append");
-        assert_eq!(called_for(&[("txn", "[[:w 1 1]]")]), "rw-register");
-        assert_eq!(called_for(&[("txn", "[[:write 1 1]]")]), "multi-register");
-        assert_eq!(called_for(&[("read", "{0 5}"), ("transfer", "{}")]), "bank");
-        assert_eq!(called_for(&[("add", "1"), ("read", "1")]), "counter");
-        assert_eq!(called_for(&[("add", "1"), ("read", "#{1}")]), "set");
-        assert_eq!(called_for(&[("enqueue", "1"), ("dequeue", "1")]), "queue");
+    fn checker_is_detected_from_operations() {
+        assert_eq!(
+            detected_checker(&[("write", "1"), ("read", "1")]),
+            "register"
+        );
+        assert_eq!(detected_checker(&[("cas", "[1 2]")]), "cas-register");
+        assert_eq!(detected_checker(&[("append", "\"a\"")]), "kv");
+        assert_eq!(detected_checker(&[("acquire", "nil")]), "mutex");
+        assert_eq!(
+            detected_checker(&[("txn", "[[:append 1 1]]")]),
+            "list-append"
+        );
+        assert_eq!(detected_checker(&[("txn", "[[:r 1 []]]")]), "list-append");
+        assert_eq!(detected_checker(&[("txn", "[[:w 1 1]]")]), "rw-register");
+        assert_eq!(
+            detected_checker(&[("txn", "[[:write 1 1]]")]),
+            "multi-register"
+        );
+        assert_eq!(
+            detected_checker(&[("read", "{0 5}"), ("transfer", "{}")]),
+            "bank"
+        );
+        assert_eq!(detected_checker(&[("add", "1"), ("read", "1")]), "counter");
+        assert_eq!(detected_checker(&[("add", "1"), ("read", "#{1}")]), "set");
+        assert_eq!(
+            detected_checker(&[("enqueue", "1"), ("dequeue", "1")]),
+            "queue"
+        );
     }
 
     #[test]
-    fn transactions_are_known_by_their_values_too() {
-        assert_eq!(called_for(&[("write", "[[:w 1 1]]")]), "rw-register");
-        assert_eq!(called_for(&[("write", "[[1 2] [3 4]]")]), "register");
-        assert_eq!(called_for(&[("read", "[[:r 1 1]]")]), "long-fork");
+    fn transactions_are_detected_from_their_values() {
+        assert_eq!(detected_checker(&[("write", "[[:w 1 1]]")]), "rw-register");
+        assert_eq!(detected_checker(&[("write", "[[1 2] [3 4]]")]), "register");
+        assert_eq!(detected_checker(&[("read", "[[:r 1 1]]")]), "long-fork");
         let unnamed = judged("{:process 0, :type :invoke, :value [[:append :x 1]]}");
         assert_eq!(unnamed.unwrap().judge().name(), "list-append");
     }
 
     #[test]
-    fn what_no_judge_knows_is_refused_as_an_operation_on_a_key() {
+    fn unknown_functions_are_rejected_by_the_key_checker() {
         let refused = judged(&event("invoke", "fly", "1")).unwrap_err();
         let problem = refused.to_string();
         assert!(
@@ -440,7 +465,7 @@ mod tests {
     }
 
     #[test]
-    fn a_judge_that_is_asked_for_is_not_replaced() {
+    fn an_explicit_checker_overrides_detection() {
         let question = Question {
             judge: Some(Judge::Keys(Model::Register)),
             ..Question::default()
@@ -458,8 +483,8 @@ mod tests {
         assert!(judge(transaction.as_bytes(), &question, |_| {}).is_err());
     }
 
-    /// The answer on a history, given the consistency that is asked for.
-    fn asked(text: &str, consistency: &str) -> Result<Judged, String> {
+    /// Checks a history against the named consistency model.
+    fn check_against(text: &str, consistency: &str) -> Result<Judged, String> {
         let question = Question {
             consistency: Some(consistency.parse()?),
             ..Question::default()
@@ -468,14 +493,17 @@ mod tests {
     }
 
     #[test]
-    fn a_consistency_is_of_keys_or_of_transactions() {
+    fn consistency_model_must_match_the_history_type() {
         let stale = event("invoke", "write", "1")
             + &event("ok", "write", "1")
             + &event("invoke", "read", "nil").replace("process 0", "process 1")
             + &event("ok", "read", "nil").replace("process 0", "process 1");
         assert_eq!(judged(&stale).unwrap().holds(), Holds::No);
-        assert_eq!(asked(&stale, "sequential").unwrap().holds(), Holds::Yes);
-        let refused = asked(&stale, "serializable").unwrap_err();
+        assert_eq!(
+            check_against(&stale, "sequential").unwrap().holds(),
+            Holds::Yes
+        );
+        let refused = check_against(&stale, "serializable").unwrap_err();
         assert!(
             refused.starts_with(
                 "expected a consistency model that applies to the key-value operations"
@@ -483,15 +511,15 @@ mod tests {
             "{refused}"
         );
         let transaction = event("invoke", "txn", "[[:w 1 1]]");
-        let refused = asked(&transaction, "causal").unwrap_err();
+        let refused = check_against(&transaction, "causal").unwrap_err();
         assert!(refused.contains("read-committed"), "{refused}");
         let bank = event("invoke", "transfer", "{}");
-        let refused = asked(&bank, "serializable").unwrap_err();
+        let refused = check_against(&bank, "serializable").unwrap_err();
         assert!(
             refused.ends_with("of this history (none), found serializable"),
             "{refused}"
         );
-        let unknown = asked(&stale, "strong").unwrap_err();
+        let unknown = check_against(&stale, "strong").unwrap_err();
         assert!(
             unknown.starts_with("expected a consistency model (linearizable"),
             "{unknown}"

@@ -37,20 +37,20 @@ pub(super) fn needed(oracle: &mut impl Oracle, last: usize, candidates: &[usize]
     let mut needed = vec![last];
     let mut rest = candidates;
     // Invariant: `needed` and `rest` together are a violation. If the budget runs out, all of `rest` is kept.
-    while let Some(spare) = spare(oracle, &needed, rest) {
+    while let Some(removable) = removable(oracle, &needed, rest) {
         let end = if oracle.is_exhausted() {
             rest.len()
         } else {
-            spare + 1
+            removable + 1
         };
-        needed.extend(&rest[spare..end]);
+        needed.extend(&rest[removable..end]);
         rest = &rest[end..];
     }
     needed
 }
 
 /// The length of the longest removable prefix of `rest`; `None` if all of it is removable.
-fn spare(oracle: &mut impl Oracle, needed: &[usize], rest: &[usize]) -> Option<usize> {
+fn removable(oracle: &mut impl Oracle, needed: &[usize], rest: &[usize]) -> Option<usize> {
     if oracle.is_violation(needed, &[]) {
         return None;
     }

@@ -53,7 +53,7 @@ pub(super) fn validate(judge: Judge, question: &Question, steps: &[Step]) -> Res
     if reading
         .read_value
         .as_ref()
-        .is_some_and(|one| one != "value")
+        .is_some_and(|field| field != "value")
     {
         return refuse("--read-value", "only the field \"value\"");
     }

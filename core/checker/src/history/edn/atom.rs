@@ -6,15 +6,15 @@ use crate::history::form::Form;
 use crate::history::number::Decimal;
 
 /// A description of the expected syntax, for error messages.
-type Allowed = &'static str;
+type ExpectedSyntax = &'static str;
 
-const NUMBER: Allowed = "a number such as 3, -7N, 2.5, 1e9, 0.1M, 2/3 or 0xff";
-const KEYWORD: Allowed = "a keyword such as :a or :b/c";
-const SYMBOL: Allowed = "a value";
-const CHARACTER: Allowed = "a character such as \\a, \\newline or \\u03bb";
+const NUMBER: ExpectedSyntax = "a number such as 3, -7N, 2.5, 1e9, 0.1M, 2/3 or 0xff";
+const KEYWORD: ExpectedSyntax = "a keyword such as :a or :b/c";
+const SYMBOL: ExpectedSyntax = "a value";
+const CHARACTER: ExpectedSyntax = "a character such as \\a, \\newline or \\u03bb";
 
 /// Parses one token.
-pub(super) fn form(word: &str) -> Result<Form, Allowed> {
+pub(super) fn form(word: &str) -> Result<Form, ExpectedSyntax> {
     let unsigned = word.strip_prefix(['-', '+']).unwrap_or(word);
     match word {
         "nil" => Ok(Form::Nil),
@@ -50,7 +50,7 @@ fn has_leading_zero(word: &str) -> bool {
 }
 
 fn long_number(word: &str) -> Option<Form> {
-    if let Some(form) = in_radix(word).or_else(|| ratio(word)) {
+    if let Some(form) = parse_radix(word).or_else(|| ratio(word)) {
         return Some(form);
     }
     if has_leading_zero(word) {
@@ -64,12 +64,12 @@ fn long_number(word: &str) -> Option<Form> {
             .map(Form::number),
         (_, Some(digits)) => spelled(digits).map(|text| Form::Number(text + "M")),
         _ if is_whole(word) => spelled(word).map(Form::number),
-        _ => spelled(word).map(|text| Form::Number(with_point(text))),
+        _ => spelled(word).map(|text| Form::Number(with_decimal_point(text))),
     }
 }
 
-/// A float that happens to be whole keeps its point: it is not the whole number.
-fn with_point(text: String) -> String {
+/// Adds a decimal point to an integral float, because `1.0` and `1` differ in EDN.
+fn with_decimal_point(text: String) -> String {
     if text.contains(['.', 'e']) {
         text
     } else {
@@ -78,7 +78,7 @@ fn with_point(text: String) -> String {
 }
 
 /// A hexadecimal number, or one in another radix, such as `0xff` or `2r101`.
-fn in_radix(word: &str) -> Option<Form> {
+fn parse_radix(word: &str) -> Option<Form> {
     let (sign, digits) = match word.strip_prefix(['-', '+']) {
         Some(digits) if word.starts_with('-') => ("-", digits),
         Some(digits) => ("", digits),
@@ -102,14 +102,14 @@ fn in_radix(word: &str) -> Option<Form> {
     )))
 }
 
-/// A fraction in its lowest terms; one without a denominator is a whole number.
+/// Parses a ratio and reduces it. A denominator of 1 gives an integer.
 fn ratio(word: &str) -> Option<Form> {
     let (above, below) = word.split_once('/')?;
     let (above, below): (i128, i128) = (above.parse().ok()?, below.parse().ok()?);
     if below <= 0 || above == i128::MIN || word.contains("/+") {
         return None;
     }
-    let common = common_divisor(above.abs(), below);
+    let common = gcd(above.abs(), below);
     let (above, below) = (above / common, below / common);
     Some(match below {
         1 => Form::number(above.to_string()),
@@ -117,15 +117,15 @@ fn ratio(word: &str) -> Option<Form> {
     })
 }
 
-fn common_divisor(mut one: i128, mut other: i128) -> i128 {
-    while other != 0 {
-        (one, other) = (other, one % other);
+fn gcd(mut left: i128, mut right: i128) -> i128 {
+    while right != 0 {
+        (left, right) = (right, left % right);
     }
-    one
+    left
 }
 
 /// Characters that have a name.
-const NAMED: [(char, &str); 6] = [
+const NAMED_CHARACTERS: [(char, &str); 6] = [
     ('\n', "newline"),
     ('\r', "return"),
     (' ', "space"),
@@ -134,32 +134,36 @@ const NAMED: [(char, &str); 6] = [
     ('\u{8}', "backspace"),
 ];
 
-/// The character that a word after a backslash stands for.
-pub(super) fn character(word: &str) -> Result<Form, Allowed> {
+/// Parses a character literal, given the token after its backslash.
+pub(super) fn character(word: &str) -> Result<Form, ExpectedSyntax> {
     let mut letters = word.chars();
-    let named = NAMED.iter().find(|(_, name)| *name == word);
-    let found = match (named, letters.next(), letters.next()) {
+    let named = NAMED_CHARACTERS.iter().find(|(_, name)| *name == word);
+    let parsed = match (named, letters.next(), letters.next()) {
         (Some((character, _)), ..) => Some(*character),
         (None, Some(only), None) if !only.is_whitespace() => Some(only),
         (None, Some('u'), Some(_)) if word.len() == 5 => code(&word[1..], 16),
         (None, Some('o'), Some(_)) if word.len() <= 4 => code(&word[1..], 8),
         _ => None,
     };
-    let named = |character| NAMED.iter().find(|(named, _)| *named == character);
+    let named = |character| {
+        NAMED_CHARACTERS
+            .iter()
+            .find(|(named, _)| *named == character)
+    };
     let spelled = |character: char| match named(character) {
         Some((_, name)) => format!("\\{name}"),
         None if character.is_control() => format!("\\u{:04x}", u32::from(character)),
         None => format!("\\{character}"),
     };
-    found.map(spelled).map(Form::Literal).ok_or(CHARACTER)
+    parsed.map(spelled).map(Form::Literal).ok_or(CHARACTER)
 }
 
-/// The character with this code, if it consists of digits only.
+/// The character whose code point is `digits`; `None` if they are invalid.
 pub(super) fn code(digits: &str, radix: u32) -> Option<char> {
     char::from_u32(code_unit(digits, radix)?)
 }
 
-/// The value of digits without a sign.
+/// Parses unsigned digits in the given radix.
 pub(super) fn code_unit(digits: &str, radix: u32) -> Option<u32> {
     let is_plain = digits.chars().all(|digit| digit.is_digit(radix));
     is_plain.then(|| u32::from_str_radix(digits, radix).ok())?

@@ -6,19 +6,19 @@ use super::atom;
 use crate::history::error::at_line;
 use crate::history::form::Form;
 
-/// Deeper nesting is refused: no history needs it, and recursion must end somewhere.
-const DEEPEST: u32 = 64;
+/// The maximum nesting depth, which bounds the parser's recursion.
+const MAX_DEPTH: u32 = 64;
 
-/// Reads one form after another.
+/// Parses a sequence of EDN forms.
 pub(in crate::history) struct Reader<'a> {
     rest: &'a str,
     line: u32,
-    /// The end of the vector or list that was entered, and the line where it began.
+    /// The closing bracket of the enclosing vector or list, and the line on which it opened.
     entered: Option<(char, u32)>,
 }
 
 impl<'a> Reader<'a> {
-    /// A reader of a text that begins on that line.
+    /// Creates a reader for text that starts on `line` of its file.
     pub(in crate::history) fn at_line(text: &'a str, line: u32) -> Self {
         Self {
             rest: text,
@@ -32,12 +32,12 @@ impl<'a> Reader<'a> {
         self.line
     }
 
-    /// The text that was not read yet.
+    /// The unparsed input.
     pub(in crate::history) fn rest(&self) -> &'a str {
         self.rest
     }
 
-    /// Steps into a vector or list that comes next, or out of the one that ends here; false if neither comes.
+    /// Consumes the opening or closing bracket of a top-level vector or list. Returns false if neither is next.
     pub(in crate::history) fn enter(&mut self) -> Result<bool, Issue> {
         self.skip(0)?;
         match (self.peek(), self.entered) {
@@ -52,11 +52,11 @@ impl<'a> Reader<'a> {
         Ok(true)
     }
 
-    /// True if nothing follows.
+    /// True at the end of the input.
     pub(in crate::history) fn is_at_end(&mut self) -> Result<bool, Issue> {
         self.skip(0)?;
         match self.entered {
-            Some((close, line)) if self.rest.is_empty() => Err(self.found(
+            Some((close, line)) if self.rest.is_empty() => Err(self.syntax_error(
                 "the end of the text",
                 &format!("\"{close}\" to close the collection opened on line {line}"),
             )),
@@ -70,24 +70,26 @@ impl<'a> Reader<'a> {
         if self.rest.is_empty() {
             return Ok(None);
         }
-        self.nested(0).map(Some)
+        self.nested_form(0).map(Some)
     }
 
-    fn nested(&mut self, depth: u32) -> Result<Form, Issue> {
-        if depth > DEEPEST {
-            let allowed = format!("at most {DEEPEST} levels of nesting");
-            return Err(self.found("deeper nesting", &allowed));
+    fn nested_form(&mut self, depth: u32) -> Result<Form, Issue> {
+        if depth > MAX_DEPTH {
+            let allowed = format!("at most {MAX_DEPTH} levels of nesting");
+            return Err(self.syntax_error("deeper nesting", &allowed));
         }
         self.skip(depth)?;
         match self.peek() {
-            None => Err(self.found("the end of the text", "a value")),
+            None => Err(self.syntax_error("the end of the text", "a value")),
             Some('{') => self.map(depth),
             Some('[') => Ok(Form::List(self.items(']', depth)?)),
             Some('(') => Ok(Form::List(self.items(')', depth)?)),
             Some('"') => self.text().map(Form::Text),
-            Some('#') => self.marked(depth),
+            Some('#') => self.dispatch_form(depth),
             Some('\\') => self.character(),
-            Some(close @ (']' | ')' | '}')) => Err(self.found(&format!("\"{close}\""), "a value")),
+            Some(close @ (']' | ')' | '}')) => {
+                Err(self.syntax_error(&format!("\"{close}\""), "a value"))
+            }
             Some(_) => self.word(),
         }
     }
@@ -97,34 +99,34 @@ impl<'a> Reader<'a> {
         self.bump();
         let mut items = Vec::new();
         while !self.closes(close, depth)? {
-            items.push(self.nested(depth + 1)?);
+            items.push(self.nested_form(depth + 1)?);
         }
         Ok(items)
     }
 
     fn set(&mut self, depth: u32) -> Result<Form, Issue> {
         let items = self.items('}', depth)?;
-        Form::set(items).map_err(|twice| self.twice(&twice))
+        Form::set(items).map_err(|twice| self.duplicate_error(&twice))
     }
 
     fn map(&mut self, depth: u32) -> Result<Form, Issue> {
         let pairs = self.pairs(depth)?;
-        Form::map(pairs).map_err(|twice| self.twice(&twice))
+        Form::map(pairs).map_err(|twice| self.duplicate_error(&twice))
     }
 
     fn pairs(&mut self, depth: u32) -> Result<Vec<(Form, Form)>, Issue> {
         self.bump();
         let mut pairs = Vec::new();
         while !self.closes('}', depth)? {
-            let name = self.nested(depth + 1)?;
-            pairs.push((name, self.nested(depth + 1)?));
+            let name = self.nested_form(depth + 1)?;
+            pairs.push((name, self.nested_form(depth + 1)?));
         }
         Ok(pairs)
     }
 
-    fn twice(&self, form: &Form) -> Issue {
+    fn duplicate_error(&self, form: &Form) -> Issue {
         let found = format!("{} twice", shorten(&form.to_string()));
-        self.found(&found, "unique map keys and set elements")
+        self.syntax_error(&found, "unique map keys and set elements")
     }
 
     fn closes(&mut self, close: char, depth: u32) -> Result<bool, Issue> {
@@ -136,26 +138,26 @@ impl<'a> Reader<'a> {
         Ok(closes)
     }
 
-    /// A form that begins with `#`.
-    fn marked(&mut self, depth: u32) -> Result<Form, Issue> {
+    /// Parses a form that starts with the dispatch character `#`.
+    fn dispatch_form(&mut self, depth: u32) -> Result<Form, Issue> {
         self.bump();
         match self.peek() {
-            None => Err(self.found("the end of the text", "a value")),
+            None => Err(self.syntax_error("the end of the text", "a value")),
             Some('{') => self.set(depth),
             Some('"') => self.pattern(),
             Some('#') => self.special_number(),
-            Some(':') => self.namespaced(depth),
+            Some(':') => self.namespaced_map(depth),
             Some(letter) if letter.is_alphabetic() => {
                 let tag = self.token().to_owned();
                 if !atom::is_name(&tag) {
-                    return Err(self.refused("#", &tag, "a tag such as #inst"));
+                    return Err(self.invalid_token_error("#", &tag, "a tag such as #inst"));
                 }
-                let form = self.nested(depth + 1)?;
+                let form = self.nested_form(depth + 1)?;
                 Ok(Form::Tagged(tag, Box::new(form)))
             }
             Some(other) => {
                 let allowed = "a set #{...}, a tag such as #inst, #_ or ##Inf";
-                Err(self.refused("#", &other.to_string(), allowed))
+                Err(self.invalid_token_error("#", &other.to_string(), allowed))
             }
         }
     }
@@ -164,25 +166,25 @@ impl<'a> Reader<'a> {
         self.bump();
         match self.token() {
             name @ ("Inf" | "-Inf" | "NaN") => Ok(Form::Literal(format!("##{name}"))),
-            other => Err(self.refused("##", other, "##Inf, ##-Inf or ##NaN")),
+            other => Err(self.invalid_token_error("##", other, "##Inf, ##-Inf or ##NaN")),
         }
     }
 
-    /// A map whose names are in the namespace before it: `#:a{:b 1}` is `{:a/b 1}`.
-    fn namespaced(&mut self, depth: u32) -> Result<Form, Issue> {
+    /// Parses a namespaced map: `#:a{:b 1}` is `{:a/b 1}`.
+    fn namespaced_map(&mut self, depth: u32) -> Result<Form, Issue> {
         let word = self.token();
         let namespace = &word[1..];
         self.skip(depth)?;
         if !atom::is_name(namespace) || self.peek() != Some('{') {
             let allowed = "a namespaced map such as #:a{:b 1}";
-            return Err(self.refused("#", word, allowed));
+            return Err(self.invalid_token_error("#", word, allowed));
         }
         let pairs = self.pairs(depth)?.into_iter();
         let pairs = pairs.map(|(name, value)| (qualified(namespace, name), value));
-        Form::map(pairs.collect()).map_err(|twice| self.twice(&twice))
+        Form::map(pairs.collect()).map_err(|twice| self.duplicate_error(&twice))
     }
 
-    /// A regular expression, in which a backslash is a letter like any other.
+    /// Parses a regular expression literal, keeping its backslashes.
     fn pattern(&mut self) -> Result<Form, Issue> {
         let (start, line) = (self.rest, self.line);
         self.bump();
@@ -191,7 +193,7 @@ impl<'a> Reader<'a> {
                 Some('"') => break,
                 Some('\\') => drop(self.bump()),
                 Some(_) => {}
-                None => return Err(self.open_text(line)),
+                None => return Err(self.unterminated_string_error(line)),
             }
         }
         let read = &start[..start.len() - self.rest.len()];
@@ -205,21 +207,23 @@ impl<'a> Reader<'a> {
         loop {
             match self.bump() {
                 Some('"') => return Ok(text),
-                Some('\\') if self.rest.is_empty() => return Err(self.open_text(line)),
-                Some('\\') => text.push(self.escaped()?),
+                Some('\\') if self.rest.is_empty() => {
+                    return Err(self.unterminated_string_error(line));
+                }
+                Some('\\') => text.push(self.escape_sequence()?),
                 Some(c) => text.push(c),
-                None => return Err(self.open_text(line)),
+                None => return Err(self.unterminated_string_error(line)),
             }
         }
     }
 
-    fn open_text(&self, line: u32) -> Issue {
+    fn unterminated_string_error(&self, line: u32) -> Issue {
         let allowed = format!("a closing quote for the string that starts on line {line}");
-        self.found("the end of the file", &allowed)
+        self.syntax_error("the end of the file", &allowed)
     }
 
     /// Parses an escape sequence after its backslash.
-    fn escaped(&mut self) -> Result<char, Issue> {
+    fn escape_sequence(&mut self) -> Result<char, Issue> {
         let start = self.rest;
         let character = match self.bump() {
             Some('n') => Some('\n'),
@@ -234,7 +238,7 @@ impl<'a> Reader<'a> {
         };
         let shown: String = start.chars().take(1).collect();
         let allowed = "an escape sequence (\\n, \\t, \\r, \\b, \\f, \\\\, \\\" or \\u03bb)";
-        character.ok_or_else(|| self.refused("\\", &shown, allowed))
+        character.ok_or_else(|| self.invalid_token_error("\\", &shown, allowed))
     }
 
     /// Parses a four-digit Unicode escape, or a surrogate pair.
@@ -255,7 +259,7 @@ impl<'a> Reader<'a> {
         Some(unit)
     }
 
-    /// A character by up to three octal digits, the first of which was read.
+    /// Parses an octal escape of up to three digits. The first digit is already consumed.
     fn octal(&mut self, start: &str) -> Option<char> {
         let is_octal = |digit: &char| digit.is_digit(8);
         let length = start.chars().take(3).take_while(is_octal).count();
@@ -269,7 +273,7 @@ impl<'a> Reader<'a> {
         self.bump();
         self.token();
         let word = &start[..start.len() - self.rest.len()];
-        atom::character(word).map_err(|allowed| self.refused("\\", word, allowed))
+        atom::character(word).map_err(|allowed| self.invalid_token_error("\\", word, allowed))
     }
 
     fn word(&mut self) -> Result<Form, Issue> {
@@ -277,12 +281,12 @@ impl<'a> Reader<'a> {
         if word.is_empty() {
             // A delimiter that cannot start a form.
             let letter: String = self.peek().into_iter().collect();
-            return Err(self.refused("", &letter, "a value"));
+            return Err(self.invalid_token_error("", &letter, "a value"));
         }
-        atom::form(word).map_err(|allowed| self.refused("", word, allowed))
+        atom::form(word).map_err(|allowed| self.invalid_token_error("", word, allowed))
     }
 
-    /// The longest run of characters that make a word.
+    /// Consumes the characters up to the next delimiter.
     fn token(&mut self) -> &'a str {
         let end = self
             .rest
@@ -307,7 +311,7 @@ impl<'a> Reader<'a> {
                 }
                 Some('#') if self.rest.starts_with("#_") => {
                     self.rest = &self.rest[2..];
-                    self.nested(depth + 1)?;
+                    self.nested_form(depth + 1)?;
                 }
                 Some('^') => {
                     self.metadata(1, depth)?;
@@ -318,23 +322,23 @@ impl<'a> Reader<'a> {
                     is_described = true;
                 }
                 None | Some(']' | ')' | '}') if is_described => {
-                    return Err(self.found("metadata", "a value after the metadata"));
+                    return Err(self.syntax_error("metadata", "a value after the metadata"));
                 }
                 _ => return Ok(()),
             }
         }
     }
 
-    /// Skips a mark of `mark` letters and the metadata behind it, which does not affect the value.
+    /// Skips a metadata prefix of `mark` characters and the metadata after it, which does not affect the value.
     fn metadata(&mut self, mark: usize, depth: u32) -> Result<(), Issue> {
         self.rest = &self.rest[mark..];
-        match self.nested(depth + 1)? {
+        match self.nested_form(depth + 1)? {
             Form::Map(_) | Form::Keyword(_) | Form::Symbol(_) | Form::Text(_) | Form::List(_) => {
                 Ok(())
             }
             other => {
                 let allowed = "metadata such as ^{:a 1} or ^:a";
-                Err(self.refused("^", &other.to_string(), allowed))
+                Err(self.invalid_token_error("^", &other.to_string(), allowed))
             }
         }
     }
@@ -350,16 +354,16 @@ impl<'a> Reader<'a> {
         Some(c)
     }
 
-    fn refused(&self, mark: &str, word: &str, allowed: &str) -> Issue {
-        self.found(&format!("\"{mark}{}\"", shorten(word)), allowed)
+    fn invalid_token_error(&self, mark: &str, word: &str, allowed: &str) -> Issue {
+        self.syntax_error(&format!("\"{mark}{}\"", shorten(word)), allowed)
     }
 
-    fn found(&self, found: &str, allowed: &str) -> Issue {
+    fn syntax_error(&self, found: &str, allowed: &str) -> Issue {
         at_line(self.line, format!("expected {allowed}, found {found}"))
     }
 }
 
-/// A name of a map with a namespace; `_` takes the namespace away.
+/// Adds the namespace to a key of a namespaced map. The namespace `_` means none.
 fn qualified(namespace: &str, name: Form) -> Form {
     let qualify = |name: String| match name.strip_prefix("_/") {
         Some(bare) => bare.to_owned(),
@@ -374,11 +378,11 @@ fn qualified(namespace: &str, name: Form) -> Form {
 }
 
 /// Parses text that contains exactly one form. Returns `None` for blank text.
-pub(in crate::history) fn only_form(text: &str) -> Result<Option<Form>, Issue> {
+pub(in crate::history) fn parse_single_form(text: &str) -> Result<Option<Form>, Issue> {
     let mut reader = Reader::at_line(text, 1);
     let form = reader.form()?;
     if reader.is_at_end()? {
         return Ok(form);
     }
-    Err(reader.found("several values", "one"))
+    Err(reader.syntax_error("several values", "one"))
 }

@@ -1,9 +1,9 @@
-//! Tests of completions: reasons of failures, and completions of other operations.
+//! Tests of completion events: failure reasons, and completions that contradict their invocation.
 
 use super::*;
 
-/// The outcome of a failed compare-and-set, with more fields than its value.
-fn failed(more: &str) -> Completion {
+/// The outcome of a failed compare-and-set whose completion has the extra fields `more`.
+fn failed_cas_outcome(more: &str) -> Completion {
     let text = format!(
         "{{:process 0 :type :invoke :f :cas :value [1 2]}} {{:process 0 :type :fail :f :cas {more}}}"
     );
@@ -23,7 +23,7 @@ const MISMATCHES: [&str; 10] = [
     ":error #object[\"Mismatch\" 0x5d \"\"]",
 ];
 
-const OTHERS: [&str; 9] = [
+const OTHER_ERRORS: [&str; 9] = [
     ":error :connection-refused",
     ":error [:temporarily-unavailable \"precondition unknown\"]",
     ":error \"not a leader\"",
@@ -36,29 +36,29 @@ const OTHERS: [&str; 9] = [
 ];
 
 #[test]
-fn an_error_other_than_a_mismatch_says_only_that_nothing_happened() {
+fn failed_cas_with_another_error_implies_no_mismatch() {
     for value in ["", ":value nil", ":value [1 2]"] {
         for error in MISMATCHES {
             assert_eq!(
-                failed(&format!("{value} {error}")),
+                failed_cas_outcome(&format!("{value} {error}")),
                 Completion::Mismatch,
                 "{value} {error}"
             );
         }
-        for error in OTHERS {
+        for error in OTHER_ERRORS {
             assert_eq!(
-                failed(&format!("{value} {error}")),
+                failed_cas_outcome(&format!("{value} {error}")),
                 Completion::Failed,
                 "{value} {error}"
             );
         }
     }
-    assert_eq!(failed(":value :timed-out"), Completion::Failed);
-    assert_eq!(failed(":value :mismatch"), Completion::Mismatch);
+    assert_eq!(failed_cas_outcome(":value :timed-out"), Completion::Failed);
+    assert_eq!(failed_cas_outcome(":value :mismatch"), Completion::Mismatch);
 }
 
 #[test]
-fn json_and_logs_say_why_as_well() {
+fn failure_reasons_are_parsed_from_json_and_logs() {
     let json = |error: &str| {
         let text = format!(
             r#"{{"process":0,"type":"invoke","f":"cas","value":[1,2]}}
@@ -113,15 +113,15 @@ fn json_and_logs_say_why_as_well() {
     }
 }
 
-/// Pairs of invocation and completion, as fields of EDN without process and type.
-fn completed(invocation: &str, kind: &str, completion: &str) -> Result<History, Issue> {
+/// Parses an invocation and its completion, given as EDN fields other than process and type.
+fn parse_pair(invocation: &str, kind: &str, completion: &str) -> Result<History, Issue> {
     let text = format!(
         "{{:process 0 :type :invoke {invocation}}}\n{{:process 0 :type :{kind} {completion}}}"
     );
     read(text.as_bytes())
 }
 
-/// Invocation, kind and content of a completion that contradicts it, and the sentence.
+/// An invocation, the type and fields of a contradicting completion, and the expected error.
 const CONTRADICTIONS: [(&str, &str, &str, &str); 13] = [
     (
         ":f :write :value 1",
@@ -204,9 +204,9 @@ const CONTRADICTIONS: [(&str, &str, &str, &str); 13] = [
 ];
 
 #[test]
-fn completions_of_other_operations_are_refused() {
+fn completions_that_contradict_their_invocation_are_rejected() {
     for (invocation, kind, completion, says) in CONTRADICTIONS {
-        let issue = completed(invocation, kind, completion)
+        let issue = parse_pair(invocation, kind, completion)
             .unwrap_err()
             .to_string();
         assert!(issue.starts_with(&format!("line 2: {says}")), "{issue}");
@@ -215,7 +215,7 @@ fn completions_of_other_operations_are_refused() {
 }
 
 #[test]
-fn completions_need_not_repeat_what_was_asked_for() {
+fn completions_may_omit_the_invocation_arguments() {
     for (invocation, kind, completion) in [
         (":f :write :value 1", "ok", ":f :write"),
         (
@@ -238,7 +238,7 @@ fn completions_need_not_repeat_what_was_asked_for() {
         (":f :cas :value [1 2]", "ok", ":f :cas :value (1 2)"),
         (":f :read :value 1", "ok", ":f :read :value 2"),
     ] {
-        let read = completed(invocation, kind, completion);
+        let read = parse_pair(invocation, kind, completion);
         assert!(read.is_ok(), "{invocation} {completion}: {read:?}");
     }
 }

@@ -1,4 +1,4 @@
-//! A refusal or a failed verdict names its real cause.
+//! Tests that parse errors and failed verdicts name the real cause.
 
 use netsplit_base::params::Issue;
 use netsplit_base::summary::Holds;
@@ -26,7 +26,7 @@ fn a_transaction_that_never_completes_is_inconclusive() {
 }
 
 #[test]
-fn a_supported_function_is_never_the_cause_of_a_refusal() {
+fn parse_errors_never_blame_a_supported_function() {
     for (text, path, cause) in [
         ("0 :ok :add 1", "line 1", "no invocation matches"),
         (

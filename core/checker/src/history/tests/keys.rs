@@ -1,20 +1,20 @@
-//! Tests of keys: tuples, fields, none.
+//! Tests of key detection.
 
 use super::*;
 
 /// Events as (process, type, f, value), in every format.
 fn formats(events: &[(u32, &str, &str, &str)]) -> [String; 3] {
-    let all = |line: fn(&(u32, &str, &str, &str)) -> String| -> String {
+    let render = |line: fn(&(u32, &str, &str, &str)) -> String| -> String {
         events.iter().map(|event| line(event) + "\n").collect()
     };
-    let edn = all(|(process, kind, f, value)| {
+    let edn = render(|(process, kind, f, value)| {
         format!("{{:process {process} :type :{kind} :f :{f} :value {value}}}")
     });
-    let json = all(|(process, kind, f, value)| {
+    let json = render(|(process, kind, f, value)| {
         let value = value.replace("nil", "null").replace(' ', ",");
         format!(r#"{{"process":{process},"type":"{kind}","f":"{f}","value":{value}}}"#)
     });
-    let log = all(|(process, kind, f, value)| {
+    let log = render(|(process, kind, f, value)| {
         format!("INFO jepsen.util - {process}\t:{kind}\t:{f}\t{value}")
     });
     [edn, json, log]
@@ -31,7 +31,7 @@ const INDEPENDENT: [(u32, &str, &str, &str); 8] = [
     (1, "ok", "read", "[8 nil]"),
 ];
 
-fn told(history: &History) -> Vec<String> {
+fn describe_operations(history: &History) -> Vec<String> {
     let line = |operation: &Operation| {
         let key = &history.keys[operation.key as usize];
         format!("{key}: {} {:?}", operation.call, operation.outcome)
@@ -39,7 +39,7 @@ fn told(history: &History) -> Vec<String> {
     history.operations.iter().map(line).collect()
 }
 
-fn with(keys: Keys) -> ReadOptions {
+fn options_with(keys: Keys) -> ReadOptions {
     ReadOptions {
         keys,
         ..ReadOptions::default()
@@ -50,10 +50,10 @@ fn with(keys: Keys) -> ReadOptions {
 fn tuples_are_detected_by_how_reads_are_invoked() {
     for text in formats(&INDEPENDENT) {
         for keys in [Keys::Detect, Keys::Tuples] {
-            let read = read_as(&text, &with(keys));
+            let read = read_as(&text, &options_with(keys));
             assert_eq!(read.keys, Keys::Tuples, "{text}");
             assert_eq!(
-                told(&read.history),
+                describe_operations(&read.history),
                 [
                     "7: write of 3 Done",
                     "8: compare-and-set from 3 to 4 Mismatch",
@@ -67,10 +67,13 @@ fn tuples_are_detected_by_how_reads_are_invoked() {
             &text
                 .replace("[8 [3 4]]", "[3 4]")
                 .replace("[8,[3,4]]", "[3,4]"),
-            &with(Keys::None),
+            &options_with(Keys::None),
         );
         assert_eq!((plain.keys, plain.history.keys.len()), (Keys::None, 1));
-        assert_eq!(told(&plain.history)[0], "nil: write of [7 3] Done");
+        assert_eq!(
+            describe_operations(&plain.history)[0],
+            "nil: write of [7 3] Done"
+        );
     }
 }
 
@@ -99,9 +102,9 @@ fn plain_registers_are_not_taken_for_tuples() {
     assert_eq!(read_as(field, &ReadOptions::default()).keys, Keys::Field);
 }
 
-/// A failure may have its reason in place of the tuple, and an operation without answer nothing.
+/// A failed operation may replace the tuple with its error, and an indeterminate operation may omit it.
 #[test]
-fn reasons_stand_in_place_of_tuples() {
+fn failure_reasons_may_replace_key_tuples() {
     let events = [
         (0, "invoke", "read", "[7 nil]"),
         (0, "fail", "read", "\"timeout\""),
@@ -125,7 +128,7 @@ fn reasons_stand_in_place_of_tuples() {
 }
 
 #[test]
-fn values_that_are_no_tuples_are_refused() {
+fn non_tuple_values_are_rejected_with_tuple_keys() {
     let read = (0, "invoke", "read", "[7 nil]");
     for (other, says) in [
         (
@@ -160,7 +163,7 @@ fn values_that_are_no_tuples_are_refused() {
 }
 
 #[test]
-fn every_place_of_keys_has_its_word() {
+fn key_locations_parse_from_their_names() {
     for keys in [Keys::Detect, Keys::Tuples, Keys::Field, Keys::None] {
         assert_eq!(keys.name().parse(), Ok(keys));
     }

@@ -1,4 +1,4 @@
-//! Tests of the readers: the formats, and what is wrong with hostile files.
+//! Tests of the history parsers on every format, and on malformed files.
 
 mod completions;
 mod diagnosis;
@@ -27,7 +27,7 @@ fn problem(text: &str) -> String {
 }
 
 /// The same three operations in every format.
-const FORMS: [&str; 5] = [
+const SAMPLE_FILES: [&str; 5] = [
     r#"{"process":0,"type":"invoke","f":"write","value":3}
 {"process":1,"type":"invoke","f":"read"}
 
@@ -65,10 +65,10 @@ INFO  jepsen.util - 1\t:info\t:cas\t:timed-out",
 ];
 
 #[test]
-fn every_format_tells_the_same() {
-    for text in FORMS {
+fn all_formats_parse_to_the_same_history() {
+    for text in SAMPLE_FILES {
         let history = read_text(text);
-        let told: Vec<_> = history.operations[..3]
+        let descriptions: Vec<_> = history.operations[..3]
             .iter()
             .map(|operation| {
                 (
@@ -81,16 +81,16 @@ fn every_format_tells_the_same() {
         assert_eq!(history.clock, Clock::Lines);
         assert_eq!(history.processes, ["0", "1"]);
         assert_eq!(
-            told[0],
+            descriptions[0],
             (0, "write of 3".to_owned(), &Completion::Done),
             "{text}"
         );
         assert_eq!(
-            told[1],
+            descriptions[1],
             (1, "read".to_owned(), &Completion::Returned(Value::Int(3)))
         );
         assert_eq!(
-            told[2],
+            descriptions[2],
             (
                 1,
                 "compare-and-set from 3 to 4".to_owned(),
@@ -101,8 +101,8 @@ fn every_format_tells_the_same() {
     }
 }
 
-/// Files that are refused, and what is said of them.
-const WRONG: [(&str, &str); 23] = [
+/// Invalid files, each with its error message.
+const INVALID_FILES: [(&str, &str); 23] = [
     (
         "",
         "expected JSON objects, EDN operation maps or lines of a jepsen.log, found an empty history",
@@ -192,9 +192,9 @@ const WRONG: [(&str, &str); 23] = [
 ];
 
 #[test]
-fn what_is_wrong_is_said_with_its_line() {
+fn parse_errors_name_the_line() {
     let invoke = r#"{"process":0,"type":"invoke","f":"read"}"#;
-    for (text, expected) in WRONG {
+    for (text, expected) in INVALID_FILES {
         assert_eq!(problem(text), expected, "{text}");
     }
     let ok = r#"{"process":0,"type":"ok","f":"read","value":1}"#;
@@ -202,14 +202,14 @@ fn what_is_wrong_is_said_with_its_line() {
         problem(&format!("{ok}\n{invoke}")),
         "line 1: no invocation matches this completion for process 0, which has no operation in flight"
     );
-    let other = ok.replace("read", "write");
-    assert!(problem(&format!("{invoke}\n{other}")).starts_with(
+    let write = ok.replace("read", "write");
+    assert!(problem(&format!("{invoke}\n{write}")).starts_with(
         "line 2: no invocation matches this completion for process 0, which has a different"
     ));
 }
 
 #[test]
-fn hostile_files_end_in_a_sentence() {
+fn hostile_files_produce_an_error_message() {
     let deep = |open: &str| open.repeat(200_000);
     for text in [
         deep("["),
@@ -246,10 +246,10 @@ fn hostile_files_end_in_a_sentence() {
     );
 }
 
-/// Cut short anywhere, or with any byte replaced, a file is read or refused, never worse.
+/// A file that is truncated anywhere, or has any byte replaced, never causes a panic.
 #[test]
-fn damaged_files_are_read_or_refused() {
-    for text in FORMS {
+fn corrupt_files_never_panic() {
+    for text in SAMPLE_FILES {
         for at in 0..text.len() {
             let _ = read(&text.as_bytes()[..at]).is_ok();
             for byte in [b'"', b'[', b'}', b'\\', b'#', 0, 0x80] {
@@ -262,7 +262,7 @@ fn damaged_files_are_read_or_refused() {
 }
 
 #[test]
-fn files_that_are_no_text_are_refused_by_name() {
+fn binary_files_are_rejected_with_their_format() {
     for (bytes, name) in [
         (&b"\x1f\x8b\x08\0"[..], "a gzip file"),
         (b"\x28\xb5\x2f\xfd", "a Zstandard file"),
@@ -274,9 +274,9 @@ fn files_that_are_no_text_are_refused_by_name() {
     }
 }
 
-/// Arrays and objects may stand over one line or many; each entry is known by the line on which it begins.
+/// The line number of a multi-line entry is that of its first line.
 #[test]
-fn json_may_stand_over_many_lines() {
+fn json_entries_may_span_lines() {
     let line =
         |kind: &str| format!("{{\"process\":0,\"type\":\"{kind}\",\"f\":\"write\",\"value\":3}}");
     let (invoke, ok) = (line("invoke"), line("ok"));
@@ -300,7 +300,7 @@ fn json_may_stand_over_many_lines() {
 }
 
 #[test]
-fn a_read_that_is_ok_says_what_it_returned() {
+fn a_successful_read_requires_a_value() {
     let text = r#"{"process":0,"type":"invoke","f":"read"}
 {"process":0,"type":"ok","f":"read","result":3}"#;
     assert_eq!(

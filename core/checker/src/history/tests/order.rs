@@ -7,7 +7,7 @@ fn line(kind: &str, process: &str, f: &str, rest: &str) -> String {
 }
 
 #[test]
-fn time_decides_where_every_line_has_it() {
+fn events_are_ordered_by_time_if_all_have_timestamps() {
     let line =
         |kind, process, time| line(kind, process, "write", &format!(":value 1 :time {time}"));
     let text = line("invoke", "0", 50)
@@ -19,16 +19,15 @@ fn time_decides_where_every_line_has_it() {
     let invoked = |operation: &Operation| operation.invoked.at;
     let times: Vec<_> = history.operations.iter().map(invoked).collect();
     assert_eq!(times, [10, 50]);
-    // Both complete at 60, in either order.
+    // Both operations complete at time 60, so their completions are unordered.
     assert_eq!(
         history.operations[1].completed,
         history.operations[0].completed
     );
 }
 
-/// Whatever the order of lines, a moment holds the same.
 #[test]
-fn at_equal_times_the_order_of_lines_decides_nothing() {
+fn line_order_is_ignored_for_equal_timestamps() {
     let lines = [
         line("invoke", "0", "write", ":value 1 :time 1"),
         line("ok", "0", "write", ":value 1 :time 5"),
@@ -39,10 +38,10 @@ fn at_equal_times_the_order_of_lines_decides_nothing() {
         line("invoke", "1", "read", ":value nil :time 5"),
         line("ok", "1", "read", ":value nil :time 6"),
     ];
-    let told = |order: &[usize]| {
+    let describe = |order: &[usize]| {
         let text: String = order.iter().map(|index| lines[*index].as_str()).collect();
         let operations = read_text(&text).operations.into_iter();
-        let mut told: Vec<_> = operations
+        let mut descriptions: Vec<_> = operations
             .map(|operation| {
                 format!(
                     "{} {:?} {:?} {:?}",
@@ -50,12 +49,14 @@ fn at_equal_times_the_order_of_lines_decides_nothing() {
                 )
             })
             .collect();
-        told.sort();
-        told
+        descriptions.sort();
+        descriptions
     };
-    let sorted = told(&[0, 1, 2, 3, 4, 5, 6, 7]);
+    let sorted = describe(&[0, 1, 2, 3, 4, 5, 6, 7]);
     assert!(
-        sorted.iter().all(|told| !told.contains("Unknown")),
+        sorted
+            .iter()
+            .all(|description| !description.contains("Unknown")),
         "{sorted:?}"
     );
     for order in [
@@ -63,7 +64,7 @@ fn at_equal_times_the_order_of_lines_decides_nothing() {
         [6, 7, 0, 2, 3, 1, 4, 5],
         [4, 2, 0, 6, 3, 1, 7, 5],
     ] {
-        assert_eq!(told(&order), sorted, "{order:?}");
+        assert_eq!(describe(&order), sorted, "{order:?}");
     }
 }
 
@@ -84,7 +85,7 @@ fn an_operation_that_begins_as_another_ends_overlaps_with_it() {
 }
 
 #[test]
-fn the_index_is_the_order_where_every_event_has_one() {
+fn events_are_ordered_by_index_if_all_have_an_index() {
     let text = |times: [u64; 4]| {
         line(
             "invoke",
@@ -113,11 +114,11 @@ fn the_index_is_the_order_where_every_event_has_one() {
     assert_eq!(behind.clock, Clock::Index);
     assert!(behind.operations[0].completed < Some(behind.operations[1].invoked));
     assert_eq!(behind.operations[1].completed.map(|at| at.at), Some(7));
-    // Times that agree are shown, and equal ones leave the order to the index.
+    // Timestamps that agree with the index are kept, and the index breaks ties.
     let agreeing = read_text(&text([900, 1500, 1500, 1600]));
     assert_eq!(agreeing.clock, Clock::Nanoseconds);
     assert!(agreeing.operations[0].completed < Some(agreeing.operations[1].invoked));
-    // Without times, lines are what a reader finds; where they do not agree, there is only the index.
+    // Without timestamps, line numbers are shown unless they contradict the index.
     let no_times = |text: &str| {
         let words = text.split(" :time ").enumerate();
         let rest = |(index, part): (usize, &str)| match index {
@@ -132,14 +133,14 @@ fn the_index_is_the_order_where_every_event_has_one() {
     let lines =
         line("invoke", "0", "read", ":index 3") + &line("ok", "0", "read", ":value 1 :index 8");
     assert_eq!(read_text(&lines).clock, Clock::Lines);
-    // Where one has none, times decide.
+    // If any event lacks an index, timestamps decide.
     let without = read_text(&text([900, 1500, 1480, 1600]).replace(":index 7", ""));
     assert_eq!(without.clock, Clock::Nanoseconds);
     assert!(without.operations[0].completed > Some(without.operations[1].invoked));
 }
 
 #[test]
-fn an_index_stands_once() {
+fn duplicate_indices_are_rejected() {
     let text =
         line("invoke", "0", "read", ":index 3") + &line("ok", "0", "read", ":value 1 :index 3");
     assert_eq!(
@@ -154,16 +155,16 @@ fn an_index_stands_once() {
 }
 
 #[test]
-fn moments_are_printed_exactly() {
+fn timestamps_are_printed_exactly() {
     let moment = Moment::nanos(1_764_409_315_123_456_789);
     assert_eq!(moment.seconds(9), "1764409315.123456789 s");
     assert_eq!(moment.seconds(3), "1764409315.123 s");
     assert_eq!(Moment::nanos(83_611_592_040).seconds(3), "83.611 s");
-    let of = |moments: &[u64]| decimals(moments.iter().map(|at| Moment::nanos(*at)));
-    assert_eq!(of(&[0, 1_000_000, 1_000_000]), 3);
-    assert_eq!(of(&[0, 1_000]), 6);
+    let decimals_for = |moments: &[u64]| decimals(moments.iter().map(|at| Moment::nanos(*at)));
+    assert_eq!(decimals_for(&[0, 1_000_000, 1_000_000]), 3);
+    assert_eq!(decimals_for(&[0, 1_000]), 6);
     assert_eq!(
-        of(&[1_764_409_315_123_456_789, 1_764_409_315_123_456_788]),
+        decimals_for(&[1_764_409_315_123_456_789, 1_764_409_315_123_456_788]),
         9
     );
 }

@@ -2,7 +2,7 @@
 
 use super::*;
 
-fn told(text: &str) -> Vec<String> {
+fn describe_operations(text: &str) -> Vec<String> {
     let history = read_text(text);
     let line = |operation: &Operation| {
         let key = &history.keys[operation.key as usize];
@@ -12,7 +12,7 @@ fn told(text: &str) -> Vec<String> {
 }
 
 #[test]
-fn the_names_of_porcupine_are_read_whatever_their_case() {
+fn porcupine_field_names_are_case_insensitive() {
     let porcupine = r#"{"ClientId":0,"Input":{"Op":1,"Key":"x","Value":"a"},"Call":10,"Output":{},"Return":20}
 {"ClientId":1,"Input":{"Op":0,"Key":"x","Value":""},"Call":30,"Output":{"Value":"a"},"Return":40}
 {"ClientId":1,"Input":{"Op":2,"Key":"x","Value":"b"},"Call":50,"Output":null,"Return":null}"#;
@@ -28,7 +28,7 @@ fn the_names_of_porcupine_are_read_whatever_their_case() {
             "\"x\": read Returned(Text(\"a\"))",
             "\"x\": append of \"b\" Unknown",
         ];
-        assert_eq!(told(text), expected, "{text}");
+        assert_eq!(describe_operations(text), expected, "{text}");
         let history = read_text(text);
         assert_eq!(
             (history.clock, history.processes),
@@ -45,7 +45,7 @@ fn outcome(input: &str, output: &str) -> Completion {
 }
 
 #[test]
-fn outputs_by_case() {
+fn record_outputs_determine_outcomes() {
     let cas = r#"{"op":2,"arg1":1,"arg2":2}"#;
     let returned = |value| Completion::Returned(value);
     for (input, output, expected) in [
@@ -105,15 +105,15 @@ fn outputs_by_case() {
 
 #[test]
 fn a_client_may_have_several_operations_in_flight() {
-    let record = |client: &str, op: &str, call: u32, back: u32| {
+    let record = |client: &str, op: &str, call: u32, returned_at: u32| {
         format!(
-            r#"{{{client}"input":{{"op":"{op}","value":1}},"call":{call},"output":1,"return":{back}}}"#
+            r#"{{{client}"input":{{"op":"{op}","value":1}},"call":{call},"output":1,"return":{returned_at}}}"#
         )
     };
-    let one = r#""client":0,"#;
-    let in_turn = record(one, "put", 1, 5) + &record(one, "get", 5, 9);
+    let client_field = r#""client":0,"#;
+    let in_turn = record(client_field, "put", 1, 5) + &record(client_field, "get", 5, 9);
     assert_eq!(read_text(&in_turn).processes, ["0"]);
-    let at_once = in_turn.clone() + &record(one, "get", 3, 6);
+    let at_once = in_turn.clone() + &record(client_field, "get", 3, 6);
     let history = read_text(&at_once);
     assert_eq!(history.processes, ["0", "0", "0"]);
     assert_eq!(history.operations[1].invoked.at, 3);
@@ -122,7 +122,7 @@ fn a_client_may_have_several_operations_in_flight() {
 }
 
 #[test]
-fn records_that_are_refused() {
+fn invalid_records_are_rejected() {
     let event = r#"{"process":0,"type":"invoke","f":"read"}"#;
     let read = r#"{"client":0,"input":{"op":"get"},"call":1,"output":3,"return":2}"#;
     for (text, says) in [

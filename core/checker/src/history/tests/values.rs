@@ -1,15 +1,15 @@
-//! Tests of values: which are equal, in EDN and in JSON, and how they are shown.
+//! Tests of the equality and display of EDN and JSON values.
 
 use super::*;
 
-/// The value that a write in EDN writes.
+/// Parses an EDN value as the argument of a write.
 fn edn(value: &str) -> Value {
     written(&format!(
         "{{:process 0 :type :invoke :f :write :value {value}}}"
     ))
 }
 
-/// The value that a write in JSON writes.
+/// Parses a JSON value as the argument of a write.
 fn json(value: &str) -> Value {
     written(&format!(
         r#"{{"process":0,"type":"invoke","f":"write","value":{value}}}"#
@@ -24,7 +24,7 @@ fn written(text: &str) -> Value {
 }
 
 #[test]
-fn equal_values_are_the_same() {
+fn equivalent_edn_spellings_compare_equal() {
     for (values, shown) in [
         (
             &[
@@ -95,7 +95,7 @@ fn equal_values_are_the_same() {
 }
 
 #[test]
-fn different_values_differ() {
+fn distinct_edn_values_compare_unequal() {
     let values = [
         "[1 2]",
         "#{1 2}",
@@ -140,16 +140,16 @@ fn different_values_differ() {
         "9007199254740993.0",
         "9007199254740992.0",
     ];
-    for (index, one) in values.iter().enumerate() {
-        for other in &values[index + 1..] {
-            assert_ne!(edn(one), edn(other), "{one} {other}");
+    for (index, value) in values.iter().enumerate() {
+        for different in &values[index + 1..] {
+            assert_ne!(edn(value), edn(different), "{value} {different}");
         }
     }
 }
 
 #[test]
 fn json_compares_numbers_exactly_and_objects_by_content() {
-    for (one, other) in [
+    for (left, right) in [
         ("1", "1.0"),
         ("100", "1e2"),
         ("-0", "0"),
@@ -161,9 +161,9 @@ fn json_compares_numbers_exactly_and_objects_by_content() {
         ),
         (r#""\u0061""#, r#""a""#),
     ] {
-        assert_eq!(json(one), json(other), "{one} {other}");
+        assert_eq!(json(left), json(right), "{left} {right}");
     }
-    for (one, other) in [
+    for (left, right) in [
         ("18446744073709551616", "18446744073709551617"),
         ("9223372036854775808", "9223372036854775809"),
         ("1e400", "1e401"),
@@ -174,7 +174,7 @@ fn json_compares_numbers_exactly_and_objects_by_content() {
         ("[1,2]", "[2,1]"),
         ("null", "false"),
     ] {
-        assert_ne!(json(one), json(other), "{one} {other}");
+        assert_ne!(json(left), json(right), "{left} {right}");
     }
     let parts = r#"[1 [] {} {"a" "],\"}\\", "b" [nil true]}]"#;
     for same in [
@@ -202,7 +202,7 @@ fn assert_edn_is_refused(cases: &[(&str, &str)]) {
 }
 
 #[test]
-fn data_that_is_none_is_refused() {
+fn invalid_edn_values_are_rejected() {
     assert_edn_is_refused(&[
         ("##Foo", "expected ##Inf, ##-Inf or ##NaN, found \"##Foo\""),
         (
@@ -332,9 +332,9 @@ fn keys_and_processes_may_be_long_numbers() {
     );
 }
 
-/// Fields that mean nothing here may hold anything, and end where they end.
+/// An ignored field may hold any form, and must not swallow the fields after it.
 #[test]
-fn forms_end_where_they_end() {
+fn unknown_fields_are_skipped_exactly() {
     for (more, is_fine) in [
         (":lo ##Inf", true),
         (":at #inst \"2020-01-01T00:00:00.000-00:00\"", true),
@@ -361,9 +361,8 @@ fn forms_end_where_they_end() {
     }
 }
 
-/// Metadata, tags and comments may stand before everything.
 #[test]
-fn a_history_may_be_described() {
+fn metadata_tags_and_comments_may_precede_a_history() {
     let operations = "{:process 0 :type :invoke :f :write :value 1} #a.b.Op{:process 0 :type :ok :f :write :value 1}";
     for text in [
         format!("^{{:name \"run 12\"}} [{operations}]"),
@@ -378,7 +377,7 @@ fn a_history_may_be_described() {
 }
 
 #[test]
-fn values_on_a_command_line() {
+fn command_line_values_parse_as_edn_json_or_text() {
     let value = |text: &str| text.parse::<Value>().unwrap();
     assert_eq!(value("nil"), Value::Nil);
     assert_eq!(value("-3"), Value::Int(-3));
@@ -401,7 +400,7 @@ fn values_on_a_command_line() {
     }
 }
 
-/// A text that begins as EDN and is not whole is a mistake, not a value.
+/// Malformed EDN is an error, and does not fall back to a plain string.
 #[test]
 fn broken_values_on_a_command_line_are_refused() {
     for text in [

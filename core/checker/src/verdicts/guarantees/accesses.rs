@@ -18,11 +18,11 @@ pub(super) struct Access {
     pub(super) successor: u32,
     pub(super) key: u32,
     /// The value read.
-    pub(super) found: Option<u32>,
+    pub(super) read_value: Option<u32>,
     /// The expected value of a failed compare-and-set.
     pub(super) missed: Option<u32>,
     /// The value written.
-    pub(super) left: Option<u32>,
+    pub(super) written: Option<u32>,
     /// False if the outcome is indeterminate.
     pub(super) is_known: bool,
 }
@@ -35,7 +35,7 @@ pub(super) enum Source {
     /// The initial value.
     Start,
     /// No operation wrote the value.
-    Nobody,
+    Unwritten,
 }
 
 /// All accesses, in invocation order.
@@ -51,13 +51,13 @@ pub(super) struct Accesses {
 }
 
 /// Interns each key's values as integers.
-struct Numbers<'o> {
+struct ValueInterner<'o> {
     options: &'o Options,
     of: Vec<SortedMap<Value, u32>>,
     count: u32,
 }
 
-impl Numbers<'_> {
+impl ValueInterner<'_> {
     fn of(&mut self, key: u32, value: &Value) -> u32 {
         let value = match self.options.model {
             Model::KeyValue => Value::Text(text(value).into_owned()),
@@ -80,7 +80,7 @@ impl Accesses {
         guarantee: Guarantee,
         write_order: WriteOrder,
     ) -> Result<Self, Issue> {
-        let mut numbers = Numbers {
+        let mut numbers = ValueInterner {
             options,
             of: vec![SortedMap::new(); history.keys.len()],
             count: 0,
@@ -90,7 +90,7 @@ impl Accesses {
         let mut list = Vec::with_capacity(history.operations.len());
         for (operation, index) in history.operations.iter().zip(0..) {
             if let Call::Append(_) | Call::Acquire | Call::Release = operation.call {
-                return Err(refused(
+                return Err(unsupported_error(
                     operation,
                     &format!("found {}", operation.call),
                     guarantee,
@@ -117,55 +117,57 @@ impl Accesses {
         history: &History,
         guarantee: Guarantee,
     ) -> Result<Vec<Option<Source>>, Issue> {
-        let mut source = vec![Source::Nobody; self.values];
+        let mut source = vec![Source::Unwritten; self.values];
         let mut again = vec![None; self.values];
         for value in &self.initial {
             source[*value as usize] = Source::Start;
         }
-        for (access, place) in self.list.iter().zip(0..) {
-            let Some(left) = access.left.map(|left| left as usize) else {
+        for (access, position) in self.list.iter().zip(0..) {
+            let Some(written) = access.written.map(|written| written as usize) else {
                 continue;
             };
-            if source[left] == Source::Nobody {
-                source[left] = Source::Access(place);
+            if source[written] == Source::Unwritten {
+                source[written] = Source::Access(position);
             } else {
-                again[left] = again[left].or(Some(place));
+                again[written] = again[written].or(Some(position));
             }
         }
-        let found = self.list.iter().map(|access| {
-            let Some(found) = access.found.map(|found| found as usize) else {
+        let sources = self.list.iter().map(|access| {
+            let Some(value) = access.read_value.map(|value| value as usize) else {
                 return Ok(None);
             };
-            match again[found] {
-                None => Ok(Some(source[found])),
+            match again[value] {
+                None => Ok(Some(source[value])),
                 // An indeterminate operation may not have read anything.
                 Some(_) if !access.is_known => Ok(None),
-                Some(second) => Err(self.ambiguous(history, guarantee, source[found], second)),
+                Some(second) => {
+                    Err(self.ambiguous_source_error(history, guarantee, source[value], second))
+                }
             }
         });
-        found.collect()
+        sources.collect()
     }
 
-    fn ambiguous(
+    fn ambiguous_source_error(
         &self,
         history: &History,
         guarantee: Guarantee,
         first: Source,
         second: u32,
     ) -> Issue {
-        let operation = |place: u32| {
-            let index = self.list[place as usize].operation;
+        let operation = |position: u32| {
+            let index = self.list[position as usize].operation;
             &history.operations[index as usize]
         };
         let before = match first {
-            Source::Access(place) => format!(
+            Source::Access(position) => format!(
                 "which repeats the write on line {}",
-                operation(place).source
+                operation(position).source
             ),
-            Source::Start | Source::Nobody => "which repeats the initial value".to_owned(),
+            Source::Start | Source::Unwritten => "which repeats the initial value".to_owned(),
         };
         let second = operation(second);
-        refused(
+        unsupported_error(
             second,
             &format!(
                 "found another {}, {before}, and an operation observed that value; check sequential or linearizable consistency instead",
@@ -177,7 +179,7 @@ impl Accesses {
     }
 }
 
-impl Numbers<'_> {
+impl ValueInterner<'_> {
     fn access(&mut self, index: u32, operation: &Operation) -> Option<Access> {
         let key = operation.key;
         let access = Access {
@@ -185,9 +187,9 @@ impl Numbers<'_> {
             session: 0,
             successor: u32::MAX,
             key,
-            found: None,
+            read_value: None,
             missed: None,
-            left: None,
+            written: None,
             is_known: operation.known().is_some(),
         };
         match (&operation.call, &operation.outcome) {
@@ -195,7 +197,7 @@ impl Numbers<'_> {
                 None
             }
             (Call::Read, Completion::Returned(value)) => Some(Access {
-                found: Some(self.of(key, value)),
+                read_value: Some(self.of(key, value)),
                 ..access
             }),
             (Call::CompareAndSet { expected, .. }, Completion::Mismatch)
@@ -209,16 +211,16 @@ impl Numbers<'_> {
             (_, Completion::Failed | Completion::Mismatch)
             | (Call::Read | Call::Append(_) | Call::Acquire | Call::Release, _) => None,
             (Call::Write(value), _) => Some(Access {
-                left: Some(self.of(key, value)),
+                written: Some(self.of(key, value)),
                 ..access
             }),
             (Call::CompareAndSet { expected, new }, _) => {
-                let (found, left) = (self.of(key, expected), self.of(key, new));
+                let (read_value, written) = (self.of(key, expected), self.of(key, new));
                 // A compare-and-set that leaves the value unchanged is a read.
-                let is_look = found == left;
-                (access.is_known || !is_look).then_some(Access {
-                    found: Some(found),
-                    left: (!is_look).then_some(left),
+                let is_read_only = read_value == written;
+                (access.is_known || !is_read_only).then_some(Access {
+                    read_value: Some(read_value),
+                    written: (!is_read_only).then_some(written),
                     ..access
                 })
             }
@@ -239,22 +241,30 @@ fn assign_sessions(history: &History, accesses: &mut [Access]) -> Vec<Vec<u32>> 
         .map(|access| operation(access).invoked)
         .collect();
     let mut sessions: Vec<Vec<u32>> = Vec::new();
-    for (place, access) in accesses.iter_mut().enumerate() {
-        let own = operation(access);
-        access.session = *named.get(own.process as usize).unwrap_or(&own.process);
-        if let Some(completed) = own.known() {
-            let successor =
-                minimal::first(place + 1, invoked.len(), |next| invoked[next] >= completed);
+    for (position, access) in accesses.iter_mut().enumerate() {
+        let current = operation(access);
+        access.session = *named
+            .get(current.process as usize)
+            .unwrap_or(&current.process);
+        if let Some(completed) = current.known() {
+            let successor = minimal::first(position + 1, invoked.len(), |next| {
+                invoked[next] >= completed
+            });
             access.successor = successor as u32;
         }
         sessions.resize(sessions.len().max(access.session as usize + 1), Vec::new());
-        sessions[access.session as usize].push(place as u32);
+        sessions[access.session as usize].push(position as u32);
     }
     sessions
 }
 
 /// The error for an operation that a guarantee's checker does not support.
-fn refused(operation: &Operation, found: &str, guarantee: Guarantee, allowed: &str) -> Issue {
+fn unsupported_error(
+    operation: &Operation,
+    found: &str,
+    guarantee: Guarantee,
+    allowed: &str,
+) -> Issue {
     Issue {
         path: format!("line {}", operation.source),
         problem: format!(

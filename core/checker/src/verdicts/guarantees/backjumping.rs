@@ -6,8 +6,8 @@
 //! a write               all reads of the value that it would replace
 //! ```
 //!
-//! Only the last depends on a choice: which of two writes of a key came first. If nodes wait for each other in a cycle, the choices in
-//! it cannot all be right. That is noted, and the latest of them is undone. A cycle without a choice proves that there is no order.
+//! Only the last dependency involves a choice: the order of two writes to a key. The choices on a wait-for cycle are inconsistent, so
+//! they are recorded as a nogood and the latest is undone. A cycle without a choice proves that no order exists.
 //!
 //! Source: Dechter 1990, "Enhancement schemes for constraint processing: backjumping, learning, and cutset decomposition".
 
@@ -15,17 +15,17 @@ use netsplit_base::internal::{SortedMap, SortedSet};
 
 use super::graph::Graph;
 
-/// The place of a node that is not in the order yet: after all others.
+/// The position of a node that is not ordered yet. It sorts after all real positions.
 const UNPLACED: usize = usize::MAX;
 
 /// A node to order: an operation, a join or an initial value.
 #[derive(Clone, Default)]
 struct Node {
-    /// Nodes that must come before it.
+    /// The node's predecessors.
     after: [Option<usize>; 2],
-    /// Of a write: its key, as the node that stands for the key's initial value.
+    /// For a write, its key, identified by the node of the key's initial value.
     key: Option<usize>,
-    /// Of a write or an initial value: its reads, in ascending order.
+    /// For a write or an initial value, the reads that return it, in ascending order.
     reads: Vec<usize>,
 }
 
@@ -37,33 +37,33 @@ pub(super) enum Failure {
     Exhausted,
 }
 
-/// Choices that cannot all be right.
+/// A set of write-order choices that is known to be inconsistent.
 #[derive(Default)]
 struct Nogood {
     /// Pairs of writes, of which the first comes before the second.
     choices: SortedSet<(usize, usize)>,
-    /// The nodes that show it.
+    /// The nodes that prove the inconsistency.
     nodes: SortedSet<usize>,
 }
 
 /// The reason why a node waits.
 enum Wait<'a> {
-    /// A node that comes first in every order.
+    /// Waits for a predecessor that every order has.
     Node(usize),
-    /// A read of the write that it would replace.
+    /// Waits for a read of the value that the waiting write would overwrite.
     Read { read: usize, write: usize },
-    /// Any of the writes that a nogood has after it.
+    /// Waits for another write, because ordering this write first would repeat a nogood.
     Learned(&'a Nogood),
 }
 
 impl Wait<'_> {
-    /// The nodes of which one must come before the node that waits.
-    fn nodes(&self, waits: usize) -> Vec<usize> {
+    /// The nodes that block the node `waiter`. At least one must be ordered before it.
+    fn nodes(&self, waiter: usize) -> Vec<usize> {
         match self {
             Self::Node(node) | Self::Read { read: node, .. } => vec![*node],
             Self::Learned(nogood) => {
-                let own = nogood.choices.range((waits, 0)..(waits + 1, 0));
-                own.map(|(_, other)| *other).collect()
+                let choices = nogood.choices.range((waiter, 0)..(waiter + 1, 0));
+                choices.map(|(_, later)| *later).collect()
             }
         }
     }
@@ -74,8 +74,8 @@ struct Search<'a> {
     steps: &'a mut u64,
     /// The order so far: each node, and the number of goals that were reached before it.
     order: Vec<(usize, usize)>,
-    places: Vec<usize>,
-    /// The writes of each key in that order.
+    positions: Vec<usize>,
+    /// For each key, its writes in the order so far.
     writes: SortedMap<usize, Vec<usize>>,
     /// For each value, the number of its leading reads that are placed.
     read: Vec<usize>,
@@ -89,7 +89,7 @@ fn nodes(graph: &Graph<'_>, end: usize) -> Vec<Node> {
     let initial = |operation: u32| graph.after.len() + graph.access(operation).key as usize;
     let node = |(node, [first, second]): (u32, &[Option<u32>; 2])| Node {
         after: [*first, second.filter(|_| graph.is_join(node))]
-            .map(|other| other.map(|other| other as usize)),
+            .map(|predecessor| predecessor.map(|id| id as usize)),
         key: graph.is_write(node).then(|| initial(node)),
         reads: Vec::new(),
     };
@@ -107,7 +107,7 @@ fn nodes(graph: &Graph<'_>, end: usize) -> Vec<Node> {
     nodes
 }
 
-/// Places the completed operations, each with all that it waits for. The values of the reads from `end` on are ignored.
+/// Orders the completed operations, each after its dependencies. The values of the reads from `end` on are ignored.
 pub(super) fn order(graph: &Graph<'_>, end: usize, steps: &mut u64) -> Result<(), Failure> {
     let nodes = &nodes(graph, end);
     let by_completion = |goal: &u32| (graph.access(*goal).successor, *goal);
@@ -117,7 +117,7 @@ pub(super) fn order(graph: &Graph<'_>, end: usize, steps: &mut u64) -> Result<()
         nodes,
         steps,
         order: Vec::new(),
-        places: vec![UNPLACED; nodes.len()],
+        positions: vec![UNPLACED; nodes.len()],
         writes: SortedMap::new(),
         read: vec![0; nodes.len()],
         learned: SortedMap::new(),
@@ -129,7 +129,7 @@ pub(super) fn order(graph: &Graph<'_>, end: usize, steps: &mut u64) -> Result<()
         if search.is_placed(*goal as usize) {
             search.reached += 1;
         } else {
-            search.pursue(*goal as usize)?;
+            search.place_with_dependencies(*goal as usize)?;
         }
     }
     Ok(())
@@ -145,16 +145,16 @@ impl Search<'_> {
     }
 
     fn is_placed(&self, node: usize) -> bool {
-        self.places[node] != UNPLACED
+        self.positions[node] != UNPLACED
     }
 
-    /// Follows what a goal waits for, until it is placed or a cycle is met.
-    fn pursue(&mut self, goal: usize) -> Result<(), Failure> {
-        let (mut path, mut met) = (vec![goal], SortedSet::from([goal]));
+    /// Follows the wait-for edges from `goal` until it is placed or a cycle is found.
+    fn place_with_dependencies(&mut self, goal: usize) -> Result<(), Failure> {
+        let (mut path, mut visited) = (vec![goal], SortedSet::from([goal]));
         while let Some(&node) = path.last() {
             self.spend(1 + self.learned.get(&node).map_or(0, Vec::len))?;
             match self.wait(node).map(|wait| wait.nodes(node)[0]) {
-                Some(next) if met.insert(next) => path.push(next),
+                Some(next) if visited.insert(next) => path.push(next),
                 Some(next) => return self.resolve(next),
                 None => {
                     self.place(node)?;
@@ -167,29 +167,33 @@ impl Search<'_> {
 
     fn wait(&self, node: usize) -> Option<Wait<'_>> {
         let mut before = self.nodes[node].after.into_iter().flatten();
-        if let Some(other) = before.find(|other| !self.is_placed(*other)) {
-            return Some(Wait::Node(other));
+        if let Some(predecessor) = before.find(|predecessor| !self.is_placed(*predecessor)) {
+            return Some(Wait::Node(predecessor));
         }
         let key = self.nodes[node].key?;
         let mut learned = self.learned.get(&node).into_iter().flatten();
         if let Some(nogood) = learned.find(|nogood| self.would_repeat(nogood, node)) {
             return Some(Wait::Learned(nogood));
         }
-        let last = self.writes.get(&key).and_then(|all| all.last().copied());
+        let last = self
+            .writes
+            .get(&key)
+            .and_then(|writes| writes.last().copied());
         let value = last.unwrap_or(key);
         let read = *self.nodes[value].reads.get(self.read[value])?;
         Some(last.map_or(Wait::Node(read), |write| Wait::Read { read, write }))
     }
 
-    /// True if all choices of a nogood would be made with that write as the next.
+    /// True if ordering `write` next would make all the choices of a nogood.
     fn would_repeat(&self, nogood: &Nogood, write: usize) -> bool {
         nogood.choices.iter().all(|&(first, second)| {
-            self.places[first] < self.places[second] || first == write && !self.is_placed(second)
+            self.positions[first] < self.positions[second]
+                || first == write && !self.is_placed(second)
         })
     }
 
     fn place(&mut self, node: usize) -> Result<(), Failure> {
-        self.places[node] = self.order.len();
+        self.positions[node] = self.order.len();
         self.order.push((node, self.reached));
         if let Some(key) = self.nodes[node].key {
             self.writes.entry(key).or_default().push(node);
@@ -205,30 +209,34 @@ impl Search<'_> {
 
     /// Explores the wait-for graph from a node on a cycle. Either places a node, or learns a nogood and backjumps.
     fn resolve(&mut self, start: usize) -> Result<(), Failure> {
-        let mut found = Nogood::default();
-        let (mut open, mut met) = (vec![start], SortedSet::from([start]));
+        let mut nogood = Nogood::default();
+        let (mut open, mut visited) = (vec![start], SortedSet::from([start]));
         while let Some(node) = open.pop() {
             let Some(wait) = self.wait(node) else {
                 return self.place(node);
             };
-            open.extend(wait.nodes(node).into_iter().filter(|one| met.insert(*one)));
-            let steps = found.add(node, &wait);
+            open.extend(
+                wait.nodes(node)
+                    .into_iter()
+                    .filter(|blocker| visited.insert(*blocker)),
+            );
+            let steps = nogood.add(node, &wait);
             self.spend(steps)?;
         }
-        let chosen = found.choices.iter().map(|(first, _)| *first);
-        let Some(latest) = chosen.max_by_key(|write| self.places[*write]) else {
-            return Err(Failure::Cycle(found.nodes));
+        let chosen = nogood.choices.iter().map(|(first, _)| *first);
+        let Some(latest) = chosen.max_by_key(|write| self.positions[*write]) else {
+            return Err(Failure::Cycle(nogood.nodes));
         };
-        self.learned.entry(latest).or_default().push(found);
-        self.undo(self.places[latest]);
+        self.learned.entry(latest).or_default().push(nogood);
+        self.undo(self.positions[latest]);
         Ok(())
     }
 
-    /// Backtracks to position `place`.
-    fn undo(&mut self, place: usize) {
-        self.reached = self.order[place].1;
-        for (node, _) in self.order.drain(place..) {
-            self.places[node] = UNPLACED;
+    /// Backtracks to `position` in the order.
+    fn undo(&mut self, position: usize) {
+        self.reached = self.order[position].1;
+        for (node, _) in self.order.drain(position..) {
+            self.positions[node] = UNPLACED;
             if let Some(key) = self.nodes[node].key {
                 self.writes.entry(key).or_default().pop();
             }
@@ -242,7 +250,7 @@ impl Search<'_> {
 }
 
 impl Nogood {
-    /// Adds why a node waits. Returns the steps that this took.
+    /// Adds the reason for a node's wait to the nogood. Returns the cost in search steps.
     fn add(&mut self, node: usize, wait: &Wait<'_>) -> usize {
         self.nodes.insert(node);
         match wait {
@@ -251,11 +259,11 @@ impl Nogood {
                 self.choices.insert((*write, node));
                 1
             }
-            Wait::Learned(other) => {
-                let others = other.choices.iter().filter(|(first, _)| *first != node);
+            Wait::Learned(learned) => {
+                let others = learned.choices.iter().filter(|(first, _)| *first != node);
                 self.choices.extend(others);
-                self.nodes.extend(&other.nodes);
-                other.nodes.len()
+                self.nodes.extend(&learned.nodes);
+                learned.nodes.len()
             }
         }
     }

@@ -1,4 +1,4 @@
-//! Decides the guarantees of one history. History files and simulated runs both come here.
+//! Checks a history against each guarantee, for both history files and simulated runs.
 
 use std::cell::{Cell, OnceCell};
 
@@ -7,10 +7,10 @@ use netsplit_base::internal::SortedSet;
 use super::accesses::{Accesses, Source};
 use super::backjumping::{self, Failure};
 use super::graph::{Exhausted, Graph};
-use super::order::{self, Found};
+use super::order::{self, SearchResult};
 use super::{Guarantee, causal, sessions};
 
-/// Steps of the backjumping search for each operation.
+/// The step budget of the backjumping search, per operation.
 pub(super) const STEPS_PER_OPERATION: u64 = 200;
 
 /// The result of checking one guarantee.
@@ -34,12 +34,12 @@ impl Decision {
     const UNLOCATED: Self = Self::Violated(Vec::new());
 
     pub(super) fn violated(others: impl Iterator<Item = u32>, read: u32) -> Self {
-        let others: SortedSet<_> = others.filter(|other| *other != read).collect();
+        let others: SortedSet<_> = others.filter(|operation| *operation != read).collect();
         Self::Violated(others.into_iter().chain([read]).collect())
     }
 }
 
-/// The operations that count, and the results that several guarantees share.
+/// Checks guarantees on the selected operations, and caches the results that several guarantees share.
 pub(super) struct Decider<'d> {
     accesses: &'d Accesses,
     counts: &'d [bool],
@@ -79,7 +79,7 @@ impl<'d> Decider<'d> {
         graph.reset_steps();
         let decision = match guarantee {
             Guarantee::Linearizable | Guarantee::Sequential => Ok(self.sequential(graph)),
-            // These traverse the history once per session, which a stronger guarantee makes unnecessary.
+            // These checks traverse the history once per session, so they are skipped if a stronger guarantee is known to hold.
             Guarantee::Causal if self.is_known_causal(graph) => Ok(self.satisfied()),
             Guarantee::MonotonicWrites | Guarantee::WritesFollowReads
                 if self.is_known_causal(graph)
@@ -109,7 +109,7 @@ impl<'d> Decider<'d> {
             .accesses
             .list
             .iter()
-            .any(|access| access.left.is_some());
+            .any(|access| access.written.is_some());
         Decision::Satisfied {
             cases: if has_writes { cases } else { 0 },
         }
@@ -145,7 +145,7 @@ impl<'d> Decider<'d> {
             let accesses = &self.accesses.list;
             if accesses
                 .iter()
-                .any(|access| access.found.is_some() == access.left.is_some())
+                .any(|access| access.read_value.is_some() == access.written.is_some())
             {
                 return Decision::Exhausted;
             }
@@ -163,7 +163,7 @@ impl<'d> Decider<'d> {
                     Err(Failure::Cycle(nodes)) => {
                         let mut earlier = nodes.range(..end).copied();
                         end = earlier
-                            .rfind(|node| accesses[*node].found.is_some())
+                            .rfind(|node| accesses[*node].read_value.is_some())
                             .unwrap_or(0);
                         let cycle = nodes.range(..accesses.len()).map(|node| *node as u32);
                         violation = Some(Decision::violated(cycle, end as u32));
@@ -178,12 +178,12 @@ impl<'d> Decider<'d> {
     /// The general search for a total order.
     fn search(&self) -> Decision {
         let mut steps = self.steps.get();
-        let found = order::search(self.accesses, self.counts, &mut steps);
+        let result = order::search(self.accesses, self.counts, &mut steps);
         self.steps.set(steps);
-        match found {
-            Found::Order => self.satisfied(),
-            Found::Nothing => Decision::UNLOCATED,
-            Found::Undecided => Decision::Exhausted,
+        match result {
+            SearchResult::Order => self.satisfied(),
+            SearchResult::NoOrder => Decision::UNLOCATED,
+            SearchResult::Undecided => Decision::Exhausted,
         }
     }
 }

@@ -27,11 +27,11 @@ pub(super) type Edge = (u32, u32);
 /// The causal order. The first nodes are the operations, and the others are joins.
 pub(super) struct Graph<'d> {
     pub(super) accesses: &'d Accesses,
-    /// The predecessors of each node: in its session, then the write that it read. Both of a join are in its session.
+    /// Each node's predecessors: the previous node of its session, and the write that it read. A join has two session predecessors.
     pub(super) after: Vec<[Option<u32>; 2]>,
     /// The operations that surely took effect.
     pub(super) completed: Vec<u32>,
-    /// For each session, those of them that observed a value.
+    /// For each session, the completed operations that observed a value.
     pub(super) reads: Vec<Vec<u32>>,
     /// A topological order, as the position of each node from 1. It is 0 for an operation that may have had no effect.
     pub(super) ranks: Vec<u32>,
@@ -39,7 +39,7 @@ pub(super) struct Graph<'d> {
 }
 
 impl<'d> Graph<'d> {
-    /// The order of the operations that count. `None` if it has a cycle, or if a value was read that no operation wrote.
+    /// Builds the causal order of the selected operations. `None` if it has a cycle, or if a value was read that no operation wrote.
     pub(super) fn new(
         accesses: &'d Accesses,
         sources: &[Option<Source>],
@@ -47,35 +47,37 @@ impl<'d> Graph<'d> {
     ) -> Option<Self> {
         let reads_from = |source: &Option<Source>| match source {
             Some(Source::Access(write)) => [None, Some(*write)],
-            Some(Source::Start | Source::Nobody) | None => [None; 2],
+            Some(Source::Start | Source::Unwritten) | None => [None; 2],
         };
-        let is_sure =
-            |place: &u32| counts[*place as usize] && accesses.list[*place as usize].is_known;
+        let is_certain =
+            |index: &u32| counts[*index as usize] && accesses.list[*index as usize].is_known;
         let mut graph = Self {
             accesses,
             after: sources.iter().map(reads_from).collect(),
-            completed: (0..sources.len() as u32).filter(is_sure).collect(),
+            completed: (0..sources.len() as u32).filter(is_certain).collect(),
             reads: Vec::new(),
             ranks: Vec::new(),
             steps: Cell::new(0),
         };
         for session in &accesses.sessions {
-            let all = session.iter().copied();
-            graph.add_session(all.clone().filter(|place| counts[*place as usize]));
-            let reads = all.filter(|place| is_sure(place) && sources[*place as usize].is_some());
+            let indices = session.iter().copied();
+            graph.add_session(indices.clone().filter(|index| counts[*index as usize]));
+            let reads =
+                indices.filter(|index| is_certain(index) && sources[*index as usize].is_some());
             graph.reads.push(reads.collect());
         }
         graph.ranks = graph.sort(&[])?;
-        let mut all = sources.iter().zip(&graph.ranks);
-        let has_garbage = all.any(|(source, rank)| *rank > 0 && *source == Some(Source::Nobody));
+        let mut ranked_sources = sources.iter().zip(&graph.ranks);
+        let has_garbage =
+            ranked_sources.any(|(source, rank)| *rank > 0 && *source == Some(Source::Unwritten));
         (!has_garbage).then_some(graph)
     }
 
     fn add_session(&mut self, operations: impl Iterator<Item = u32>) {
         let (mut last, mut in_flight) = (None, BinaryHeap::<Reverse<(u32, u32)>>::new());
-        for place in operations {
+        for index in operations {
             while let Some(&Reverse((successor, ended))) = in_flight.peek()
-                && successor <= place
+                && successor <= index
             {
                 in_flight.pop();
                 last = Some(if self.previous(ended) == last {
@@ -85,8 +87,8 @@ impl<'d> Graph<'d> {
                     self.after.len() as u32 - 1
                 });
             }
-            self.after[place as usize][0] = last;
-            in_flight.push(Reverse((self.access(place).successor, place)));
+            self.after[index as usize][0] = last;
+            in_flight.push(Reverse((self.access(index).successor, index)));
         }
     }
 
@@ -106,7 +108,10 @@ impl<'d> Graph<'d> {
             } else if *rank == 0 {
                 *rank = OPEN;
                 stack.push((node, true));
-                stack.extend(self.predecessors(node, edges).map(|other| (other, false)));
+                stack.extend(
+                    self.predecessors(node, edges)
+                        .map(|predecessor| (predecessor, false)),
+                );
             }
         }
         Some(ranks)
@@ -114,11 +119,14 @@ impl<'d> Graph<'d> {
 
     /// The direct predecessors of a node, including those by the sorted `edges`.
     pub(super) fn predecessors(&self, node: u32, edges: &[Edge]) -> impl Iterator<Item = u32> {
-        let own = edges[edges.partition_point(|edge| edge.0 < node)..].iter();
-        let own = own
+        let remaining = edges[edges.partition_point(|edge| edge.0 < node)..].iter();
+        let implied = remaining
             .take_while(move |edge| edge.0 == node)
             .map(|edge| edge.1);
-        self.after[node as usize].into_iter().flatten().chain(own)
+        self.after[node as usize]
+            .into_iter()
+            .flatten()
+            .chain(implied)
     }
 
     pub(super) fn access(&self, operation: u32) -> &'d Access {
@@ -130,7 +138,7 @@ impl<'d> Graph<'d> {
     }
 
     pub(super) fn is_write(&self, node: u32) -> bool {
-        !self.is_join(node) && self.access(node).left.is_some()
+        !self.is_join(node) && self.access(node).written.is_some()
     }
 
     /// The node that stands for everything that the session had completed before an operation.

@@ -8,7 +8,7 @@ use crate::verdicts::evidence::client;
 use crate::verdicts::linearizability::failed_write;
 
 /// The message for a passing history. `is_partial` is true if it has failed compare-and-sets, which weaker models do not check.
-pub(super) fn kept(history: &History, guarantee: Guarantee, is_partial: bool) -> String {
+pub(super) fn pass_message(history: &History, guarantee: Guarantee, is_partial: bool) -> String {
     let how = match guarantee {
         Guarantee::Linearizable | Guarantee::Sequential => {
             "every read is consistent with a total order that preserves each client's program order"
@@ -34,12 +34,12 @@ pub(super) fn kept(history: &History, guarantee: Guarantee, is_partial: bool) ->
 }
 
 /// Maximum number of operations named in a message.
-const MOST: usize = 10;
+const MAX_LISTED: usize = 10;
 
 /// The message for a violation: the operations by client, ending with the client that exposes it.
-pub(super) fn broken(history: &History, operations: &[usize], last: usize) -> String {
+pub(super) fn violation_message(history: &History, operations: &[usize], last: usize) -> String {
     let process = |index: &usize| &history.processes[history.operations[*index].process as usize];
-    let named = &operations[operations.len().saturating_sub(MOST)..];
+    let named = &operations[operations.len().saturating_sub(MAX_LISTED)..];
     let mut clients: Vec<&String> = Vec::new();
     for client in named.iter().map(process) {
         if !clients.contains(&client) {
@@ -47,16 +47,16 @@ pub(super) fn broken(history: &History, operations: &[usize], last: usize) -> St
         }
     }
     sort::by_key(&mut clients, |client| *client == process(&last));
-    let told = clients.iter().map(|own| {
-        let accesses = named.iter().filter(|index| process(index) == *own);
+    let clauses = clients.iter().map(|client_id| {
+        let accesses = named.iter().filter(|index| process(index) == *client_id);
         let accesses: Vec<String> = accesses
             .map(|index| access(history, &history.operations[*index]))
             .collect();
-        let name = client(own);
+        let name = client(client_id);
         format!("{name} {}", accesses.join(", then "))
     });
-    let mut told: Vec<String> = told.collect();
-    if let [_, .., shows] = &mut told[..] {
+    let mut clauses: Vec<String> = clauses.collect();
+    if let [_, .., shows] = &mut clauses[..] {
         shows.insert_str(0, "but ");
     }
     let end = match operations.len() {
@@ -68,20 +68,20 @@ pub(super) fn broken(history: &History, operations: &[usize], last: usize) -> St
             ),
             None => ", but no operation wrote that value".to_owned(),
         },
-        2..=MOST => String::new(),
+        2..=MAX_LISTED => String::new(),
         count => format!("; the proof involves {count} operations"),
     };
-    format!("{}{end}.", told.join("; "))
+    format!("{}{end}.", clauses.join("; "))
 }
 
-/// An operation in words, with its place in the file.
+/// Describes an operation, with its position in the file.
 fn access(history: &History, operation: &Operation) -> String {
     let key = &history.keys[operation.key as usize];
     let of_key = |word: &str| match key {
         Value::Nil => String::new(),
         key => format!(" {word} {key}"),
     };
-    let what = match (&operation.call, &operation.outcome) {
+    let action = match (&operation.call, &operation.outcome) {
         (Call::Read, Completion::Returned(value)) => {
             format!("read value {value}{}", of_key("from"))
         }
@@ -100,5 +100,5 @@ fn access(history: &History, operation: &Operation) -> String {
             format!("replaced value {expected} with {new}{}", of_key("in"))
         }
     };
-    format!("{what} (line {})", operation.source)
+    format!("{action} (line {})", operation.source)
 }

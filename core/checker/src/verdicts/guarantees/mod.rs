@@ -83,13 +83,13 @@ impl FromStr for Guarantee {
 impl Guarantee {
     /// The guarantee's command-line name.
     pub fn name(self) -> &'static str {
-        let found = GUARANTEES.iter().find(|(guarantee, _)| *guarantee == self);
-        found.map_or("", |(_, name)| name)
+        let entry = GUARANTEES.iter().find(|(guarantee, _)| *guarantee == self);
+        entry.map_or("", |(_, name)| name)
     }
 
     /// A short verdict label, such as "Linearizable" or "Not linearizable".
     pub fn verdict(self, holds: bool) -> &'static str {
-        let (well, badly) = match self {
+        let (pass_message, fail_message) = match self {
             Self::Linearizable => ("Linearizable", "Not linearizable"),
             Self::Sequential => ("Sequentially consistent", "Not sequentially consistent"),
             Self::Causal => ("Causally consistent", "Not causally consistent"),
@@ -101,7 +101,7 @@ impl Guarantee {
                 "Writes-follow-reads violated",
             ),
         };
-        if holds { well } else { badly }
+        if holds { pass_message } else { fail_message }
     }
 }
 
@@ -131,7 +131,7 @@ pub(super) fn check_in_order(
     } else {
         Some(sources?)
     };
-    let mut judge = Judge {
+    let mut judge = SubsetChecker {
         guarantee,
         accesses: &accesses,
         sources: sources.as_deref(),
@@ -145,7 +145,7 @@ pub(super) fn check_in_order(
         Holds::No => judge.violated(history),
         Holds::Yes => Finding {
             holds,
-            says: messages::kept(history, guarantee, is_partial),
+            says: messages::pass_message(history, guarantee, is_partial),
             violation: None,
         },
         Holds::Undecided => Finding {
@@ -178,7 +178,7 @@ pub fn decide(history: &History, guarantees: &[Guarantee]) -> Result<Vec<Decisio
         let mut decision = decider.decide(guarantee);
         if let Decision::Violated(places) = &mut decision {
             if places.is_empty() {
-                let mut judge = Judge {
+                let mut judge = SubsetChecker {
                     guarantee,
                     accesses: &accesses,
                     sources: Some(&sources),
@@ -188,8 +188,8 @@ pub fn decide(history: &History, guarantees: &[Guarantee]) -> Result<Vec<Decisio
                 };
                 places.push(judge.first_violation(history).0 as u32);
             }
-            for place in places {
-                *place = accesses.list[*place as usize].operation;
+            for position in places {
+                *position = accesses.list[*position as usize].operation;
             }
         }
         decision
@@ -198,21 +198,21 @@ pub fn decide(history: &History, guarantees: &[Guarantee]) -> Result<Vec<Decisio
 }
 
 /// The step limit of one search during shrinking, and the total budget as a multiple of it.
-const STEPS: (u64, u64) = (500_000, 40);
+const SHRINK_STEPS: (u64, u64) = (500_000, 40);
 
 /// Checks subsets of a history against a guarantee.
-struct Judge<'d> {
+struct SubsetChecker<'d> {
     guarantee: Guarantee,
     accesses: &'d Accesses,
     /// The reads-from relation, if written values are unique.
     sources: Option<&'d [Option<Source>]>,
-    /// Limit of steps of one search, and of all.
+    /// The step limit of one search.
     steps: u64,
     budget: u64,
     minimal: bool,
 }
 
-impl Judge<'_> {
+impl SubsetChecker<'_> {
     /// Checks the accesses selected by `counts`, and treats the others as indeterminate.
     fn holds(&mut self, counts: &[bool]) -> Holds {
         let steps = self.steps.min(self.budget);
@@ -232,9 +232,10 @@ impl Judge<'_> {
     /// The first access whose completion violates the guarantee, and the accesses that completed before it.
     fn first_violation(&mut self, history: &History) -> (usize, Vec<usize>) {
         let accesses = &self.accesses.list;
-        let operation = |place: usize| &history.operations[accesses[place].operation as usize];
-        let end = |place: &usize| {
-            let operation = operation(*place);
+        let operation =
+            |position: usize| &history.operations[accesses[position].operation as usize];
+        let end = |position: &usize| {
+            let operation = operation(*position);
             operation.known().unwrap_or(operation.invoked)
         };
         let mut ended: Vec<usize> = (0..accesses.len()).collect();
@@ -247,15 +248,15 @@ impl Judge<'_> {
 
     /// Builds the finding for a violation, with a minimal set of operations.
     fn violated(&mut self, history: &History) -> Finding {
-        (self.steps, self.budget) = (STEPS.0, STEPS.0 * STEPS.1);
+        (self.steps, self.budget) = (SHRINK_STEPS.0, SHRINK_STEPS.0 * SHRINK_STEPS.1);
         let accesses = &self.accesses.list;
         let (first, earlier) = self.first_violation(history);
         let mut needed = minimal::needed(self, first, &earlier);
         sort::ascending(&mut needed);
-        let index = |place: usize| accesses[place].operation as usize;
+        let index = |position: usize| accesses[position].operation as usize;
         let operations: Vec<usize> = needed.into_iter().map(index).collect();
         let last = index(first);
-        let says = messages::broken(history, &operations, last);
+        let says = messages::violation_message(history, &operations, last);
         Finding {
             holds: Holds::No,
             says: format!("{}: {says}", self.guarantee.verdict(false)),
@@ -269,11 +270,11 @@ impl Judge<'_> {
     }
 }
 
-impl Oracle for Judge<'_> {
+impl Oracle for SubsetChecker<'_> {
     fn is_violation(&mut self, needed: &[usize], rest: &[usize]) -> bool {
         let mut counts = vec![false; self.accesses.list.len()];
-        for place in needed.iter().chain(rest) {
-            counts[*place] = true;
+        for position in needed.iter().chain(rest) {
+            counts[*position] = true;
         }
         let holds = self.holds(&counts);
         self.minimal &= holds != Holds::Undecided;

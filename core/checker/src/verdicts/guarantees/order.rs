@@ -18,48 +18,48 @@ use crate::verdicts::linearizability::Memo;
 
 /// Result of a search.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Found {
-    /// There is an order.
+pub(super) enum SearchResult {
+    /// A valid order exists.
     Order,
-    /// There is none.
-    Nothing,
-    /// The steps were used up.
+    /// No valid order exists.
+    NoOrder,
+    /// The step budget ran out.
     Undecided,
 }
 
 /// An indeterminate write.
-struct Maybe {
+struct IndeterminateWrite {
     access: u32,
-    /// True if it must follow the earlier operations of its session.
+    /// True if the write must follow the earlier operations of its session.
     is_in_session: bool,
 }
 
 /// Counts of the unordered accesses to one value.
 #[derive(Clone, Copy, Default)]
-struct Left {
+struct PendingCounts {
     /// Accesses that must read the value.
-    find: u32,
+    required_reads: u32,
     /// Accesses that may read the value, or must not.
-    look: u32,
+    optional_reads: u32,
     /// Accesses that write or may write the value.
-    bring: u32,
+    writes: u32,
 }
 
 /// A choice: a client's next access, or an indeterminate write.
 #[derive(Clone, Copy)]
-enum Next {
+enum Choice {
     Client(u32),
-    Maybe(u32),
+    IndeterminateWrite(u32),
 }
 
 /// An ordered access, and how to undo it.
 struct Ordered {
-    next: Next,
+    next: Choice,
     access: u32,
-    /// The value of its key before.
+    /// The key's value before the access.
     value: u32,
-    /// True if nothing else needs to be tried in its place.
-    is_only: bool,
+    /// True if backtracking need not try an alternative to this access.
+    is_forced: bool,
 }
 
 struct Search<'d> {
@@ -69,11 +69,11 @@ struct Search<'d> {
     /// The clients of each session: a session with overlapping operations is split into sequential clients.
     sessions: Vec<Vec<usize>>,
     /// Number of ordered accesses of each client.
-    places: Vec<u32>,
-    maybes: Vec<Maybe>,
+    positions: Vec<u32>,
+    indeterminate_writes: Vec<IndeterminateWrite>,
     used: Vec<bool>,
     values: Vec<u32>,
-    left: Vec<Left>,
+    pending: Vec<PendingCounts>,
     /// For each key, the number of unordered failed compare-and-sets.
     misses: Vec<u32>,
     open: usize,
@@ -82,20 +82,20 @@ struct Search<'d> {
     key: Vec<u64>,
 }
 
-/// Searches for an order of the accesses that count; the others may have taken effect. Subtracts the steps that it used.
-pub(super) fn search(accesses: &Accesses, counts: &[bool], steps: &mut u64) -> Found {
+/// Searches for an order of the accesses selected by `counts`, treating the others as indeterminate. Deducts its cost from `steps`.
+pub(super) fn search(accesses: &Accesses, counts: &[bool], steps: &mut u64) -> SearchResult {
     let mut search = Search::new(accesses, counts);
     let mut after = None;
     while search.open > 0 {
         if *steps == 0 {
-            return Found::Undecided;
+            return SearchResult::Undecided;
         }
         let next = match after {
-            None => search.look(steps).or_else(|| {
+            None => search.next_read(steps).or_else(|| {
                 let is_new = search.is_new();
-                is_new.then(|| search.change(0, steps)).flatten()
+                is_new.then(|| search.next_write(0, steps)).flatten()
             }),
-            Some(access) => search.change(access + 1, steps),
+            Some(access) => search.next_write(access + 1, steps),
         };
         after = match next {
             Some((next, access)) => {
@@ -104,11 +104,11 @@ pub(super) fn search(accesses: &Accesses, counts: &[bool], steps: &mut u64) -> F
             }
             None => match search.undo() {
                 Some(access) => Some(access),
-                None => return Found::Nothing,
+                None => return SearchResult::NoOrder,
             },
         };
     }
-    Found::Order
+    SearchResult::Order
 }
 
 impl<'d> Search<'d> {
@@ -117,45 +117,45 @@ impl<'d> Search<'d> {
             accesses: &accesses.list,
             clients: Vec::new(),
             sessions: vec![Vec::new(); accesses.sessions.len()],
-            places: Vec::new(),
-            maybes: Vec::new(),
+            positions: Vec::new(),
+            indeterminate_writes: Vec::new(),
             used: Vec::new(),
             values: accesses.initial.clone(),
-            left: vec![Left::default(); accesses.values],
+            pending: vec![PendingCounts::default(); accesses.values],
             misses: vec![0; accesses.initial.len()],
             open: 0,
             stack: Vec::new(),
             memo: Memo::new(),
             key: Vec::new(),
         };
-        for (place, access) in (0..).zip(&accesses.list) {
-            search.add(place, access, counts[place as usize]);
+        for (position, access) in (0..).zip(&accesses.list) {
+            search.add(position, access, counts[position as usize]);
         }
-        search.places = vec![0; search.clients.len()];
-        search.used = vec![false; search.maybes.len()];
+        search.positions = vec![0; search.clients.len()];
+        search.used = vec![false; search.indeterminate_writes.len()];
         search
     }
 
-    fn add(&mut self, place: u32, access: &Access, counts: bool) {
-        if !counts && access.left.is_none() {
+    fn add(&mut self, position: u32, access: &Access, counts: bool) {
+        if !counts && access.written.is_none() {
             return;
         }
         if counts && access.is_known {
             let session = &mut self.sessions[access.session as usize];
-            let has_ended = |last: &u32| self.accesses[*last as usize].successor <= place;
+            let has_ended = |last: &u32| self.accesses[*last as usize].successor <= position;
             let mut clients = session.iter();
             if let Some(idle) =
                 clients.find(|client| self.clients[**client].last().is_some_and(has_ended))
             {
-                self.clients[*idle].push(place);
+                self.clients[*idle].push(position);
             } else {
                 session.push(self.clients.len());
-                self.clients.push(vec![place]);
+                self.clients.push(vec![position]);
             }
             self.open += 1;
         } else {
-            self.maybes.push(Maybe {
-                access: place,
+            self.indeterminate_writes.push(IndeterminateWrite {
+                access: position,
                 is_in_session: counts,
             });
         }
@@ -163,114 +163,130 @@ impl<'d> Search<'d> {
     }
 
     /// Adds an access to the unordered counts, or removes it.
-    fn count(&mut self, access: &Access, is_sure: bool, is_left: bool) {
-        let change = |number: &mut u32| *number = if is_left { *number + 1 } else { *number - 1 };
-        if let Some(found) = access.found {
-            let left = &mut self.left[found as usize];
-            change(if is_sure {
-                &mut left.find
+    fn count(&mut self, access: &Access, is_certain: bool, is_pending: bool) {
+        let change =
+            |number: &mut u32| *number = if is_pending { *number + 1 } else { *number - 1 };
+        if let Some(value) = access.read_value {
+            let pending = &mut self.pending[value as usize];
+            change(if is_certain {
+                &mut pending.required_reads
             } else {
-                &mut left.look
+                &mut pending.optional_reads
             });
         }
         if let Some(missed) = access.missed {
-            change(&mut self.left[missed as usize].look);
+            change(&mut self.pending[missed as usize].optional_reads);
             change(&mut self.misses[access.key as usize]);
         }
-        if let Some(brought) = access.left {
-            change(&mut self.left[brought as usize].bring);
+        if let Some(brought) = access.written {
+            change(&mut self.pending[brought as usize].writes);
         }
     }
 
     /// A client's next access that is read-only and enabled.
-    fn look(&self, steps: &mut u64) -> Option<(Next, u32)> {
-        let next = |client: usize| self.clients[client].get(self.places[client] as usize);
+    fn next_read(&self, steps: &mut u64) -> Option<(Choice, u32)> {
+        let next = |client: usize| self.clients[client].get(self.positions[client] as usize);
         *steps = steps.saturating_sub(self.clients.len() as u64);
         (0..self.clients.len()).find_map(|client| {
-            let place = *next(client)?;
-            let access = &self.accesses[place as usize];
-            let may = access.left.is_none() && self.fits(access) && self.is_due(place);
-            may.then_some((Next::Client(client as u32), place))
+            let position = *next(client)?;
+            let access = &self.accesses[position as usize];
+            let may = access.written.is_none()
+                && self.matches_value(access)
+                && self.predecessors_are_ordered(position);
+            may.then_some((Choice::Client(client as u32), position))
         })
     }
 
     /// True if all accesses that precede an access in its session are ordered.
-    fn is_due(&self, place: u32) -> bool {
-        let session = &self.sessions[self.accesses[place as usize].session as usize];
+    fn predecessors_are_ordered(&self, position: u32) -> bool {
+        let session = &self.sessions[self.accesses[position as usize].session as usize];
         session.iter().all(|client| {
-            let next = self.clients[*client].get(self.places[*client] as usize);
-            next.is_none_or(|next| self.accesses[*next as usize].successor > place)
+            let next = self.clients[*client].get(self.positions[*client] as usize);
+            next.is_none_or(|next| self.accesses[*next as usize].successor > position)
         })
     }
 
     /// True if the key's current value agrees with what the access observed.
-    fn fits(&self, access: &Access) -> bool {
+    fn matches_value(&self, access: &Access) -> bool {
         let value = self.values[access.key as usize];
-        access.found.is_none_or(|found| found == value)
+        access
+            .read_value
+            .is_none_or(|read_value| read_value == value)
             && access.missed.is_none_or(|missed| missed != value)
     }
 
     /// The first enabled write from index `from`, in invocation order.
     ///
-    /// Most histories have an order near to that in which things happened.
-    fn change(&self, from: u32, steps: &mut u64) -> Option<(Next, u32)> {
-        let next = |client: usize| self.clients[client].get(self.places[client] as usize);
+    /// Most histories have a valid order that is close to real-time order.
+    fn next_write(&self, from: u32, steps: &mut u64) -> Option<(Choice, u32)> {
+        let next = |client: usize| self.clients[client].get(self.positions[client] as usize);
         let sure = (0..self.clients.len()).filter_map(|client| {
-            let place = *next(client)?;
-            let access = &self.accesses[place as usize];
-            let may =
-                place >= from && access.left.is_some() && self.fits(access) && self.is_due(place);
-            (may && !self.loses(access, true)).then_some((Next::Client(client as u32), place))
+            let position = *next(client)?;
+            let access = &self.accesses[position as usize];
+            let may = position >= from
+                && access.written.is_some()
+                && self.matches_value(access)
+                && self.predecessors_are_ordered(position);
+            (may && !self.loses_needed_value(access, true))
+                .then_some((Choice::Client(client as u32), position))
         });
-        let first = self.maybes.partition_point(|maybe| maybe.access < from);
-        let maybe = (first..self.maybes.len()).find_map(|index| {
-            let may = !self.used[index] && self.may_happen(&self.maybes[index]);
-            may.then_some((Next::Maybe(index as u32), self.maybes[index].access))
+        let first = self
+            .indeterminate_writes
+            .partition_point(|indeterminate| indeterminate.access < from);
+        let indeterminate = (first..self.indeterminate_writes.len()).find_map(|index| {
+            let may = !self.used[index] && self.may_happen(&self.indeterminate_writes[index]);
+            may.then_some((
+                Choice::IndeterminateWrite(index as u32),
+                self.indeterminate_writes[index].access,
+            ))
         });
-        *steps = steps.saturating_sub((self.clients.len() + self.maybes.len() - first) as u64);
-        sure.chain(maybe).min_by_key(|(_, place)| *place)
+        *steps = steps
+            .saturating_sub((self.clients.len() + self.indeterminate_writes.len() - first) as u64);
+        sure.chain(indeterminate)
+            .min_by_key(|(_, position)| *position)
     }
 
-    fn may_happen(&self, maybe: &Maybe) -> bool {
-        let access = &self.accesses[maybe.access as usize];
-        let Some(brings) = access.left else {
+    fn may_happen(&self, indeterminate: &IndeterminateWrite) -> bool {
+        let access = &self.accesses[indeterminate.access as usize];
+        let Some(brings) = access.written else {
             return false;
         };
-        let wanted = &self.left[brings as usize];
-        let is_useful = wanted.find + wanted.look > 0 || self.misses[access.key as usize] > 0;
+        let wanted = &self.pending[brings as usize];
+        let is_useful = wanted.required_reads + wanted.optional_reads > 0
+            || self.misses[access.key as usize] > 0;
         is_useful
             && self.values[access.key as usize] != brings
-            && (!maybe.is_in_session || self.is_due(maybe.access))
-            && self.fits(access)
-            && !self.loses(access, false)
+            && (!indeterminate.is_in_session || self.predecessors_are_ordered(indeterminate.access))
+            && self.matches_value(access)
+            && !self.loses_needed_value(access, false)
     }
 
     /// True if an access overwrites a value that a pending read needs and no pending write restores.
-    fn loses(&self, access: &Access, is_sure: bool) -> bool {
+    fn loses_needed_value(&self, access: &Access, is_certain: bool) -> bool {
         let value = self.values[access.key as usize];
-        let left = &self.left[value as usize];
-        let own = u32::from(is_sure && access.found == Some(value));
-        access.left != Some(value) && left.find > own && left.bring == 0
+        let pending = &self.pending[value as usize];
+        let self_reads = u32::from(is_certain && access.read_value == Some(value));
+        access.written != Some(value) && pending.required_reads > self_reads && pending.writes == 0
     }
 
-    fn order(&mut self, next: Next, place: u32) {
-        let access = &self.accesses[place as usize];
+    fn order(&mut self, next: Choice, position: u32) {
+        let access = &self.accesses[position as usize];
         let value = self.values[access.key as usize];
         self.stack.push(Ordered {
             next,
-            access: place,
+            access: position,
             value,
-            is_only: access.left.is_none(),
+            is_forced: access.written.is_none(),
         });
-        self.values[access.key as usize] = access.left.unwrap_or(value);
+        self.values[access.key as usize] = access.written.unwrap_or(value);
         match next {
-            Next::Client(client) => {
-                self.places[client as usize] += 1;
+            Choice::Client(client) => {
+                self.positions[client as usize] += 1;
                 self.open -= 1;
             }
-            Next::Maybe(index) => self.used[index as usize] = true,
+            Choice::IndeterminateWrite(index) => self.used[index as usize] = true,
         }
-        self.count(access, matches!(next, Next::Client(_)), false);
+        self.count(access, matches!(next, Choice::Client(_)), false);
     }
 
     /// Undoes choices up to and including the last one that had an alternative, and returns that access.
@@ -280,27 +296,27 @@ impl<'d> Search<'d> {
             let access = &self.accesses[last.access as usize];
             self.values[access.key as usize] = last.value;
             match last.next {
-                Next::Client(client) => {
-                    self.places[client as usize] -= 1;
+                Choice::Client(client) => {
+                    self.positions[client as usize] -= 1;
                     self.open += 1;
                 }
-                Next::Maybe(index) => self.used[index as usize] = false,
+                Choice::IndeterminateWrite(index) => self.used[index as usize] = false,
             }
-            self.count(access, matches!(last.next, Next::Client(_)), true);
-            if !last.is_only {
+            self.count(access, matches!(last.next, Choice::Client(_)), true);
+            if !last.is_forced {
                 return Some(last.access);
             }
         }
     }
 
-    /// Remembers this configuration; false if it was known.
+    /// Memoises the current configuration. Returns false if it was already visited.
     fn is_new(&mut self) -> bool {
         self.key.clear();
         self.key
-            .extend(self.places.iter().map(|place| u64::from(*place)));
+            .extend(self.positions.iter().map(|position| u64::from(*position)));
         for (key, value) in (0_u64..).zip(&self.values) {
-            let left = &self.left[*value as usize];
-            if left.find + left.look > 0 {
+            let pending = &self.pending[*value as usize];
+            if pending.required_reads + pending.optional_reads > 0 {
                 self.key.push(1 << 63 | key << 32 | u64::from(*value));
             }
         }

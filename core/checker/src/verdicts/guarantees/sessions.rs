@@ -23,13 +23,13 @@ use crate::history::WriteOrder;
 /// The relation of a node to the reading session.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Role {
-    /// It belongs to the session.
-    Own,
-    /// It is a write that the session has read.
+    /// The node belongs to the session.
+    InSession,
+    /// A write that the session has read.
     Seen,
-    /// Such a write depends on it.
+    /// A dependency of a write that the session has read.
     Dependency,
-    /// It is a write that reads must reflect.
+    /// A write that the session's reads must reflect.
     Required,
 }
 
@@ -40,10 +40,10 @@ type Visit = (u32, Role, u32);
 fn expand(graph: &Graph<'_>, guarantee: Guarantee, visit: Visit, stack: &mut Vec<Visit>) {
     use Guarantee::{Causal, MonotonicReads, MonotonicWrites, ReadYourWrites, WritesFollowReads};
     let (node, role, via) = visit;
-    let via = if role == Role::Own { node } else { via };
+    let via = if role == Role::InSession { node } else { via };
     let [previous, source] = graph.after[node as usize];
     let mut push = |next: Option<u32>, role| stack.extend(next.map(|next| (next, role, via)));
-    if matches!(role, Role::Own | Role::Dependency) {
+    if matches!(role, Role::InSession | Role::Dependency) {
         push(previous, role);
     }
     if graph.is_join(node) {
@@ -51,15 +51,15 @@ fn expand(graph: &Graph<'_>, guarantee: Guarantee, visit: Visit, stack: &mut Vec
     }
     let write = graph.is_write(node).then_some(node);
     match (role, guarantee) {
-        (Role::Own | Role::Dependency, Causal) => {
+        (Role::InSession | Role::Dependency, Causal) => {
             push(source, Role::Dependency);
             push(write, Role::Required);
         }
-        (Role::Own, ReadYourWrites) | (Role::Dependency, MonotonicWrites) => {
+        (Role::InSession, ReadYourWrites) | (Role::Dependency, MonotonicWrites) => {
             push(write, Role::Required);
         }
-        (Role::Own, MonotonicReads) => push(source, Role::Required),
-        (Role::Own, _) => push(source, Role::Seen),
+        (Role::InSession, MonotonicReads) => push(source, Role::Required),
+        (Role::InSession, _) => push(source, Role::Seen),
         (Role::Seen, MonotonicWrites) => push(previous, Role::Dependency),
         // A compare-and-set reads before it writes.
         (Role::Seen, _) => push(write, Role::Dependency),
@@ -133,9 +133,9 @@ struct KeyState {
     session: u32,
     required: Vec<Write>,
     seen: Vec<Write>,
-    /// Of the required writes, the last one to be invoked.
+    /// The required write that was invoked last.
     newest: Option<Write>,
-    /// Of the completed reads, the last one to be invoked, and the last one with another value.
+    /// The latest completed read, and the latest that returned a different value.
     latest: [Option<u32>; 2],
 }
 
@@ -149,7 +149,7 @@ struct Scan<'g> {
     past: Traversal<'g>,
     causes: Traversal<'g>,
     dependencies: Traversal<'g>,
-    /// Reads that had to reflect a write.
+    /// The number of reads that had to reflect a write.
     cases: usize,
 }
 
@@ -170,18 +170,18 @@ pub(super) fn check(graph: &Graph<'_>, guarantee: Guarantee) -> Result<Decision,
         scan.session += 1;
         scan.first_reads.clear();
         for &read in &reads[..reads.partition_point(|read| *read < end)] {
-            let found = match scan.missed(read) {
-                Ok(found) => found,
+            let contradiction = match scan.missed(read) {
+                Ok(contradiction) => contradiction,
                 Err(exhausted) => return violation.ok_or(exhausted),
             };
-            if let Some([cause, via]) = found {
-                let all = [
+            if let Some([cause, via]) = contradiction {
+                let involved = [
                     graph.source(read),
                     Some(cause),
                     graph.source(via),
                     Some(via),
                 ];
-                violation = Some(Decision::violated(all.into_iter().flatten(), read));
+                violation = Some(Decision::violated(involved.into_iter().flatten(), read));
                 end = read;
                 break;
             }
@@ -219,7 +219,7 @@ pub(super) fn may_fail_in_real_time(
         let writes = &keys[key as usize];
         let newer = &writes[..writes.partition_point(|(write, _)| *write >= first)];
         let min_rank = newer.last().map_or(u32::MAX, |(_, rank)| *rank);
-        past.stack.push((previous, Role::Own, previous));
+        past.stack.push((previous, Role::InSession, previous));
         while let Some((node, role, _)) = past.advance(read + 1, min_rank)? {
             steps -= 1;
             if steps == 0
@@ -249,7 +249,7 @@ impl Scan<'_> {
         let previous = self.graph.previous(read);
         self.past
             .stack
-            .extend(previous.map(|node| (node, Role::Own, node)));
+            .extend(previous.map(|node| (node, Role::InSession, node)));
         let mut writes = Vec::new();
         while let Some((node, role, via)) = self.past.advance(self.session, 0)? {
             let rank = self.graph.ranks[node as usize];
@@ -257,10 +257,10 @@ impl Scan<'_> {
                 Role::Required | Role::Seen => {
                     writes.push((Write { rank, node, via }, role == Role::Seen));
                 }
-                Role::Own if self.past.guarantee == Guarantee::MonotonicReads => {
+                Role::InSession if self.past.guarantee == Guarantee::MonotonicReads => {
                     self.add_read(node);
                 }
-                Role::Own | Role::Dependency => {}
+                Role::InSession | Role::Dependency => {}
             }
         }
         writes.sort_unstable();

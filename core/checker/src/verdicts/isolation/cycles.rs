@@ -10,50 +10,52 @@ use netsplit_base::internal::SortedMap;
 use super::graph::{Components, Graph};
 use super::{Dependency, Edge};
 
-/// Steps of the search for longer cycles, for each dependency.
-const STEPS: usize = 20;
+/// The step budget of the search for longer cycles, per dependency edge.
+const STEPS_PER_EDGE: usize = 20;
 
 /// A short cycle, if there is any. Among two-transaction cycles, prefers fewer rw edges.
 pub(super) fn smallest(graph: &Graph) -> Option<Vec<Edge>> {
-    let circles = graph.on_circles();
+    let components = graph.cyclic_components();
     let mut edges = graph.edges().iter();
-    if !edges.any(|edge| circles.contains_edge(edge)) {
+    if !edges.any(|edge| components.contains_edge(edge)) {
         return None;
     }
-    pair(graph).or_else(|| longer(graph, &circles))
+    two_edge_cycle(graph).or_else(|| longer_cycle(graph, &components))
 }
 
-/// Two transactions each of which depends on the other.
-fn pair(graph: &Graph) -> Option<Vec<Edge>> {
+/// Finds a cycle of two transactions.
+fn two_edge_cycle(graph: &Graph) -> Option<Vec<Edge>> {
     let pairs = graph.edges().iter().flat_map(|edge| {
-        let back = graph.from(edge.to);
-        // Edges between the same two are sorted by dependency and item: the plainest one back, and the one of the same item.
+        let outgoing = graph.from(edge.to);
+        // Parallel edges are sorted by dependency and item. Try the first reverse edge, and the one on the same item.
         let same = (edge.from, Dependency::Overwritten, edge.item);
         let places = [(edge.from, Dependency::Overwritten, 0), same].map(|wanted| {
-            back.partition_point(|back| (back.to, back.dependency, back.item) < wanted)
+            outgoing.partition_point(|candidate| {
+                (candidate.to, candidate.dependency, candidate.item) < wanted
+            })
         });
-        let back = places.into_iter().filter_map(|place| back.get(place));
-        let back = back.filter(|back| back.to == edge.from);
-        back.map(|back| [*edge, *back])
+        let candidates = places.into_iter().filter_map(|index| outgoing.get(index));
+        let reverse_edges = candidates.filter(|candidate| candidate.to == edge.from);
+        reverse_edges.map(|reverse| [*edge, *reverse])
     });
-    let plainness = |[edge, back]: &[Edge; 2]| {
-        let reads = [edge, back].map(|edge| edge.dependency == Dependency::ReadBefore);
+    let preference = |[edge, reverse]: &[Edge; 2]| {
+        let reads = [edge, reverse].map(|edge| edge.dependency == Dependency::ReadBefore);
         let reads = reads.into_iter().filter(|is_read| *is_read).count();
-        (reads, edge.item != back.item, edge.from.max(edge.to))
+        (reads, edge.item != reverse.item, edge.from.max(edge.to))
     };
-    pairs.min_by_key(plainness).map(Vec::from)
+    pairs.min_by_key(preference).map(Vec::from)
 }
 
 /// The shortest cycle found within the step budget.
-fn longer(graph: &Graph, circles: &Components) -> Option<Vec<Edge>> {
-    let mut steps = graph.edges().len() * STEPS;
+fn longer_cycle(graph: &Graph, components: &Components) -> Option<Vec<Edge>> {
+    let mut steps = graph.edges().len() * STEPS_PER_EDGE;
     let mut best: Option<Vec<Edge>> = None;
-    for start in (0..graph.transactions()).filter(|node| circles.contains(*node)) {
-        let found = shortest(graph, circles, start, &mut steps);
+    for start in (0..graph.transactions()).filter(|node| components.contains(*node)) {
+        let candidate = shortest_through(graph, components, start, &mut steps);
         let is_better =
-            |circle: &Vec<Edge>| best.as_ref().is_none_or(|best| circle.len() < best.len());
-        if let Some(found) = found.filter(is_better) {
-            best = Some(found);
+            |cycle: &Vec<Edge>| best.as_ref().is_none_or(|best| cycle.len() < best.len());
+        if let Some(shorter) = candidate.filter(is_better) {
+            best = Some(shorter);
         }
         if steps == 0 && best.is_some() {
             break;
@@ -63,34 +65,34 @@ fn longer(graph: &Graph, circles: &Components) -> Option<Vec<Edge>> {
 }
 
 /// The shortest cycle through `start`, by breadth-first search. It finishes even if the budget runs out.
-fn shortest(
+fn shortest_through(
     graph: &Graph,
-    circles: &Components,
+    components: &Components,
     start: u32,
     steps: &mut usize,
 ) -> Option<Vec<Edge>> {
     let is_moment = |node| node >= graph.transactions();
-    let mut came_by: SortedMap<u32, Edge> = SortedMap::new();
+    let mut parent_edges: SortedMap<u32, Edge> = SortedMap::new();
     let mut next = VecDeque::from([start]);
     while let Some(node) = next.pop_front() {
         for edge in graph
             .from(node)
             .iter()
-            .filter(|edge| circles.contains_edge(edge))
+            .filter(|edge| components.contains_edge(edge))
         {
             *steps = steps.saturating_sub(1);
-            if came_by.contains_key(&edge.to) {
+            if parent_edges.contains_key(&edge.to) {
                 continue;
             }
             // A path through junctions counts as one edge.
             let from = if is_moment(node) {
-                came_by[&node].from
+                parent_edges[&node].from
             } else {
                 node
             };
-            came_by.insert(edge.to, Edge { from, ..*edge });
+            parent_edges.insert(edge.to, Edge { from, ..*edge });
             if edge.to == start {
-                return Some(way_to(start, &came_by));
+                return Some(trace_cycle(start, &parent_edges));
             }
             if is_moment(edge.to) {
                 next.push_front(edge.to);
@@ -102,10 +104,10 @@ fn shortest(
     None
 }
 
-/// The edges of a cycle, from its start on.
-fn way_to(start: u32, came_by: &SortedMap<u32, Edge>) -> Vec<Edge> {
+/// Reconstructs the cycle through `start` from the search's parent edges.
+fn trace_cycle(start: u32, parent_edges: &SortedMap<u32, Edge>) -> Vec<Edge> {
     let (mut way, mut at) = (Vec::new(), start);
-    while let Some(edge) = came_by.get(&at) {
+    while let Some(edge) = parent_edges.get(&at) {
         way.push(*edge);
         at = edge.from;
         if at == start {

@@ -2,11 +2,11 @@
 
 use super::{Dependency, Edge};
 
-/// Dependencies, sorted by the transactions that they go from and to.
+/// The dependency graph, as edges sorted by source and target.
 #[derive(Debug)]
 pub(super) struct Graph {
     edges: Vec<Edge>,
-    /// For each transaction the place of its first edge, and the end of the last.
+    /// The offset of each node's first edge, followed by the total number of edges.
     first: Vec<u32>,
     /// Number of nodes that are transactions; those after them are junctions.
     transactions: u32,
@@ -17,13 +17,13 @@ pub(super) struct Graph {
 pub(super) struct Components {
     of: Vec<u32>,
     /// For each component, whether it has more than one transaction.
-    is_circle: Vec<bool>,
+    is_cyclic: Vec<bool>,
 }
 
 impl Components {
     /// True if a transaction is on a cycle.
     pub(super) fn contains(&self, node: u32) -> bool {
-        self.is_circle[self.of[node as usize] as usize]
+        self.is_cyclic[self.of[node as usize] as usize]
     }
 
     /// True if an edge is on a cycle.
@@ -32,8 +32,8 @@ impl Components {
     }
 }
 
-/// A transaction that no search has reached.
-const UNSEEN: u32 = u32::MAX;
+/// The discovery index of an unvisited node.
+const UNVISITED: u32 = u32::MAX;
 
 impl Graph {
     /// A graph of `nodes` transactions, with the edges whose type satisfies `counts`.
@@ -78,28 +78,28 @@ impl Graph {
         &self.edges
     }
 
-    /// The edges from a transaction, sorted by where they go to.
+    /// The outgoing edges of a node, sorted by target.
     pub(super) fn from(&self, node: u32) -> &[Edge] {
         let (first, end) = (self.first[node as usize], self.first[node as usize + 1]);
         &self.edges[first as usize..end as usize]
     }
 
     /// Finds the strongly connected components with an iterative version of Tarjan's algorithm (1972).
-    pub(super) fn on_circles(&self) -> Components {
+    pub(super) fn cyclic_components(&self) -> Components {
         let nodes = self.nodes() as usize;
         let mut search = Search {
-            order: vec![UNSEEN; nodes],
+            order: vec![UNVISITED; nodes],
             lowest: vec![0; nodes],
             open: Vec::new(),
             seen: 0,
             found: Components {
-                of: vec![UNSEEN; nodes],
-                is_circle: Vec::new(),
+                of: vec![UNVISITED; nodes],
+                is_cyclic: Vec::new(),
             },
         };
         let mut path = Vec::new();
         for node in 0..nodes as u32 {
-            if search.order[node as usize] == UNSEEN {
+            if search.order[node as usize] == UNVISITED {
                 search.from(self, node, &mut path);
             }
         }
@@ -107,63 +107,63 @@ impl Graph {
     }
 }
 
-/// A search for components.
+/// The state of Tarjan's algorithm.
 struct Search {
     /// The discovery index of each node.
     order: Vec<u32>,
     /// The low-link of each node.
     lowest: Vec<u32>,
-    /// Transactions whose component is not complete.
+    /// Tarjan's stack: the nodes that have no component yet.
     open: Vec<u32>,
     seen: u32,
     found: Components,
 }
 
 impl Search {
-    /// `path` is the stack of the search: transactions, each with the index of its next edge. It is empty before and after.
+    /// Runs a depth-first search from `start`. `path` is a reusable stack of nodes, each with the index of its next edge.
     fn from(&mut self, graph: &Graph, start: u32, path: &mut Vec<(u32, usize)>) {
-        self.reach(start);
+        self.discover(start);
         path.push((start, 0));
         while let Some((node, next)) = path.last_mut() {
             let node = *node;
             let Some(edge) = graph.from(node).get(*next) else {
                 path.pop();
-                self.leave(node, path.last().map(|(before, _)| *before));
+                self.finish_node(node, path.last().map(|(before, _)| *before));
                 continue;
             };
             *next += 1;
             let to = edge.to as usize;
-            if self.order[to] == UNSEEN {
-                self.reach(edge.to);
+            if self.order[to] == UNVISITED {
+                self.discover(edge.to);
                 path.push((edge.to, 0));
-            } else if self.found.of[to] == UNSEEN {
-                self.lower(node, self.order[to]);
+            } else if self.found.of[to] == UNVISITED {
+                self.lower_low_link(node, self.order[to]);
             }
         }
     }
 
-    fn reach(&mut self, node: u32) {
+    fn discover(&mut self, node: u32) {
         self.order[node as usize] = self.seen;
         self.lowest[node as usize] = self.seen;
         self.seen += 1;
         self.open.push(node);
     }
 
-    fn lower(&mut self, node: u32, to: u32) {
-        let own = &mut self.lowest[node as usize];
-        *own = (*own).min(to);
+    fn lower_low_link(&mut self, node: u32, to: u32) {
+        let low_link = &mut self.lowest[node as usize];
+        *low_link = (*low_link).min(to);
     }
 
     /// Finishes a node, and pops its component if the node is the root.
-    fn leave(&mut self, node: u32, before: Option<u32>) {
+    fn finish_node(&mut self, node: u32, before: Option<u32>) {
         let lowest = self.lowest[node as usize];
         if let Some(before) = before {
-            self.lower(before, lowest);
+            self.lower_low_link(before, lowest);
         }
         if lowest != self.order[node as usize] {
             return;
         }
-        let number = self.found.is_circle.len() as u32;
+        let number = self.found.is_cyclic.len() as u32;
         let mut size = 0;
         while let Some(member) = self.open.pop() {
             self.found.of[member as usize] = number;
@@ -172,6 +172,6 @@ impl Search {
                 break;
             }
         }
-        self.found.is_circle.push(size > 1);
+        self.found.is_cyclic.push(size > 1);
     }
 }

@@ -53,12 +53,11 @@ impl Level {
     }
 
     /// A short cycle that this level forbids, other than G0 and G1c.
-    pub(super) fn circle(self, transactions: usize, edges: &[Edge]) -> Option<Vec<Edge>> {
+    pub(super) fn forbidden_cycle(self, transactions: usize, edges: &[Edge]) -> Option<Vec<Edge>> {
         match self {
             Self::ReadCommitted => None,
-            Self::Snapshot => {
-                two_updates(transactions, edges).or_else(|| without_neighbours(transactions, edges))
-            }
+            Self::Snapshot => find_lost_update(transactions, edges)
+                .or_else(|| cycle_without_adjacent_rw(transactions, edges)),
             Self::Serializable | Self::StrictSerializable => {
                 cycles::smallest(&Graph::new(transactions, edges, |_| true))
             }
@@ -67,17 +66,17 @@ impl Level {
 }
 
 /// Finds a lost update: two transactions with rw edges to each other on the same item.
-fn two_updates(transactions: usize, edges: &[Edge]) -> Option<Vec<Edge>> {
+fn find_lost_update(transactions: usize, edges: &[Edge]) -> Option<Vec<Edge>> {
     let is_read = |dependency| dependency == Dependency::ReadBefore;
     let reads = Graph::new(transactions, edges, is_read);
     reads.edges().iter().find_map(|edge| {
-        let back = Edge {
+        let reverse = Edge {
             from: edge.to,
             to: edge.from,
             ..*edge
         };
-        let is_there = reads.from(edge.to).binary_search(&back).is_ok();
-        is_there.then(|| vec![*edge, back])
+        let is_there = reads.from(edge.to).binary_search(&reverse).is_ok();
+        is_there.then(|| vec![*edge, reverse])
     })
 }
 
@@ -85,7 +84,7 @@ fn two_updates(transactions: usize, edges: &[Edge]) -> Option<Vec<Edge>> {
 /// Serializable", theorem 2.1).
 ///
 /// Each transaction becomes two nodes. The node entered by an rw edge has no outgoing rw edges.
-fn without_neighbours(transactions: usize, edges: &[Edge]) -> Option<Vec<Edge>> {
+fn cycle_without_adjacent_rw(transactions: usize, edges: &[Edge]) -> Option<Vec<Edge>> {
     let by_read = transactions as u32;
     let doubled = edges.iter().flat_map(|edge| {
         let twice = match edge.dependency {
@@ -107,8 +106,8 @@ fn without_neighbours(transactions: usize, edges: &[Edge]) -> Option<Vec<Edge>> 
         twice.into_iter().flatten()
     });
     let doubled: Vec<_> = doubled.collect();
-    let circle = cycles::smallest(&Graph::new(2 * transactions, &doubled, |_| true))?;
-    let plain = circle.into_iter().map(|edge| Edge {
+    let cycle = cycles::smallest(&Graph::new(2 * transactions, &doubled, |_| true))?;
+    let plain = cycle.into_iter().map(|edge| Edge {
         from: edge.from % by_read,
         to: edge.to % by_read,
         ..edge

@@ -170,18 +170,18 @@ impl Anomaly {
     }
 
     /// Classifies a dependency cycle.
-    fn of(circle: &[Edge]) -> Self {
+    fn of(cycle: &[Edge]) -> Self {
         let count = |wanted| {
-            let edges = circle.iter().filter(|edge| edge.dependency == wanted);
+            let edges = cycle.iter().filter(|edge| edge.dependency == wanted);
             edges.count()
         };
-        let one_item = circle.iter().all(|edge| edge.item == circle[0].item);
+        let one_item = cycle.iter().all(|edge| edge.item == cycle[0].item);
         match (count(Dependency::ReadBefore), count(Dependency::Read)) {
             (0, 0) => Self::DirtyWrite,
             (0, _) => Self::CircularInformation,
             (1 | 2, 0) if one_item => Self::LostUpdate,
             (1, _) => Self::ReadSkew,
-            (2, 0) if circle.len() == 2 => Self::WriteSkew,
+            (2, 0) if cycle.len() == 2 => Self::WriteSkew,
             (_, _) => Self::AntiDependencyCycle,
         }
     }
@@ -213,12 +213,12 @@ pub fn check(history: &History) -> Report {
 /// Checks a history against an isolation level. Real-time order is checked separately, by [`check_real_time`].
 pub fn check_at(history: &History, level: Level) -> Report {
     let mut edges = dependencies(history);
-    let all = Graph::new(history.transactions.len(), &edges, |_| true);
-    let on_circles = all.on_circles();
+    let full_graph = Graph::new(history.transactions.len(), &edges, |_| true);
+    let cyclic_components = full_graph.cyclic_components();
     // Keep only the edges on cycles, which are usually few.
-    edges.retain(|edge| on_circles.contains_edge(edge));
+    edges.retain(|edge| cyclic_components.contains_edge(edge));
     let entangled =
-        (0..history.transactions.len() as u32).filter(|node| on_circles.contains(*node));
+        (0..history.transactions.len() as u32).filter(|node| cyclic_components.contains(*node));
     let weaker = [
         |dependency| dependency == Dependency::Overwritten,
         |dependency| dependency != Dependency::ReadBefore,
@@ -227,7 +227,7 @@ pub fn check_at(history: &History, level: Level) -> Report {
         let graph = Graph::new(history.transactions.len(), &edges, counts);
         cycles::smallest(&graph)
     });
-    let circle = |mut edges: Vec<Edge>| {
+    let cycle = |mut edges: Vec<Edge>| {
         // Start the cycle at an rw edge, if it has one.
         let mut reads = edges.iter();
         let first = reads.position(|edge| edge.dependency == Dependency::ReadBefore);
@@ -238,12 +238,12 @@ pub fn check_at(history: &History, level: Level) -> Report {
         }
     };
     let finding = dirty
-        .map(circle)
-        .or_else(|| wrong_read(history))
-        .or_else(|| circular.map(circle))
+        .map(cycle)
+        .or_else(|| first_dirty_read(history))
+        .or_else(|| circular.map(cycle))
         .or_else(|| {
-            let found = level.circle(history.transactions.len(), &edges);
-            found.map(circle)
+            let forbidden = level.forbidden_cycle(history.transactions.len(), &edges);
+            forbidden.map(cycle)
         });
     Report {
         entangled: entangled.collect(),
@@ -252,10 +252,11 @@ pub fn check_at(history: &History, level: Level) -> Report {
 }
 
 /// The first aborted or intermediate read.
-fn wrong_read(history: &History) -> Option<Finding> {
+fn first_dirty_read(history: &History) -> Option<Finding> {
     let reads = history.transactions.iter().enumerate();
-    let committed = reads.filter(|(_, own)| !own.aborted);
-    let mut reads = committed.flat_map(|(to, own)| own.reads.iter().map(move |read| (to, read)));
+    let committed = reads.filter(|(_, transaction)| !transaction.aborted);
+    let mut reads = committed
+        .flat_map(|(to, transaction)| transaction.reads.iter().map(move |read| (to, read)));
     reads.find_map(|(to, read)| {
         let from = read.writer?;
         let anomaly = if history.transactions[from as usize].aborted {
@@ -295,9 +296,9 @@ fn dependencies(history: &History) -> Vec<Edge> {
     for (item, before, by) in &next {
         edges.extend(before.map(|before| (before, *by, Dependency::Overwritten, *item)));
     }
-    for (reader, own) in history.transactions.iter().enumerate() {
+    for (reader, transaction) in history.transactions.iter().enumerate() {
         let reader = reader as u32;
-        for read in own.reads.iter().filter(|_| !own.aborted) {
+        for read in transaction.reads.iter().filter(|_| !transaction.aborted) {
             let item = read.item;
             let writer = read.writer;
             edges.extend(writer.map(|writer| (writer, reader, Dependency::Read, item)));

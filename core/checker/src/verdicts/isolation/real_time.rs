@@ -28,17 +28,17 @@ pub struct Period {
 /// One edge per ordered pair would take quadratic space. Instead, start times form a chain of extra nodes, and each transaction points to
 /// the first start after its end. That takes three edges per transaction.
 pub fn check_real_time(history: &History, periods: &[Period]) -> Option<Finding> {
-    let edges = circle(history, periods).or_else(|| {
+    let edges = find_cycle(history, periods).or_else(|| {
         let mut history = history.clone();
         history.updates.extend(updates(&history, periods));
-        circle(&history, periods)
+        find_cycle(&history, periods)
     })?;
     let anomaly = anomaly(&edges);
     Some(Finding { anomaly, edges })
 }
 
-fn anomaly(circle: &[Edge]) -> Anomaly {
-    let count = |kind| circle.iter().filter(|edge| edge.dependency == kind).count();
+fn anomaly(cycle: &[Edge]) -> Anomaly {
+    let count = |kind| cycle.iter().filter(|edge| edge.dependency == kind).count();
     match (count(Dependency::ReadBefore), count(Dependency::Read)) {
         (0, 0) => Anomaly::ReorderedWrite,
         (0, _) => Anomaly::FutureRead,
@@ -47,9 +47,9 @@ fn anomaly(circle: &[Edge]) -> Anomaly {
     }
 }
 
-fn circle(history: &History, periods: &[Period]) -> Option<Vec<Edge>> {
+fn find_cycle(history: &History, periods: &[Period]) -> Option<Vec<Edge>> {
     let mut edges = dependencies(history);
-    pair(&edges, periods).or_else(|| {
+    two_edge_cycle(&edges, periods).or_else(|| {
         edges.extend(chain(periods));
         let count = periods.len() as u32;
         cycles::smallest(&Graph::with_junctions(count, 2 * count, &edges))
@@ -57,32 +57,35 @@ fn circle(history: &History, periods: &[Period]) -> Option<Vec<Edge>> {
 }
 
 /// A two-edge cycle: a dependency that contradicts real time, and the real-time edge.
-fn pair(edges: &[Edge], periods: &[Period]) -> Option<Vec<Edge>> {
+fn two_edge_cycle(edges: &[Edge], periods: &[Period]) -> Option<Vec<Edge>> {
     let goes_back =
         |edge: &&Edge| periods[edge.to as usize].ended < periods[edge.from as usize].began;
-    let back = edges
+    let backward_edge = edges
         .iter()
         .filter(goes_back)
         .min_by_key(|edge| edge.dependency)?;
-    Some(vec![*back, before(back.to, back.from)])
+    Some(vec![
+        *backward_edge,
+        real_time_edge(backward_edge.to, backward_edge.from),
+    ])
 }
 
-/// The edges to, between and from the starts.
+/// The edges that connect transactions through the chain of start-time nodes.
 fn chain(periods: &[Period]) -> impl Iterator<Item = Edge> {
     let count = periods.len() as u32;
-    let edges = (0..).zip(periods).flat_map(move |(own, period)| {
+    let edges = (0..).zip(periods).flat_map(move |(transaction, period)| {
         let next = periods.partition_point(|other| other.began <= period.ended) as u32;
-        let start = count + own;
+        let start = count + transaction;
         [
-            before(start, own),
-            before(start, start + 1),
-            before(own, count + next),
+            real_time_edge(start, transaction),
+            real_time_edge(start, start + 1),
+            real_time_edge(transaction, count + next),
         ]
     });
     edges.filter(move |edge| edge.to < 2 * count)
 }
 
-fn before(from: u32, to: u32) -> Edge {
+fn real_time_edge(from: u32, to: u32) -> Edge {
     Edge {
         from,
         to,
@@ -93,7 +96,7 @@ fn before(from: u32, to: u32) -> Edge {
 
 /// Infers version order from real time. A version precedes the earliest-finishing writer among those that began after it existed.
 fn updates(history: &History, periods: &[Period]) -> Vec<Update> {
-    let writers = first_to_end(periods);
+    let writers = earliest_finishing_writers(periods);
     let update = |((item, before), since)| {
         let (_, &by) = writers.range((item, since)..=(item, u32::MAX)).next()?;
         Some(Update { item, before, by })
@@ -104,21 +107,21 @@ fn updates(history: &History, periods: &[Period]) -> Vec<Update> {
         .collect()
 }
 
-/// By item and start of a writer: the first to end of those that began then or later.
-fn first_to_end(periods: &[Period]) -> SortedMap<(u32, u32), u32> {
+/// For each item and writer's start time, the earliest-finishing writer among those that began then or later.
+fn earliest_finishing_writers(periods: &[Period]) -> SortedMap<(u32, u32), u32> {
     let (mut firsts, mut writers) = (SortedMap::new(), SortedMap::new());
     for (number, period) in periods.iter().enumerate().rev() {
-        let own = (period.ended, number as u32);
+        let candidate = (period.ended, number as u32);
         for &item in &period.written {
-            let first = firsts.entry(item).or_insert(own);
-            *first = own.min(*first);
+            let first = firsts.entry(item).or_insert(candidate);
+            *first = candidate.min(*first);
             writers.insert((item, period.began), first.1);
         }
     }
     writers
 }
 
-/// By item and writer of each version that was read: the first moment at which its writer or a reader had ended.
+/// For each version that was read, keyed by item and writer, the earliest end of its writer or any reader.
 fn known_since(history: &History, periods: &[Period]) -> SortedMap<(u32, Option<u32>), u32> {
     let mut known = SortedMap::new();
     for (reader, period) in history.transactions.iter().zip(periods) {

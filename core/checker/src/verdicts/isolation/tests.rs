@@ -1,11 +1,11 @@
-//! Histories whose anomalies have names, histories that have none, and a search through all orders to compare with.
+//! Tests of anomaly detection, including a comparison with a brute-force oracle.
 
 use super::*;
 
 const A: u32 = 0;
 const B: u32 = 1;
 
-/// Transactions by what they read, as `(item, writer)`, and the writers of A and of B in the order of their versions.
+/// Builds a history from each transaction's `(item, writer)` reads, and the version orders of A and B.
 fn history(reads: &[&[(u32, Option<u32>)]], a: &[u32], b: &[u32]) -> History {
     let read = |(item, writer): &(u32, Option<u32>)| Read {
         item: *item,
@@ -28,7 +28,7 @@ fn anomaly(history: &History) -> Option<Anomaly> {
 }
 
 #[test]
-fn each_anomaly_has_its_name() {
+fn anomalies_are_classified() {
     let start = |item| (item, None);
     for (history, expected) in [
         (history(&[&[], &[]], &[0, 1], &[1, 0]), Anomaly::DirtyWrite),
@@ -68,12 +68,12 @@ fn each_anomaly_has_its_name() {
 }
 
 #[test]
-fn what_could_have_run_one_after_the_other_is_in_order() {
+fn serializable_histories_have_no_anomaly() {
     let start = |item| (item, None);
     for history in [
         History::default(),
         history(&[&[start(A)], &[(A, Some(0))]], &[0, 1], &[]),
-        // A read of an old version, by somebody who writes nothing that matters.
+        // A stale read is serializable if the reader's writes conflict with nothing.
         history(&[&[start(A)], &[start(A)]], &[0], &[1]),
         history(
             &[&[], &[(A, Some(0)), start(B)], &[(A, Some(0))]],
@@ -86,7 +86,7 @@ fn what_could_have_run_one_after_the_other_is_in_order() {
 }
 
 #[test]
-fn reads_of_what_never_was_are_found_first() {
+fn aborted_and_intermediate_reads_are_reported_first() {
     let mut aborted = history(&[&[], &[(A, Some(0))]], &[], &[]);
     aborted.transactions[0].aborted = true;
     assert_eq!(anomaly(&aborted), Some(Anomaly::AbortedRead));
@@ -98,12 +98,12 @@ fn reads_of_what_never_was_are_found_first() {
 }
 
 #[test]
-fn evidence_is_a_small_circle_and_all_who_are_on_one_are_counted() {
+fn report_has_a_short_cycle_and_all_transactions_on_cycles() {
     let start = |item| (item, None);
-    // A skew of three, and a lost update far from it.
-    let mut own = history(&[&[start(A)], &[start(B)], &[start(2)]], &[2], &[0]);
-    own.versions.insert(2, vec![1]);
-    let report = check(&own);
+    // A three-transaction write skew, and an unrelated lost update.
+    let mut two_cycles = history(&[&[start(A)], &[start(B)], &[start(2)]], &[2], &[0]);
+    two_cycles.versions.insert(2, vec![1]);
+    let report = check(&two_cycles);
     let finding = report.finding.unwrap();
     assert_eq!(finding.anomaly, Anomaly::AntiDependencyCycle);
     let ways = finding.edges.iter().map(|edge| (edge.from, edge.to));
@@ -117,18 +117,19 @@ fn evidence_is_a_small_circle_and_all_who_are_on_one_are_counted() {
             intermediate: false,
         }],
     };
-    own.transactions
+    two_cycles
+        .transactions
         .extend([Transaction::default(), updater.clone(), updater]);
-    own.versions.insert(3, vec![4, 5]);
-    let report = check(&own);
+    two_cycles.versions.insert(3, vec![4, 5]);
+    let report = check(&two_cycles);
     assert_eq!(report.finding.unwrap().anomaly, Anomaly::LostUpdate);
     assert_eq!(report.entangled, [0, 1, 2, 4, 5]);
 }
 
-/// Small numbers in no order.
-struct Dice(u64);
+/// A deterministic random number generator.
+struct Rng(u64);
 
-impl Dice {
+impl Rng {
     fn roll(&mut self, below: usize) -> usize {
         self.0 = self
             .0
@@ -148,45 +149,49 @@ fn has_order(history: &History, done: &mut Vec<u32>) -> bool {
         let last = |item: &u32| {
             let writers = &history.versions[item];
             let mut done = done.iter().rev();
-            done.find(|own| writers.contains(own)).copied()
+            done.find(|writer| writers.contains(writer)).copied()
         };
         let mut reads = history.transactions[next as usize].reads.iter();
         let mut versions = history.versions.iter();
         let is_next = !done.contains(&next)
             && reads.all(|read| last(&read.item) == read.writer)
             && versions.all(|(_, writers)| {
-                let place = writers.iter().position(|writer| *writer == next);
-                place.is_none_or(|place| writers[..place].iter().all(|own| done.contains(own)))
+                let position = writers.iter().position(|writer| *writer == next);
+                position.is_none_or(|position| {
+                    writers[..position]
+                        .iter()
+                        .all(|writer| done.contains(writer))
+                })
             });
         if !is_next {
             return false;
         }
         done.push(next);
-        let found = has_order(history, done);
+        let is_serializable = has_order(history, done);
         done.pop();
-        found
+        is_serializable
     })
 }
 
 #[test]
-fn a_search_through_all_orders_agrees() {
-    let mut dice = Dice(1);
+fn serializability_matches_brute_force() {
+    let mut rng = Rng(1);
     let mut serializable = 0;
     for _ in 0..5_000 {
-        let count = 2 + dice.roll(4);
+        let count = 2 + rng.roll(4);
         let mut versions = BTreeMap::new();
         for item in [A, B] {
-            let mut writers: Vec<_> = (0..count as u32).filter(|_| dice.roll(2) == 0).collect();
-            for place in 1..writers.len() {
-                writers.swap(place, dice.roll(place + 1));
+            let mut writers: Vec<_> = (0..count as u32).filter(|_| rng.roll(2) == 0).collect();
+            for position in 1..writers.len() {
+                writers.swap(position, rng.roll(position + 1));
             }
             versions.insert(item, writers);
         }
         let mut transactions = vec![Transaction::default(); count];
-        for (own, transaction) in transactions.iter_mut().enumerate() {
+        for (reader, transaction) in transactions.iter_mut().enumerate() {
             for (item, writers) in &versions {
-                let writer = writers.get(dice.roll(writers.len() + 1)).copied();
-                if dice.roll(3) > 0 && writer != Some(own as u32) {
+                let writer = writers.get(rng.roll(writers.len() + 1)).copied();
+                if rng.roll(3) > 0 && writer != Some(reader as u32) {
                     transaction.reads.push(Read {
                         item: *item,
                         writer,
@@ -212,11 +217,11 @@ fn a_search_through_all_orders_agrees() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn a_long_history_takes_steps_in_proportion() {
-    // Everybody reads what the one before wrote, but the last reads the start.
+fn long_histories_are_checked_in_linear_time() {
+    // Each transaction reads its predecessor's write, but the last reads an initial version.
     let count = 100_000;
     let mut reads: Vec<_> = (0..count)
-        .map(|own: u32| vec![(A, own.checked_sub(1))])
+        .map(|transaction: u32| vec![(A, transaction.checked_sub(1))])
         .collect();
     reads[count as usize - 1][0].1 = None;
     let reads: Vec<_> = reads.iter().map(Vec::as_slice).collect();

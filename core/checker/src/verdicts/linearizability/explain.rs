@@ -1,7 +1,7 @@
 //! Explains in one sentence why operations cannot be ordered.
 //!
-//! The last operation to complete is the one that cannot be explained, so the sentence is about it: what it saw, and what
-//! contradicts that. Mostly this is an operation that had completed before it began; then the sentence names that one.
+//! The message describes the result of the last operation to complete, which exposes the violation. It also names the operation that
+//! contradicts that result, usually one that completed before the last operation began.
 
 use netsplit_base::params::shorten;
 
@@ -12,7 +12,7 @@ use crate::history::{Call, Clock, Completion, History, Moment, Operation, Value,
 /// The source of a simulated operation that belongs to no client request.
 pub(super) const NO_REQUEST: u32 = u32::MAX;
 
-/// Explains why the operations `shown` cannot be ordered; `last` is the one that shows it, `all` are those of the key.
+/// Explains why the operations `shown` cannot be ordered. `last` exposes the violation, and `all` has every operation on the key.
 pub(super) fn sentence(
     history: &History,
     options: &Options,
@@ -20,7 +20,7 @@ pub(super) fn sentence(
     shown: &[&Operation],
     last: &Operation,
 ) -> String {
-    let case = Case {
+    let case = Explanation {
         history,
         options,
         all,
@@ -36,21 +36,21 @@ pub(super) fn sentence(
         0..=3 => String::new(),
         count => format!("; the proof involves {count} operations"),
     };
-    let saw = case.saw();
-    let against = case.against();
+    let saw = case.describe_result();
+    let against = case.describe_conflict();
     format!("{on}{saw}{against}{more}.")
 }
 
 /// Source of an operation: the line of a file, or the number of a request.
 pub(super) fn place(history: &History, operation: &Operation) -> String {
-    let what = match history.clock {
+    let noun = match history.clock {
         Clock::Lines | Clock::Index => "line",
         Clock::Nanoseconds => "operation",
     };
-    format!("{what} {}", operation.source)
+    format!("{noun} {}", operation.source)
 }
 
-struct Case<'a> {
+struct Explanation<'a> {
     history: &'a History,
     options: &'a Options,
     all: &'a [&'a Operation],
@@ -60,13 +60,13 @@ struct Case<'a> {
     completed: Moment,
 }
 
-impl Case<'_> {
+impl Explanation<'_> {
     /// Describes the last operation and its outcome.
-    fn saw(&self) -> String {
+    fn describe_result(&self) -> String {
         let (client, at) = (self.client(self.last), self.at(self.completed));
         match (&self.last.call, &self.last.outcome) {
             (Call::Read, Completion::Returned(value)) => {
-                format!("the read by {client} {at} returned {}", named(value))
+                format!("the read by {client} {at} returned {}", labelled(value))
             }
             (Call::CompareAndSet { expected, .. }, Completion::Mismatch)
                 if self.options.failed_cas == FailedCas::Observed =>
@@ -74,7 +74,7 @@ impl Case<'_> {
                 let call = action(&self.last.call);
                 format!(
                     "the {call} by {client} {at} failed as if the key did not hold {}",
-                    named(expected)
+                    labelled(expected)
                 )
             }
             (call @ Call::CompareAndSet { .. }, _) => {
@@ -84,24 +84,24 @@ impl Case<'_> {
         }
     }
 
-    /// Names the contradiction: the operation that excludes that outcome.
-    fn against(&self) -> String {
+    /// Names the operation that contradicts the last operation's result.
+    fn describe_conflict(&self) -> String {
         if self.options.model == Model::Mutex {
-            return self.owner();
+            return self.describe_holder();
         }
-        let sought = self.sought();
-        sought
+        let required_value = self.required_value();
+        required_value
             .and_then(|value| self.never_written(value))
             .or_else(|| self.lost_append())
             .or_else(|| {
                 self.blocker()
-                    .map(|blocker| self.because_of(blocker, sought))
+                    .map(|blocker| self.describe_blocker(blocker, required_value))
             })
-            .unwrap_or_else(|| self.unexplained())
+            .unwrap_or_else(|| self.describe_joint_conflict())
     }
 
     /// Names the client that held the lock, or that had already released it.
-    fn owner(&self) -> String {
+    fn describe_holder(&self) -> String {
         let is_same = |other: &&&Operation| other.call == self.last.call && **other != self.last;
         let others = self.shown.iter().filter(is_same);
         let (is_acquire, other) = (
@@ -122,7 +122,7 @@ impl Case<'_> {
         }
     }
 
-    /// The next thing that the owner of a lock did with it.
+    /// Describes when the lock's holder released it, if ever.
     fn held_until(&self, acquire: &Operation) -> String {
         let is_next = |other: &&&Operation| {
             let is_own = other.process == acquire.process && other.call == Call::Release;
@@ -141,7 +141,7 @@ impl Case<'_> {
     }
 
     /// The value that the last operation must have observed.
-    fn sought(&self) -> Option<&Value> {
+    fn required_value(&self) -> Option<&Value> {
         match (&self.last.call, &self.last.outcome) {
             (Call::Read, Completion::Returned(value)) => Some(value),
             (_, Completion::Mismatch) => None,
@@ -172,16 +172,16 @@ impl Case<'_> {
                 (failed, "was recorded as failed", at)
             }
             (None, Some(first)) => (*first, "was invoked only", first.invoked),
-            (None, None) => return Some(format!(", but no operation wrote {}", named(value))),
+            (None, None) => return Some(format!(", but no operation wrote {}", labelled(value))),
         };
         let (call, client) = (action(&writer.call), self.client(writer));
         let at = self.at(moment);
         Some(format!(", but the {call} by {client} {event} {at}"))
     }
 
-    /// Names an append that had completed before the last operation began, but is not in what that returned.
+    /// Names an append that completed before the last operation began, but is missing from its result.
     fn lost_append(&self) -> Option<String> {
-        let (Call::Read, Some(returned)) = (&self.last.call, self.sought()) else {
+        let (Call::Read, Some(returned)) = (&self.last.call, self.required_value()) else {
             return None;
         };
         let is_lost = |operation: &&&Operation| match (&operation.call, returned) {
@@ -207,18 +207,18 @@ impl Case<'_> {
 
     /// The operation that contradicts the last one; of several, the one that completed latest.
     fn blocker(&self) -> Option<&Operation> {
-        let speaks = |operation: &&&Operation| match self.sought() {
-            Some(value) => tells(operation).is_some_and(|told| told != value),
-            None => tells(operation) == expected(self.last),
+        let contradicts = |operation: &&&Operation| match self.required_value() {
+            Some(value) => resulting_value(operation).is_some_and(|state| state != value),
+            None => resulting_value(operation) == expected(self.last),
         };
         self.before()
-            .filter(speaks)
+            .filter(contradicts)
             .max_by_key(|operation| operation.known())
             .copied()
     }
 
-    fn because_of(&self, blocker: &Operation, sought: Option<&Value>) -> String {
-        let as_if = match sought {
+    fn describe_blocker(&self, blocker: &Operation, required_value: Option<&Value>) -> String {
+        let as_if = match required_value {
             Some(value) if *value == self.options.initial && !self.is_written(value) => {
                 ", as if the key had never been written"
             }
@@ -232,7 +232,7 @@ impl Case<'_> {
             (Call::Read, Completion::Returned(value)) => {
                 format!(
                     "{as_if}, but a read by {client} had already returned {} {at}",
-                    named(value)
+                    labelled(value)
                 )
             }
             (call, _) => format!(
@@ -249,7 +249,7 @@ impl Case<'_> {
     }
 
     /// Names the operations that contradict the last one only together.
-    fn unexplained(&self) -> String {
+    fn describe_joint_conflict(&self) -> String {
         let others: Vec<String> = self
             .shown
             .iter()
@@ -259,7 +259,7 @@ impl Case<'_> {
             .collect();
         match (others.is_empty(), expected(self.last)) {
             (true, Some(value)) if *value == self.options.initial => {
-                format!(", but the key had held {} since the start", named(value))
+                format!(", but the key had held {} since the start", labelled(value))
             }
             (true, _) => ", which no ordering of the other operations explains".to_owned(),
             (false, _) => format!(", which conflicts with {}", others.join(", ")),
@@ -271,7 +271,7 @@ impl Case<'_> {
         let client = self.client(operation);
         match (&operation.call, &operation.outcome) {
             (Call::Read, Completion::Returned(value)) => {
-                format!("the read of {} by {client} {at}", named(value))
+                format!("the read of {} by {client} {at}", labelled(value))
             }
             (call, Completion::Mismatch) => format!("the failed {} by {client} {at}", action(call)),
             (call, _) => format!("the {} by {client} {at}", action(call)),
@@ -292,8 +292,7 @@ impl Case<'_> {
         }
     }
 
-    /// A moment in words. Times have milliseconds, and more decimals where neighbouring moments of the evidence differ by
-    /// less.
+    /// Formats a timestamp, to the millisecond or with enough decimals to distinguish it from its neighbours in the counterexample.
     fn at(&self, moment: Moment) -> String {
         match self.history.clock {
             Clock::Lines => return format!("on line {}", moment.at),
@@ -304,15 +303,15 @@ impl Case<'_> {
         let starts = self.shown.iter().map(|operation| operation.invoked);
         let others = starts.chain(ends).map(|other| other.at);
         let before = others.clone().filter(|other| *other < moment.at).max();
-        let behind = others.filter(|other| *other > moment.at).min();
-        let near = [before, Some(moment.at), behind].into_iter().flatten();
+        let after = others.filter(|other| *other > moment.at).min();
+        let near = [before, Some(moment.at), after].into_iter().flatten();
         let decimals = decimals(near.map(Moment::nanos));
         format!("at {}", moment.seconds(decimals))
     }
 }
 
 /// A value, labelled so that it cannot be mistaken for a request number.
-fn named(value: &Value) -> String {
+fn labelled(value: &Value) -> String {
     match value {
         Value::Nil => value.to_string(),
         _ => format!("value {value}"),
@@ -322,10 +321,14 @@ fn named(value: &Value) -> String {
 /// A call with its values labelled.
 fn action(call: &Call) -> String {
     match call {
-        Call::Write(value) => format!("write of {}", named(value)),
-        Call::Append(value) => format!("append of {}", named(value)),
+        Call::Write(value) => format!("write of {}", labelled(value)),
+        Call::Append(value) => format!("append of {}", labelled(value)),
         Call::CompareAndSet { expected, new } => {
-            format!("compare-and-set from {} to {}", named(expected), named(new))
+            format!(
+                "compare-and-set from {} to {}",
+                labelled(expected),
+                labelled(new)
+            )
         }
         Call::Read | Call::Acquire | Call::Release => call.to_string(),
     }
@@ -354,11 +357,11 @@ pub(super) fn origin(history: &History, proof: &[usize], reader: &Operation) -> 
 /// The index of the last failed write that would explain the value which `reader` observed, had it taken effect.
 pub(crate) fn failed_write(history: &History, reader: &Operation) -> Option<usize> {
     let value = observed(reader).filter(|_| reader.outcome != Completion::Mismatch)?;
-    history.operations.iter().rposition(|own| {
-        matches!(own.outcome, Completion::Failed | Completion::Mismatch)
-            && matches!(&own.call, Call::Write(new) | Call::CompareAndSet { new, .. } if new == value)
-            && own.key == reader.key
-            && Some(own.invoked) <= reader.known()
+    history.operations.iter().rposition(|operation| {
+        matches!(operation.outcome, Completion::Failed | Completion::Mismatch)
+            && matches!(&operation.call, Call::Write(new) | Call::CompareAndSet { new, .. } if new == value)
+            && operation.key == reader.key
+            && Some(operation.invoked) <= reader.known()
     })
 }
 
@@ -381,7 +384,7 @@ fn writes(operation: &Operation) -> Option<&Value> {
 }
 
 /// The value that the key had for certain once an operation had taken effect.
-fn tells(operation: &Operation) -> Option<&Value> {
+fn resulting_value(operation: &Operation) -> Option<&Value> {
     match &operation.outcome {
         Completion::Returned(value) => Some(value),
         _ => writes(operation),

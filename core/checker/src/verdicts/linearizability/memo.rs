@@ -2,45 +2,45 @@
 //!
 //! Full keys are compared, so hash collisions cannot change a verdict. All keys share one vector, which avoids an allocation per insert.
 
-/// A set of sequences of words.
+/// A set of `u64` sequences.
 pub(in crate::verdicts) struct Memo {
-    /// Index of the key in `keys`, plus one; 0 where there is none. The length is a power of two.
+    /// The hash table: an index into `keys` plus one, or 0 for an empty slot. Its length is a power of two.
     slots: Vec<u32>,
     /// Beginning of each key in `words`, and its digest.
     keys: Vec<(u32, u64)>,
     words: Vec<u64>,
-    /// Limit of words that are remembered.
-    room: usize,
+    /// The maximum number of stored words.
+    max_words: usize,
 }
 
-/// Beyond this many words (128 MB) nothing is remembered any more: the search is slower, not wrong.
-const WORDS: usize = 1 << 24;
+/// The memo's capacity in words (128 MB). A full memo stores no more keys, which slows the search but keeps it correct.
+const MAX_WORDS: usize = 1 << 24;
 
 impl Memo {
     pub(in crate::verdicts) fn new() -> Self {
-        Self::with_room(WORDS)
+        Self::with_max_words(MAX_WORDS)
     }
 
-    fn with_room(room: usize) -> Self {
+    fn with_max_words(max_words: usize) -> Self {
         Self {
             slots: vec![0; 64],
             keys: Vec::new(),
             words: Vec::new(),
-            room,
+            max_words,
         }
     }
 
-    /// Adds a key; false if it was there.
+    /// Inserts a key. Returns false if it was already present.
     pub(in crate::verdicts) fn insert(&mut self, key: &[u64]) -> bool {
         let digest = digest(key);
         let mut slot = digest as usize & (self.slots.len() - 1);
         while self.slots[slot] != 0 {
-            if self.holds(self.slots[slot] as usize - 1, digest, key) {
+            if self.key_matches(self.slots[slot] as usize - 1, digest, key) {
                 return false;
             }
             slot = (slot + 1) & (self.slots.len() - 1);
         }
-        if self.words.len() + key.len() <= self.room {
+        if self.words.len() + key.len() <= self.max_words {
             self.slots[slot] = self.keys.len() as u32 + 1;
             self.keys.push((self.words.len() as u32, digest));
             self.words.extend_from_slice(key);
@@ -51,13 +51,13 @@ impl Memo {
         true
     }
 
-    fn holds(&self, index: usize, digest: u64, key: &[u64]) -> bool {
-        let (start, own) = self.keys[index];
+    fn key_matches(&self, index: usize, digest: u64, key: &[u64]) -> bool {
+        let (start, stored_digest) = self.keys[index];
         let end = self
             .keys
             .get(index + 1)
             .map_or(self.words.len(), |(next, _)| *next as usize);
-        own == digest && self.words[start as usize..end] == *key
+        stored_digest == digest && self.words[start as usize..end] == *key
     }
 
     fn grow(&mut self) {
@@ -73,7 +73,7 @@ impl Memo {
     }
 }
 
-/// Multiply and fold, word by word; any function would do, since keys are compared.
+/// A multiply-and-fold hash. Collisions only cost time, since full keys are compared.
 fn digest(key: &[u64]) -> u64 {
     let mut digest = 0x9e37_79b9_7f4a_7c15_u64;
     for word in key {
@@ -88,7 +88,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn holds_what_was_added_and_nothing_else() {
+    fn contains_exactly_the_inserted_keys() {
         let mut memo = Memo::new();
         let key = |n: u64| vec![n % 7, n / 7, n, 0][..2 + (n % 3) as usize].to_vec();
         for n in 0..5000 {
@@ -101,7 +101,7 @@ mod tests {
     }
 
     #[test]
-    fn at_most_half_of_the_slots_are_taken() {
+    fn load_factor_is_at_most_half() {
         let mut memo = Memo::new();
         for n in 1..1000 {
             memo.insert(&[n]);
@@ -111,8 +111,8 @@ mod tests {
     }
 
     #[test]
-    fn what_there_is_no_room_for_is_new_each_time() {
-        let mut memo = Memo::with_room(7);
+    fn keys_beyond_the_capacity_are_not_stored() {
+        let mut memo = Memo::with_max_words(7);
         for (key, is_kept) in [(&[1, 2, 3][..], true), (&[4, 5, 6, 7], true), (&[8], false)] {
             assert!(memo.insert(key));
             assert_eq!(!memo.insert(key), is_kept, "{key:?}");
@@ -121,27 +121,27 @@ mod tests {
     }
 
     #[test]
-    fn keys_of_one_digest_are_told_apart() {
-        // The rest of the first word, before the last fold.
-        let left = |word: u64| {
+    fn colliding_keys_stay_distinct() {
+        // The hash state after the first word.
+        let hash_state = |word: u64| {
             let folded = digest(&[word]);
             folded ^ folded >> 29 ^ folded >> 58
         };
-        // The second makes up for the difference.
-        let (one, other) = ([1, 7], [2, 7 ^ left(1) ^ left(2)]);
-        assert_eq!(digest(&one), digest(&other));
+        // The second word cancels the difference between the first words.
+        let (key, colliding) = ([1, 7], [2, 7 ^ hash_state(1) ^ hash_state(2)]);
+        assert_eq!(digest(&key), digest(&colliding));
         let mut memo = Memo::new();
-        assert!(memo.insert(&one));
-        assert!(memo.insert(&other));
+        assert!(memo.insert(&key));
+        assert!(memo.insert(&colliding));
     }
 
     #[test]
-    fn a_bit_of_a_key_changes_about_half_of_the_digest() {
+    fn flipping_a_key_bit_changes_about_half_of_the_digest() {
         for base in [[0, 0, 0], [1, 2, 3], [u64::MAX, 7, 1 << 40]] {
             for bit in 0..192 {
-                let mut other = base;
-                other[bit / 64] ^= 1 << (bit % 64);
-                let changed = (digest(&base) ^ digest(&other)).count_ones();
+                let mut flipped = base;
+                flipped[bit / 64] ^= 1 << (bit % 64);
+                let changed = (digest(&base) ^ digest(&flipped)).count_ones();
                 assert!((12..=52).contains(&changed), "bit {bit}: {changed}");
             }
         }

@@ -34,7 +34,7 @@ use netsplit_base::summary::{Evidence, Holds, Verdict};
 use crate::history::{Clock, Completion, History, Operation};
 use problem::{Problem, Role, Timeline};
 use search::{SearchResult, search};
-use shrink::{Set, may_be_violated_before, shrink};
+use shrink::{Counterexample, may_be_violated_before, shrink};
 
 /// The result of checking a history against a consistency guarantee.
 #[derive(Clone, PartialEq, Debug)]
@@ -103,7 +103,7 @@ pub fn check(history: &History, options: &Options) -> Result<Finding, Issue> {
     let keys = by_key(history);
     let mut steps = options.steps;
     let mut undecided = 0;
-    let mut first: Option<(&[&Operation], Set)> = None;
+    let mut first: Option<(&[&Operation], Counterexample)> = None;
     for operations in &keys {
         if sequence::fits(operations, options) {
             continue;
@@ -113,14 +113,14 @@ pub fn check(history: &History, options: &Options) -> Result<Finding, Issue> {
             SearchResult::Ordered => {}
             SearchResult::Undecided => undecided += 1,
             SearchResult::Stuck(index) => {
-                let shown = |(key, set): &(&[&Operation], Set)| key[set.last].known();
+                let shown = |(key, set): &(&[&Operation], Counterexample)| key[set.last].known();
                 let is_earlier = first.as_ref().map(shown).is_none_or(|end| {
                     operations[index].known() < end
                         && may_be_violated_before(options, &timeline, end)
                 });
                 if is_earlier {
-                    let found = (operations.as_slice(), shrink(options, &timeline, index));
-                    first = first.into_iter().chain([found]).min_by_key(shown);
+                    let violation = (operations.as_slice(), shrink(options, &timeline, index));
+                    first = first.into_iter().chain([violation]).min_by_key(shown);
                 }
             }
         }
@@ -182,7 +182,7 @@ pub fn verdict(history: &History, finding: &Finding) -> Verdict {
     }
 }
 
-/// Refuses an operation that the model does not have.
+/// Rejects operations that the model does not support.
 pub(super) fn allowed(history: &History, options: &Options) -> Result<(), Issue> {
     let model = options.model;
     let wrong = |operation: &&Operation| !model.allows(&operation.call);
@@ -209,7 +209,12 @@ fn by_key(history: &History) -> Vec<Vec<&Operation>> {
 }
 
 /// Builds the finding for a violation.
-fn violated(history: &History, options: &Options, operations: &[&Operation], set: &Set) -> Finding {
+fn violated(
+    history: &History,
+    options: &Options,
+    operations: &[&Operation],
+    set: &Counterexample,
+) -> Finding {
     let shown: Vec<&Operation> = set
         .operations
         .iter()
@@ -229,7 +234,7 @@ fn violated(history: &History, options: &Options, operations: &[&Operation], set
     }
 }
 
-/// Indices in the history of the operations of one key, which stand there in the same order.
+/// The history indices of one key's operations, which must be in history order.
 fn indices(history: &History, operations: &[&Operation]) -> Vec<usize> {
     let key = operations.first().map(|operation| operation.key);
     let of_key =
@@ -244,7 +249,7 @@ fn indices(history: &History, operations: &[&Operation]) -> Vec<usize> {
 
 fn satisfied(history: &History, undecided: usize, keys: usize) -> Finding {
     let (holds, says) = match undecided {
-        0 => (Holds::Yes, ordered(history.operations.len(), keys)),
+        0 => (Holds::Yes, pass_message(history.operations.len(), keys)),
         _ => (
             Holds::Undecided,
             format!(
@@ -259,8 +264,8 @@ fn satisfied(history: &History, undecided: usize, keys: usize) -> Finding {
     }
 }
 
-/// The sentence for a history that is linearizable.
-fn ordered(operations: usize, keys: usize) -> String {
+/// The message for a linearizable history.
+fn pass_message(operations: usize, keys: usize) -> String {
     let (count, fit) = match operations {
         1 => ("1 operation".to_owned(), "fits"),
         _ => (format!("{operations} operations"), "fit"),

@@ -1,6 +1,6 @@
 //! Sequential specifications, with each state encoded as one integer.
 //!
-//! Only values that some operation observes matter. All others share the state [`State::UNSEEN`], since no read returns them and no
+//! Only values that some operation observes matter. All others share the state [`State::UNOBSERVED`], since no read returns them and no
 //! compare-and-set expects them. For key-value stores, the states are the prefixes of the strings that reads returned: appending to any
 //! other string cannot produce an observed one. Merging indistinguishable states preserves the verdict and keeps the search small.
 //!
@@ -13,7 +13,7 @@ use netsplit_base::sort;
 use super::Model;
 use super::options::{FailedCas, Nil, Options};
 use super::problem::NONE;
-use super::value_counts::Account;
+use super::value_counts::ValueUse;
 use crate::history::{Call, Completion, Operation, Value};
 
 /// The two states of a lock.
@@ -26,9 +26,9 @@ pub(super) struct State(u64);
 
 impl State {
     /// A value that no operation of known outcome observes.
-    pub(super) const UNSEEN: Self = Self(u64::MAX);
+    pub(super) const UNOBSERVED: Self = Self(u64::MAX);
 
-    /// The state as a word of a memo.
+    /// Encodes the state for a memo key.
     pub(super) fn word(self) -> u64 {
         self.0
     }
@@ -51,7 +51,7 @@ pub(super) enum Effect {
 
 impl Effect {
     /// True if the effect is read-only.
-    pub(super) fn only_looks(self) -> bool {
+    pub(super) fn is_read_only(self) -> bool {
         match self {
             Self::Read(_) | Self::Mismatch(_) => true,
             Self::Swap(from, to) => from == to,
@@ -63,23 +63,23 @@ impl Effect {
 /// The state space of one key: its observed values, sorted.
 pub(super) struct States<'h> {
     options: &'h Options,
-    seen: Seen<'h>,
-    /// Texts that are appended, by index.
+    seen: ObservedValues<'h>,
+    /// The appended strings, by index.
     pieces: Vec<Cow<'h, str>>,
 }
 
-enum Seen<'h> {
+enum ObservedValues<'h> {
     /// A state is the index of its value.
     Values(Vec<&'h Value>),
     /// A state is a prefix: the index of the first string that has it in the high bits, and its length in the low bits.
     Texts(Vec<Cow<'h, str>>),
 }
 
-/// Bits of a state that hold a length: histories of 100 MB need 27.
-const LENGTH: u32 = 32;
+/// The number of state bits that hold the prefix length. A 100 MB history needs 27.
+const LENGTH_BITS: u32 = 32;
 
 impl<'h> States<'h> {
-    /// The states of a key, given all operations on it whose outcome counts, and those that may have happened.
+    /// Builds the state space of a key from its completed and indeterminate operations.
     pub(super) fn new(
         options: &'h Options,
         known: impl Iterator<Item = &'h Operation>,
@@ -88,7 +88,7 @@ impl<'h> States<'h> {
         let mut values = Vec::new();
         let mut pieces = Vec::new();
         for operation in known {
-            values.extend(looked_at(operation));
+            values.extend(observed_value(operation));
             pieces.extend(piece(operation));
         }
         for operation in maybe {
@@ -101,11 +101,11 @@ impl<'h> States<'h> {
             let mut texts: Vec<_> = values.into_iter().map(text).collect();
             sort::ascending(&mut texts);
             texts.dedup();
-            Seen::Texts(texts)
+            ObservedValues::Texts(texts)
         } else {
             sort::ascending(&mut values);
             values.dedup();
-            Seen::Values(values)
+            ObservedValues::Values(values)
         };
         Self {
             options,
@@ -119,7 +119,7 @@ impl<'h> States<'h> {
         self.state(&self.options.initial)
     }
 
-    /// The effect of an operation, if it can matter. `known` is true if its outcome counts.
+    /// The effect of an operation; `None` if it is irrelevant. `known` is false if the operation is treated as indeterminate.
     pub(super) fn effect(&self, operation: &Operation, known: bool) -> Option<Effect> {
         match (&operation.call, &operation.outcome) {
             (Call::CompareAndSet { expected, .. }, Completion::Mismatch) => {
@@ -146,7 +146,7 @@ impl<'h> States<'h> {
         (!anything).then(|| Effect::Read(self.state(value)))
     }
 
-    /// The state after an effect, if the effect is possible in this one.
+    /// The state after `effect`; `None` if `state` does not allow it.
     pub(super) fn after(&self, state: State, effect: Effect) -> Option<State> {
         match effect {
             Effect::Read(wanted) => (state == wanted).then_some(state),
@@ -160,22 +160,22 @@ impl<'h> States<'h> {
     /// Number of values that are observed: each has a slot in the value counts.
     pub(super) fn slots(&self) -> usize {
         match &self.seen {
-            Seen::Values(values) => values.len(),
-            Seen::Texts(texts) => texts.len(),
+            ObservedValues::Values(values) => values.len(),
+            ObservedValues::Texts(texts) => texts.len(),
         }
     }
 
     /// True for the key-value model, whose values grow by appends.
-    pub(super) fn grows(&self) -> bool {
-        matches!(self.seen, Seen::Texts(_))
+    pub(super) fn has_appends(&self) -> bool {
+        matches!(self.seen, ObservedValues::Texts(_))
     }
 
-    /// The slot of a state that is observed.
+    /// The slot of an observed state in the value counts.
     pub(super) fn slot(&self, state: State) -> Option<u32> {
         match &self.seen {
-            _ if state == State::UNSEEN => None,
-            Seen::Values(_) => Some(state.0 as u32),
-            Seen::Texts(texts) => {
+            _ if state == State::UNOBSERVED => None,
+            ObservedValues::Values(_) => Some(state.0 as u32),
+            ObservedValues::Texts(texts) => {
                 let (first, length) = split(state);
                 (texts[first].len() == length).then_some(first as u32)
             }
@@ -184,63 +184,63 @@ impl<'h> States<'h> {
 
     /// The slot that counts the operations that can produce a value.
     pub(super) fn source(&self, slot: u32) -> u32 {
-        if self.grows() { 0 } else { slot }
+        if self.has_appends() { 0 } else { slot }
     }
 
     /// The values that an effect produces and requires. An indeterminate operation requires none, since it need not take effect.
-    pub(super) fn account(&self, effect: Effect, known: bool) -> Account {
+    pub(super) fn value_use(&self, effect: Effect, known: bool) -> ValueUse {
         let slot = |state| self.slot(state).unwrap_or(NONE);
         let given = |state| match self.slots() {
             0 => NONE,
-            _ if self.grows() => 0,
+            _ if self.has_appends() => 0,
             _ => slot(state),
         };
-        let (gives, takes) = match effect {
+        let (produces, requires) = match effect {
             Effect::Read(state) => (NONE, slot(state)),
             Effect::Write(state) => (given(state), NONE),
             Effect::Swap(from, to) if from == to => (NONE, slot(from)),
             Effect::Swap(from, to) => (given(to), slot(from)),
             Effect::Mismatch(_) | Effect::Append(_) => (NONE, NONE),
         };
-        Account {
-            gives,
-            takes: if known { takes } else { NONE },
+        ValueUse {
+            produces,
+            requires: if known { requires } else { NONE },
         }
     }
 
     fn state(&self, value: &Value) -> State {
         match &self.seen {
-            Seen::Values(values) => values
+            ObservedValues::Values(values) => values
                 .binary_search(&value)
-                .map_or(State::UNSEEN, |index| State(index as u64)),
-            Seen::Texts(texts) => beginning(texts, 0, 0, &text(value)),
+                .map_or(State::UNOBSERVED, |index| State(index as u64)),
+            ObservedValues::Texts(texts) => prefix_state(texts, 0, 0, &text(value)),
         }
     }
 
     fn append(&self, state: State, piece: &str) -> State {
         match &self.seen {
-            Seen::Values(_) => State::UNSEEN,
-            // A state with which no text begins has no first text, and stays so.
-            Seen::Texts(texts) => {
+            ObservedValues::Values(_) => State::UNOBSERVED,
+            // Appending to an unobserved string gives another unobserved string.
+            ObservedValues::Texts(texts) => {
                 let (first, length) = split(state);
-                beginning(texts, first, length, piece)
+                prefix_state(texts, first, length, piece)
             }
         }
     }
 }
 
-/// Index of the first text that begins with a state, and the length of the state.
+/// Decodes a prefix state into the index of the first string with that prefix, and the prefix length.
 fn split(state: State) -> (usize, usize) {
-    let length = state.0 & ((1 << LENGTH) - 1);
-    ((state.0 >> LENGTH) as usize, length as usize)
+    let length = state.0 & ((1 << LENGTH_BITS) - 1);
+    ((state.0 >> LENGTH_BITS) as usize, length as usize)
 }
 
-/// The state of the text that is `length` bytes of text `first`, then `piece`.
+/// The state for the first `length` bytes of `texts[first]`, followed by `piece`.
 ///
 /// The strings are sorted, so all with this prefix are contiguous, at or after `first`.
-fn beginning(texts: &[Cow<'_, str>], first: usize, length: usize, piece: &str) -> State {
+fn prefix_state(texts: &[Cow<'_, str>], first: usize, length: usize, piece: &str) -> State {
     let Some(start) = texts.get(first).map(|text| &text.as_bytes()[..length]) else {
-        return State::UNSEEN;
+        return State::UNOBSERVED;
     };
     let order = |text: &Cow<'_, str>| {
         let text = text.as_bytes();
@@ -248,16 +248,16 @@ fn beginning(texts: &[Cow<'_, str>], first: usize, length: usize, piece: &str) -
         let tail = &tail[..piece.len().min(tail.len())];
         head.cmp(start).then_with(|| tail.cmp(piece.as_bytes()))
     };
-    let found = first + texts[first..].partition_point(|text| order(text).is_lt());
-    match texts.get(found) {
+    let index = first + texts[first..].partition_point(|text| order(text).is_lt());
+    match texts.get(index) {
         Some(text) if order(text).is_eq() => {
-            State((found as u64) << LENGTH | (length + piece.len()) as u64)
+            State((index as u64) << LENGTH_BITS | (length + piece.len()) as u64)
         }
-        _ => State::UNSEEN,
+        _ => State::UNOBSERVED,
     }
 }
 
-/// A value as text: an absent key holds the empty one, and appending works on numbers as on their digits.
+/// Converts a value to a string for appending: nil is empty, and a number is its digits.
 pub(in crate::verdicts) fn text(value: &Value) -> Cow<'_, str> {
     match value {
         Value::Nil => Cow::Borrowed(""),
@@ -267,7 +267,7 @@ pub(in crate::verdicts) fn text(value: &Value) -> Cow<'_, str> {
 }
 
 /// The value that a completed operation returned or expected.
-fn looked_at(operation: &Operation) -> Option<&Value> {
+fn observed_value(operation: &Operation) -> Option<&Value> {
     match &operation.outcome {
         Completion::Returned(value) => Some(value),
         _ => expected(operation),

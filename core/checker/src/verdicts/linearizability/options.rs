@@ -1,4 +1,4 @@
-//! Options of the checker: the model, and the meaning of nil and of a failed compare-and-set. Sources of histories differ.
+//! Checker options: the model, and the meanings of nil and of a failed compare-and-set, which differ between test tools.
 
 use std::str::FromStr;
 
@@ -127,7 +127,7 @@ impl Model {
         }
     }
 
-    /// The operations that it has, in a sentence.
+    /// The model's operations, listed for an error message.
     pub(super) fn calls(self) -> &'static str {
         match self {
             Self::Register => "read or write",
@@ -151,13 +151,13 @@ impl Model {
 impl FromStr for Model {
     type Err = String;
     fn from_str(text: &str) -> Result<Self, String> {
-        let all = [
+        let models = [
             Self::Register,
             Self::CasRegister,
             Self::KeyValue,
             Self::Mutex,
         ];
-        choose(text, &all.map(|model| (model.name(), model)))
+        choose(text, &models.map(|model| (model.name(), model)))
     }
 }
 
@@ -174,8 +174,8 @@ impl FromStr for Nil {
 impl FromStr for FailedCas {
     type Err = String;
     fn from_str(text: &str) -> Result<Self, String> {
-        let all = [("observed", Self::Observed), ("no-effect", Self::NoEffect)];
-        choose(text, &all)
+        let choices = [("observed", Self::Observed), ("no-effect", Self::NoEffect)];
+        choose(text, &choices)
     }
 }
 
@@ -189,7 +189,7 @@ mod tests {
     }
 
     #[test]
-    fn the_model_is_the_simplest_that_fits() {
+    fn the_simplest_matching_model_is_inferred() {
         let read = r#"{"process": 0, "type": "invoke", "f": "read", "key": "x"}"#;
         let empty = r#"{"process": 0, "type": "ok", "f": "read", "key": "x", "value": ""}"#;
         let write = r#"{"process": 1, "type": "invoke", "f": "write", "key": "y", "value": ""}"#;
@@ -202,7 +202,7 @@ mod tests {
         assert_eq!(model(&[read, append]), Model::KeyValue);
     }
     #[test]
-    fn every_choice_has_its_word_and_others_are_refused() {
+    fn option_names_parse_and_unknown_names_are_rejected() {
         for (word, model) in [
             ("register", Model::Register),
             ("cas-register", Model::CasRegister),
@@ -220,7 +220,7 @@ mod tests {
     }
 
     #[test]
-    fn each_model_has_its_operations() {
+    fn models_allow_only_their_operations() {
         let (expected, new) = (Value::Int(1), Value::Int(2));
         let calls = [
             Call::Read,

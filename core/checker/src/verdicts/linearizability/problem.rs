@@ -8,10 +8,10 @@ use netsplit_base::internal::{SortedMap, SortedSet};
 
 use super::Options;
 use super::model::{Effect, State, States};
-use super::value_counts::Account;
+use super::value_counts::ValueUse;
 use crate::history::{Moment, Operation};
 
-/// "No operation."
+/// The sentinel for a missing index.
 pub(super) const NONE: u32 = u32::MAX;
 
 /// The operations of a key, ready to be ordered.
@@ -23,7 +23,7 @@ pub(super) struct Problem<'h> {
     pub(super) known: Vec<Known>,
     /// Calls and returns in the order in which they happened, from 1; 0 is the head of the list.
     pub(super) nodes: Vec<Node>,
-    /// Operations that may have taken effect.
+    /// The indeterminate operations, grouped by effect.
     pub(super) classes: Vec<Class>,
     /// The states that indeterminate compare-and-sets expect.
     pub(super) chains: SortedSet<State>,
@@ -36,10 +36,10 @@ pub(super) struct Known {
     /// Index among the operations of the key.
     pub(super) operation: u32,
     pub(super) effect: Effect,
-    pub(super) account: Account,
-    /// The operation of the same process that completed in the very moment of its call, or [`NONE`].
+    pub(super) value_use: ValueUse,
+    /// The process's previous operation if it completed exactly at this invocation's timestamp, or else [`NONE`].
     pub(super) after: u32,
-    /// Index of its return.
+    /// The index of the operation's return node.
     pub(super) returns: u32,
 }
 
@@ -49,17 +49,17 @@ pub(super) struct Node {
     /// Index in `known`.
     pub(super) known: u32,
     pub(super) is_return: bool,
-    /// Number of operations called before this.
+    /// The number of operations called before this node.
     pub(super) called: u32,
 }
 
 /// Indeterminate operations with the same effect.
 pub(super) struct Class {
     pub(super) effect: Effect,
-    pub(super) account: Account,
-    /// For each, the number of nodes before its invocation.
+    pub(super) value_use: ValueUse,
+    /// For each operation of the class, the number of nodes before its invocation.
     pub(super) before: Vec<u32>,
-    /// As in [`Known`].
+    /// The operation that must precede the class, as in [`Known::after`].
     pub(super) after: u32,
 }
 
@@ -69,7 +69,7 @@ pub(super) enum Role {
     /// Included with its recorded outcome.
     Counts,
     /// Treated as indeterminate: it may take effect at any time after its invocation, or never.
-    Forgotten,
+    Indeterminate,
     /// Excluded.
     Absent,
 }
@@ -79,7 +79,7 @@ pub(super) struct Timeline<'h> {
     /// The operations.
     pub(super) operations: &'h [&'h Operation],
     pub(super) events: Vec<Boundary>,
-    /// True if some process may have begun an operation in the very moment in which it completed another: the events do not show which came first.
+    /// True if a process may have invoked an operation at the timestamp of its previous completion, which the event order cannot show.
     pub(super) has_ties: bool,
 }
 
@@ -99,8 +99,8 @@ impl<'h> Timeline<'h> {
         }
         // An invocation and a completion at one moment are concurrent, so calls go first.
         moments.sort_unstable();
-        let mut at_once = moments.chunk_by(|one, other| one.0 == other.0);
-        let has_ties = at_once.any(|events| events.len() > 1 && ties(operations, events));
+        let mut simultaneous = moments.chunk_by(|(at, _, _), (next_at, _, _)| at == next_at);
+        let has_ties = simultaneous.any(|events| events.len() > 1 && ties(operations, events));
         let event = |(_, is_return, operation)| Boundary {
             operation,
             is_return,
@@ -131,7 +131,7 @@ fn ties(operations: &[&Operation], events: &[(Moment, bool, u32)]) -> bool {
 }
 
 impl<'h> Problem<'h> {
-    /// The problem of ordering the operations of a key, each counting as `role` says.
+    /// Builds the search input for one key, with each operation in its `role`.
     pub(super) fn new(
         options: &'h Options,
         timeline: &Timeline<'h>,
@@ -183,22 +183,22 @@ impl<'h> Problem<'h> {
             };
             if event.is_return {
                 if is_known(index) {
-                    self.returned(numbers[index]);
+                    self.add_return(numbers[index]);
                 }
                 continue;
             }
             let after = previous(operations, &last_of_process, operation)
                 .map_or(NONE, |index: u32| numbers[index as usize]);
             if is_known(index) {
-                numbers[index] = self.called(event.operation, effect, after);
+                numbers[index] = self.add_call(event.operation, effect, after);
                 last_of_process.insert(operation.process, event.operation);
-            } else if self.difference_matters || !leads_out_of_sight(effect) {
-                self.maybe(effect, after, &mut classes);
+            } else if self.difference_matters || !writes_unobserved_value(effect) {
+                self.add_indeterminate(effect, after, &mut classes);
             }
         }
     }
 
-    fn called(&mut self, operation: u32, effect: Effect, after: u32) -> u32 {
+    fn add_call(&mut self, operation: u32, effect: Effect, after: u32) -> u32 {
         let number = self.known.len() as u32;
         self.nodes.push(Node {
             known: number,
@@ -208,14 +208,14 @@ impl<'h> Problem<'h> {
         self.known.push(Known {
             operation,
             effect,
-            account: self.states.account(effect, true),
+            value_use: self.states.value_use(effect, true),
             after,
             returns: 0,
         });
         number
     }
 
-    fn returned(&mut self, number: u32) {
+    fn add_return(&mut self, number: u32) {
         self.known[number as usize].returns = self.nodes.len() as u32;
         self.nodes.push(Node {
             known: number,
@@ -224,8 +224,13 @@ impl<'h> Problem<'h> {
         });
     }
 
-    /// An operation that must come after another is not interchangeable: it is a class of its own.
-    fn maybe(&mut self, effect: Effect, after: u32, classes: &mut SortedMap<Effect, usize>) {
+    /// Adds an indeterminate operation. If it must follow another operation, it is not interchangeable and gets a separate class.
+    fn add_indeterminate(
+        &mut self,
+        effect: Effect,
+        after: u32,
+        classes: &mut SortedMap<Effect, usize>,
+    ) {
         let before = self.nodes.len() as u32 - 1;
         let next = self.classes.len();
         let class = match after {
@@ -238,7 +243,7 @@ impl<'h> Problem<'h> {
             }
             self.classes.push(Class {
                 effect,
-                account: self.states.account(effect, false),
+                value_use: self.states.value_use(effect, false),
                 before: Vec::new(),
                 after,
             });
@@ -268,9 +273,9 @@ fn states<'h>(
     )
 }
 
-/// The last operation of the same process, if it completed in the very moment of this invocation.
+/// The process's previous operation, if it completed exactly at this invocation's timestamp.
 ///
-/// Only then does the list not show that one came before the other.
+/// In all other cases the event list already orders the two.
 fn previous(
     operations: &[&Operation],
     last_of_process: &SortedMap<u32, u32>,
@@ -282,11 +287,11 @@ fn previous(
 
 /// True if an effect writes a value that no operation observes.
 ///
-/// From there on until the next write no read and no compare-and-set succeeds. So an order in which such an operation
-/// of unknown outcome takes effect remains right without it, unless a failed compare-and-set needs the difference.
-fn leads_out_of_sight(effect: Effect) -> bool {
+/// No read or compare-and-set can succeed between such a write and the next. An indeterminate write of this kind can therefore be
+/// dropped from any valid order, unless a failed compare-and-set needs the value to change.
+fn writes_unobserved_value(effect: Effect) -> bool {
     matches!(
         effect,
-        Effect::Write(State::UNSEEN) | Effect::Swap(_, State::UNSEEN)
+        Effect::Write(State::UNOBSERVED) | Effect::Swap(_, State::UNOBSERVED)
     )
 }

@@ -35,16 +35,16 @@ use std::iter;
 use super::memo::Memo;
 use super::model::{Effect, State};
 use super::problem::{Class, Known, NONE, Problem};
-use super::value_counts::{Account, ValueCounts};
+use super::value_counts::{ValueCounts, ValueUse};
 
 /// Result of a search.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum SearchResult {
-    /// There is an order.
+    /// A valid order exists.
     Ordered,
     /// No order exists. The operations that completed before the one with this index can be ordered.
     Stuck(usize),
-    /// The steps were used up.
+    /// The step budget ran out.
     Undecided,
 }
 
@@ -63,15 +63,15 @@ struct Search<'p> {
     previous: Vec<u32>,
     state: State,
     /// True if an operation of unknown outcome was ordered last.
-    armed: bool,
+    follows_indeterminate: bool,
     /// Bit set of the operations of known outcome that are ordered.
     ordered: Vec<u64>,
     /// Number of completed operations still to order.
     left: usize,
     /// Number of ordered operations of each class.
     used: Vec<u32>,
-    /// All operations of the classes before this one are ordered.
-    used_up: usize,
+    /// The index of the first class that still has unordered operations.
+    first_open_class: usize,
     value_counts: ValueCounts<'p>,
     stack: Vec<Frame>,
     memo: Memo,
@@ -84,18 +84,18 @@ struct Search<'p> {
 struct Frame {
     choice: Choice,
     state: State,
-    armed: bool,
+    follows_indeterminate: bool,
 }
 
 /// The operation that is ordered next.
 #[derive(Clone, Copy)]
 enum Choice {
     /// A read-only operation, by its call node. It has no alternatives to try.
-    Look(u32),
+    ReadOnly(u32),
     /// An operation of known outcome, by the node of its call.
     Known(u32),
     /// The next operation of a class.
-    Maybe(u32),
+    Indeterminate(u32),
 }
 
 impl<'p> Search<'p> {
@@ -106,11 +106,11 @@ impl<'p> Search<'p> {
             next: (1..nodes).chain([0]).collect(),
             previous: [nodes - 1].into_iter().chain(0..nodes - 1).collect(),
             state: problem.initial,
-            armed: false,
+            follows_indeterminate: false,
             ordered: vec![0; problem.known.len().div_ceil(64)],
             left: problem.known.len(),
             used: vec![0; problem.classes.len()],
-            used_up: 0,
+            first_open_class: 0,
             value_counts: ValueCounts::new(problem),
             stack: Vec::with_capacity(problem.known.len()),
             memo: Memo::new(),
@@ -149,13 +149,13 @@ impl<'p> Search<'p> {
         self.problem.known[node.known as usize].operation as usize
     }
 
-    /// The first choice in a configuration that was just reached; none if it was reached before.
+    /// The first choice in the current configuration; `None` if the configuration was already visited.
     fn first_choice(&mut self) -> Option<(Choice, State)> {
         let mut node = self.next[0];
         while !self.problem.nodes[node as usize].is_return {
             self.steps = self.steps.saturating_sub(1);
             if let Some(state) = self.leads_to(node, true) {
-                return Some((Choice::Look(node), state));
+                return Some((Choice::ReadOnly(node), state));
             }
             node = self.next[node as usize];
         }
@@ -167,13 +167,13 @@ impl<'p> Search<'p> {
 
     fn choice_after(&mut self, choice: Choice) -> Option<(Choice, State)> {
         match choice {
-            Choice::Look(_) => None,
+            Choice::ReadOnly(_) => None,
             Choice::Known(node) => self.known_from(self.next[node as usize]),
-            Choice::Maybe(class) => self.maybe_from(class + 1),
+            Choice::Indeterminate(class) => self.indeterminate_from(class + 1),
         }
     }
 
-    /// The first operation of known outcome, from a node on, that may come next and changes the state.
+    /// The first enabled, state-changing completed operation at or after `node`.
     fn known_from(&mut self, mut node: u32) -> Option<(Choice, State)> {
         let blind = self.blind_write();
         while !self.problem.nodes[node as usize].is_return {
@@ -184,7 +184,7 @@ impl<'p> Search<'p> {
             }
             node = self.next[node as usize];
         }
-        self.maybe_from_return(0, node)
+        self.indeterminate_before_return(0, node)
     }
 
     /// The first candidate that writes an unobserved value, if rule 4 applies.
@@ -194,7 +194,7 @@ impl<'p> Search<'p> {
         }
         self.candidates().find(|node| {
             let known = self.known(*node);
-            let blind = known.effect == Effect::Write(State::UNSEEN);
+            let blind = known.effect == Effect::Write(State::UNOBSERVED);
             blind && self.may_follow(known.effect, known.after)
         })
     }
@@ -215,36 +215,38 @@ impl<'p> Search<'p> {
         &self.problem.known[number as usize]
     }
 
-    fn maybe_from(&mut self, class: u32) -> Option<(Choice, State)> {
+    fn indeterminate_from(&mut self, class: u32) -> Option<(Choice, State)> {
         let last = self.candidates().last().unwrap_or(0);
-        self.maybe_from_return(class, self.next[last as usize])
+        self.indeterminate_before_return(class, self.next[last as usize])
     }
 
-    /// The first class, from one on, whose next operation may come next, given the first return.
-    fn maybe_from_return(&mut self, first: u32, returns: u32) -> Option<(Choice, State)> {
+    /// The first class at or after `first` whose next operation is enabled. `returns` is the first return in the list.
+    fn indeterminate_before_return(&mut self, first: u32, returns: u32) -> Option<(Choice, State)> {
         let problem = self.problem;
-        for index in self.used_up.max(first as usize)..problem.classes.len() {
+        for index in self.first_open_class.max(first as usize)..problem.classes.len() {
             let class = &problem.classes[index];
-            // Classes stand in the order in which they can first be used.
+            // Classes are sorted by their first invocation.
             if class.before[0] >= returns {
                 break;
             }
             self.steps = self.steps.saturating_sub(1);
             if let Some(state) = self.may_lead_to(class, self.used[index], returns) {
-                return Some((Choice::Maybe(index as u32), state));
+                return Some((Choice::Indeterminate(index as u32), state));
             }
         }
         None
     }
 
-    /// The state after the operation called at `node`, if it may come next. `looks` selects read-only operations or all others.
-    fn leads_to(&self, node: u32, looks: bool) -> Option<State> {
+    /// The state after the operation called at `node`, if it may come next. `read_only` selects read-only operations or all others.
+    fn leads_to(&self, node: u32, read_only: bool) -> Option<State> {
         let known = self.known(node);
-        if known.effect.only_looks() != looks || !self.may_follow(known.effect, known.after) {
+        if known.effect.is_read_only() != read_only || !self.may_follow(known.effect, known.after) {
             return None;
         }
         let state = self.problem.states.after(self.state, known.effect)?;
-        let loses = self.value_counts.loses(known.account, self.state, state);
+        let loses = self
+            .value_counts
+            .loses_needed_value(known.value_use, self.state, state);
         (!loses).then_some(state)
     }
 
@@ -254,25 +256,27 @@ impl<'p> Search<'p> {
             return None;
         }
         let state = self.problem.states.after(self.state, class.effect)?;
-        let matters = state != State::UNSEEN || self.problem.difference_matters;
-        let loses = self.value_counts.loses(class.account, self.state, state);
-        (state != self.state && matters && !loses && self.opens(state)).then_some(state)
+        let matters = state != State::UNOBSERVED || self.problem.difference_matters;
+        let loses = self
+            .value_counts
+            .loses_needed_value(class.value_use, self.state, state);
+        (state != self.state && matters && !loses && self.enables_operation(state)).then_some(state)
     }
 
     /// True if `state` may enable another operation.
-    fn opens(&self, state: State) -> bool {
+    fn enables_operation(&self, state: State) -> bool {
         let by_known = |node| {
             let effect = self.known(node).effect;
-            let looks = !matches!(effect, Effect::Write(_));
-            looks && self.problem.states.after(state, effect).is_some()
+            let read_only = !matches!(effect, Effect::Write(_));
+            read_only && self.problem.states.after(state, effect).is_some()
         };
         self.problem.chains.contains(&state)
             || self.candidates().any(by_known)
-            || self.problem.states.grows()
+            || self.problem.states.has_appends()
     }
 
     fn may_follow(&self, effect: Effect, after: u32) -> bool {
-        let useless = self.armed && matches!(effect, Effect::Write(_));
+        let useless = self.follows_indeterminate && matches!(effect, Effect::Write(_));
         !useless && (after == NONE || self.is_ordered(after))
     }
 
@@ -284,28 +288,28 @@ impl<'p> Search<'p> {
         self.stack.push(Frame {
             choice,
             state: self.state,
-            armed: self.armed,
+            follows_indeterminate: self.follows_indeterminate,
         });
         self.state = state;
-        self.armed = matches!(choice, Choice::Maybe(_));
-        self.value_counts.strike(self.account(choice));
+        self.follows_indeterminate = matches!(choice, Choice::Indeterminate(_));
+        self.value_counts.remove_pending(self.value_use(choice));
         match choice {
-            Choice::Look(call) | Choice::Known(call) => {
+            Choice::ReadOnly(call) | Choice::Known(call) => {
                 self.toggle(call);
                 self.left -= 1;
                 self.unlink(call);
                 self.unlink(self.returns(call));
             }
-            Choice::Maybe(class) => self.use_one(class as usize),
+            Choice::Indeterminate(class) => self.consume_from_class(class as usize),
         }
     }
 
-    fn use_one(&mut self, class: usize) {
+    fn consume_from_class(&mut self, class: usize) {
         self.used[class] += 1;
-        let left = &self.problem.classes[self.used_up..];
-        let used = &self.used[self.used_up..];
+        let left = &self.problem.classes[self.first_open_class..];
+        let used = &self.used[self.first_open_class..];
         let is_used_up = |(class, used): &(&Class, &u32)| class.before.len() == **used as usize;
-        self.used_up += left.iter().zip(used).take_while(is_used_up).count();
+        self.first_open_class += left.iter().zip(used).take_while(is_used_up).count();
     }
 
     /// Undoes choices up to and including the last one that had an alternative, and returns that one.
@@ -313,30 +317,30 @@ impl<'p> Search<'p> {
         loop {
             let frame = self.stack.pop()?;
             self.state = frame.state;
-            self.armed = frame.armed;
-            self.value_counts.enter(self.account(frame.choice));
+            self.follows_indeterminate = frame.follows_indeterminate;
+            self.value_counts.add_pending(self.value_use(frame.choice));
             match frame.choice {
-                Choice::Look(call) | Choice::Known(call) => {
+                Choice::ReadOnly(call) | Choice::Known(call) => {
                     self.link(self.returns(call));
                     self.link(call);
                     self.left += 1;
                     self.toggle(call);
                 }
-                Choice::Maybe(class) => {
+                Choice::Indeterminate(class) => {
                     self.used[class as usize] -= 1;
-                    self.used_up = self.used_up.min(class as usize);
+                    self.first_open_class = self.first_open_class.min(class as usize);
                 }
             }
-            if !matches!(frame.choice, Choice::Look(_)) {
+            if !matches!(frame.choice, Choice::ReadOnly(_)) {
                 return Some(frame.choice);
             }
         }
     }
 
-    fn account(&self, choice: Choice) -> Account {
+    fn value_use(&self, choice: Choice) -> ValueUse {
         match choice {
-            Choice::Look(call) | Choice::Known(call) => self.known(call).account,
-            Choice::Maybe(class) => self.problem.classes[class as usize].account,
+            Choice::ReadOnly(call) | Choice::Known(call) => self.known(call).value_use,
+            Choice::Indeterminate(class) => self.problem.classes[class as usize].value_use,
         }
     }
 
@@ -361,7 +365,7 @@ impl<'p> Search<'p> {
         self.previous[behind as usize] = node;
     }
 
-    /// Remembers this configuration; false if it was known. `returns` is the first return in the list.
+    /// Memoises the current configuration, and returns false if it was already visited. `returns` is the first return in the list.
     ///
     /// All operations called before the first call in the list are ordered, and none called after the first return is. So
     /// only the words of the bitset in between are kept, and likewise of the classes: keys stay short however long the history is.
@@ -372,14 +376,14 @@ impl<'p> Search<'p> {
         let window = &self.ordered[first..end];
         self.key.clear();
         self.key.extend([
-            u64::from(self.armed),
+            u64::from(self.follows_indeterminate),
             self.state.word(),
-            self.used_up as u64,
+            self.first_open_class as u64,
             first as u64,
             window.len() as u64,
         ]);
         self.key.extend_from_slice(window);
-        for class in self.used_up..self.used.len() {
+        for class in self.first_open_class..self.used.len() {
             if self.problem.classes[class].before[0] >= returns {
                 break;
             }

@@ -6,10 +6,9 @@ use super::model::{FREE, HELD};
 use super::options::{FailedCas, Model, Nil, Options};
 use crate::history::{Call, Completion, Operation, Value};
 
-/// True if each operation of a key, in the order of their invocations, began after the previous one had completed, and saw
-/// the value that it left behind.
+/// True if a key's operations do not overlap, and each observes the value left by its predecessor.
 ///
-/// If not, nothing is known: the search has to decide.
+/// A false result proves nothing; the search must then decide.
 pub(super) fn fits(operations: &[&Operation], options: &Options) -> bool {
     let mut value = &options.initial;
     let mut free = None;
@@ -17,14 +16,18 @@ pub(super) fn fits(operations: &[&Operation], options: &Options) -> bool {
         && operations.iter().all(|operation| {
             let follows = free < Some(operation.invoked);
             free = operation.known();
-            let left = after(value, operation, options);
+            let left = value_after(value, operation, options);
             value = left.unwrap_or(value);
             follows && free.is_some() && left.is_some()
         })
 }
 
-/// The value that an operation of known outcome leaves behind; `None` if it cannot have seen the value, or if its outcome is not known.
-fn after<'h>(value: &'h Value, operation: &'h Operation, options: &Options) -> Option<&'h Value> {
+/// The value after an operation; `None` if its result contradicts `value` or is indeterminate.
+fn value_after<'h>(
+    value: &'h Value,
+    operation: &'h Operation,
+    options: &Options,
+) -> Option<&'h Value> {
     let if_so = |holds: bool, left| holds.then_some(left);
     match (&operation.call, &operation.outcome) {
         (Call::Read, Completion::Returned(Value::Nil)) if options.nil == Nil::Unknown => {

@@ -14,8 +14,8 @@ use crate::history::{Call, Moment, Operation};
 use crate::verdicts::minimal::{self, Oracle};
 
 /// Operations that cannot be ordered.
-pub(super) struct Set {
-    /// Their indices among the operations of the key, sorted.
+pub(super) struct Counterexample {
+    /// Indices into the key's operations, sorted.
     pub(super) operations: Vec<usize>,
     /// The operation whose completion exposes the violation.
     pub(super) last: usize,
@@ -23,15 +23,18 @@ pub(super) struct Set {
     pub(super) minimal: bool,
 }
 
-/// Most steps of one search during shrinking: a fixed number, and a number for each operation. A set that is not quite
-/// minimal beats a long wait.
+/// The step limit of one search during shrinking: a base amount, and an amount per operation. It trades minimality for speed.
 const STEPS: (u64, u64) = (500_000, 50);
 
-/// Budget of all searches together, as a multiple of that of one.
-const QUESTIONS: u64 = 40;
+/// The total step budget of shrinking, as a multiple of the limit of one search.
+const BUDGET_FACTOR: u64 = 40;
 
 /// Finds a minimal violating set. The operations that completed before `ordered_before` are known to be linearizable.
-pub(super) fn shrink(options: &Options, timeline: &Timeline<'_>, ordered_before: usize) -> Set {
+pub(super) fn shrink(
+    options: &Options,
+    timeline: &Timeline<'_>,
+    ordered_before: usize,
+) -> Counterexample {
     let steps = STEPS.0 + STEPS.1 * timeline.operations.len() as u64;
     shrink_within(steps, options, timeline, ordered_before)
 }
@@ -46,27 +49,27 @@ pub(super) fn may_be_violated_before(
     let role = |index: usize| match operations[index] {
         operation if Some(operation.invoked) > end => Role::Absent,
         operation if operation.known().is_some() && operation.known() < end => Role::Counts,
-        _ => Role::Forgotten,
+        _ => Role::Indeterminate,
     };
     let mut steps = STEPS.0 + STEPS.1 * operations.len() as u64;
     let answer = decide(options, timeline, role, &mut steps);
     answer != SearchResult::Ordered
 }
 
-/// The evidence, with at most `steps` steps for one search.
+/// Like [`shrink`], with at most `steps` steps per search.
 pub(super) fn shrink_within(
     steps: u64,
     options: &Options,
     timeline: &Timeline<'_>,
     ordered_before: usize,
-) -> Set {
+) -> Counterexample {
     let operations = timeline.operations;
     let mut shrink = Shrink {
         options,
         timeline,
         roles: Vec::new(),
         steps,
-        budget: steps * QUESTIONS,
+        budget: steps * BUDGET_FACTOR,
         minimal: true,
     };
     let mut completed: Vec<usize> = (0..operations.len())
@@ -80,26 +83,26 @@ pub(super) fn shrink_within(
     let end = shrink.first_violation(&completed, start);
     let last = completed[end];
     shrink.roles = roles(operations, last);
-    // Candidates that should be spared come first: reads, then old writes. So the evidence has writes rather than reads.
+    // Reads are removed first, then old writes, so that the counterexample favours writes.
     let mut candidates = completed[..end].to_vec();
     sort::by_key(&mut candidates, |index| {
         (operations[*index].call != Call::Read, *index)
     });
     let mut needed = minimal::needed(&mut shrink, last, &candidates);
     sort::ascending(&mut needed);
-    Set {
+    Counterexample {
         operations: needed,
         last,
         minimal: shrink.minimal,
     }
 }
 
-/// Operations not yet invoked when the last one completed are absent, the rest forgotten.
+/// The base roles: operations invoked after `last` completed are excluded, and all others are indeterminate.
 fn roles(operations: &[&Operation], last: usize) -> Vec<Role> {
     let end = operations[last].known();
     let role = |operation: &&Operation| {
         if Some(operation.invoked) <= end {
-            Role::Forgotten
+            Role::Indeterminate
         } else {
             Role::Absent
         }

@@ -1,22 +1,21 @@
 //! Pruning by supply and demand: how many unordered operations write each value, and how many must read it.
 //!
-//! When a value is replaced for the last time while a read of it is still to be ordered, no order is left. To see that at
-//! once, rather than when the read is due, saves most of the searching where values are unique. It cuts off only what
-//! leads nowhere, so it changes no answer; but it makes the search stop before the completion that shows a violation,
-//! which is why `shrink` looks for that one.
+//! Overwriting a value that a pending read needs, and that no pending write restores, is a dead end. Detecting this early saves most of
+//! the search if values are unique, and changes no verdict. The search may then stop before the completion that exposes a violation, so
+//! `shrink` locates that completion.
 //!
 //! In the key-value model, appends extend earlier strings, so every put counts as a possible source of every string.
 
 use super::model::{State, States};
 use super::problem::{NONE, Problem};
 
-/// Effect of an operation on the value counts: slots, or [`NONE`].
+/// The value slots that an operation writes and requires; [`NONE`] if there is none.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) struct Account {
+pub(super) struct ValueUse {
     /// The value written.
-    pub(super) gives: u32,
+    pub(super) produces: u32,
     /// The value required.
-    pub(super) takes: u32,
+    pub(super) requires: u32,
 }
 
 /// The supply of and demand for each value among the unordered operations.
@@ -24,7 +23,7 @@ pub(super) struct ValueCounts<'p> {
     states: &'p States<'p>,
     supply: Vec<u32>,
     demand: Vec<u32>,
-    /// Sum of the demand.
+    /// The total demand for all values.
     wanted: u32,
 }
 
@@ -38,55 +37,55 @@ impl<'p> ValueCounts<'p> {
             wanted: 0,
         };
         for known in &problem.known {
-            value_counts.enter(known.account);
+            value_counts.add_pending(known.value_use);
         }
         for class in &problem.classes {
             for _ in &class.before {
-                value_counts.enter(class.account);
+                value_counts.add_pending(class.value_use);
             }
         }
         value_counts
     }
 
     /// Counts an operation that is not ordered.
-    pub(super) fn enter(&mut self, account: Account) {
-        if account.gives != NONE {
-            self.supply[account.gives as usize] += 1;
+    pub(super) fn add_pending(&mut self, value_use: ValueUse) {
+        if value_use.produces != NONE {
+            self.supply[value_use.produces as usize] += 1;
         }
-        if account.takes != NONE {
-            self.demand[account.takes as usize] += 1;
+        if value_use.requires != NONE {
+            self.demand[value_use.requires as usize] += 1;
             self.wanted += 1;
         }
     }
 
     /// Removes an operation that has been ordered.
-    pub(super) fn strike(&mut self, account: Account) {
-        if account.gives != NONE {
-            self.supply[account.gives as usize] -= 1;
+    pub(super) fn remove_pending(&mut self, value_use: ValueUse) {
+        if value_use.produces != NONE {
+            self.supply[value_use.produces as usize] -= 1;
         }
-        if account.takes != NONE {
-            self.demand[account.takes as usize] -= 1;
+        if value_use.requires != NONE {
+            self.demand[value_use.requires as usize] -= 1;
             self.wanted -= 1;
         }
     }
 
     /// True if a transition makes a value unreachable that unordered operations still require.
-    pub(super) fn loses(&self, account: Account, from: State, to: State) -> bool {
+    pub(super) fn loses_needed_value(&self, value_use: ValueUse, from: State, to: State) -> bool {
         if from == to {
             return false;
         }
         let source = |slot: u32| {
             let source = self.states.source(slot);
-            self.supply[source as usize] - u32::from(account.gives == source)
+            self.supply[source as usize] - u32::from(value_use.produces == source)
         };
-        // Texts grow, so what a put replaces may come back; what an append leaves behind needs another put.
-        let may_grow_back = self.states.grows() && account.gives != NONE;
+        // Appends can rebuild a string that a put replaced, but only another put can undo an append.
+        let may_grow_back = self.states.has_appends() && value_use.produces != NONE;
         let left_behind = !may_grow_back
             && self.states.slot(from).is_some_and(|slot| {
-                let taken = u32::from(account.takes == slot);
+                let taken = u32::from(value_use.requires == slot);
                 self.demand[slot as usize] > taken && source(slot) == 0
             });
-        let nowhere = self.states.grows() && to == State::UNSEEN;
+        let nowhere = self.states.has_appends() && to == State::UNOBSERVED;
         left_behind || nowhere && self.wanted > 0 && source(0) == 0
     }
 }

@@ -21,43 +21,43 @@ use super::options::{FailedCas, Model, Nil, Options};
 use super::problem::{NONE, Role, Timeline};
 use crate::history::{Call, Completion, Operation, Value};
 
-/// An operation from its call to its return, as places in the order of events; without return it ends at [`NONE`].
+/// The positions of an operation's call and return in the event order. An indeterminate operation ends at [`NONE`].
 #[derive(Clone, Copy)]
 struct Span {
     start: u32,
     end: u32,
 }
 
-/// Facts about a value.
+/// The writes and reads of one value.
 #[derive(Clone, Copy)]
-struct Held {
+struct ValueInfo {
     /// Number of writes that may have produced the value. `write` is one of them.
     writers: u32,
     write: u32,
-    /// The compare-and-set that replaced it.
-    heir: u32,
+    /// The compare-and-set that replaced the value.
+    replaced_by: u32,
     /// True if an operation observed the value.
-    is_found: bool,
+    is_observed: bool,
     /// The earliest return and latest call among the value's reads.
-    found: Span,
+    reads: Span,
 }
 
 /// An operation that writes, or may have written.
 struct Write {
     span: Span,
     value: u32,
-    /// The value that it replaced, if that is known.
+    /// The value that the write replaced, if known.
     after: u32,
-    /// True if it took effect.
+    /// True if the write is known to have taken effect.
     is_done: bool,
 }
 
 /// The zone of a chain of values linked by compare-and-sets.
 #[derive(Clone, Copy)]
-struct Stretch {
+struct Zone {
     first_end: u32,
     last_start: u32,
-    /// Its first write, or [`NONE`] for the value from before all operations.
+    /// The chain's first write, or [`NONE`] for the initial value.
     write: u32,
 }
 
@@ -65,13 +65,13 @@ struct Stretch {
 struct Values<'h> {
     options: &'h Options,
     numbers: SortedMap<&'h Value, u32>,
-    held: Vec<Held>,
+    value_info: Vec<ValueInfo>,
     writes: Vec<Write>,
     missed: Vec<(u32, Span)>,
     initial: u32,
 }
 
-/// The empty text, which an absent key of a key-value store holds.
+/// The empty string: the value of an absent key in the key-value model.
 static EMPTY: Value = Value::Text(String::new());
 
 /// Whether one key's operations are linearizable in the given roles; `None` if the search must decide.
@@ -83,12 +83,12 @@ pub(super) fn judge<'h>(
     let mut values = Values {
         options,
         numbers: SortedMap::new(),
-        held: Vec::new(),
+        value_info: Vec::new(),
         writes: Vec::new(),
         missed: Vec::new(),
         initial: 0,
     };
-    values.initial = values.number(&options.initial)?;
+    values.initial = values.intern(&options.initial)?;
     for (index, span) in spans(timeline).into_iter().enumerate() {
         let role = role(index);
         if role != Role::Absent {
@@ -97,7 +97,7 @@ pub(super) fn judge<'h>(
             values.add(operation, span, is_known)?;
         }
     }
-    let is_possible = values.settle()? && values.follow(timeline)?;
+    let is_possible = values.infer_writes()? && values.check_zones(timeline)?;
     Some(is_possible)
 }
 
@@ -110,35 +110,35 @@ fn spans(timeline: &Timeline<'_>) -> Vec<Span> {
         };
         timeline.operations.len()
     ];
-    for (event, place) in timeline.events.iter().zip(1..) {
+    for (event, position) in timeline.events.iter().zip(1..) {
         let span = &mut spans[event.operation as usize];
         let end = if event.is_return {
             &mut span.end
         } else {
             &mut span.start
         };
-        *end = place;
+        *end = position;
     }
     spans
 }
 
 impl<'h> Values<'h> {
-    /// The number of a value; `None` if it may be equal to one that looks different.
-    fn number(&mut self, value: &'h Value) -> Option<u32> {
+    /// Interns a value. Returns `None` if the model may treat it as equal to a different value.
+    fn intern(&mut self, value: &'h Value) -> Option<u32> {
         let value = match (self.options.model, value) {
             (Model::KeyValue, Value::Nil) => &EMPTY,
             (Model::KeyValue, Value::Int(_) | Value::Form(_)) => return None,
             (_, value) => value,
         };
-        let next = self.held.len() as u32;
+        let next = self.value_info.len() as u32;
         let number = *self.numbers.entry(value).or_insert(next);
         if number == next {
-            self.held.push(Held {
+            self.value_info.push(ValueInfo {
                 writers: 0,
                 write: NONE,
-                heir: NONE,
-                is_found: false,
-                found: Span {
+                replaced_by: NONE,
+                is_observed: false,
+                reads: Span {
                     start: 0,
                     end: NONE,
                 },
@@ -157,27 +157,27 @@ impl<'h> Values<'h> {
         match (&operation.call, &operation.outcome) {
             (Call::Read, Completion::Returned(value)) if is_known => {
                 if *value != Value::Nil || self.options.nil == Nil::Absent {
-                    let value = self.number(value)?;
-                    self.find(value, span);
+                    let value = self.intern(value)?;
+                    self.add_read(value, span);
                 }
             }
             (Call::CompareAndSet { expected, .. }, Completion::Mismatch) => {
                 if is_known && self.options.failed_cas == FailedCas::Observed {
-                    let expected = self.number(expected)?;
+                    let expected = self.intern(expected)?;
                     self.missed.push((expected, span));
                 }
             }
             (_, Completion::Failed | Completion::Mismatch) | (Call::Read, _) => {}
             (Call::Write(value), _) => {
-                let value = self.number(value)?;
+                let value = self.intern(value)?;
                 self.write(value, NONE, span, is_known);
             }
             (Call::CompareAndSet { expected, new }, _) => {
-                let (after, value) = (self.number(expected)?, self.number(new)?);
+                let (after, value) = (self.intern(expected)?, self.intern(new)?);
                 if after != value {
                     self.write(value, after, span, is_known);
                 } else if is_known {
-                    self.find(value, span);
+                    self.add_read(value, span);
                 }
             }
             (Call::Append(_) | Call::Acquire | Call::Release, _) => return None,
@@ -185,19 +185,19 @@ impl<'h> Values<'h> {
         Some(())
     }
 
-    fn find(&mut self, value: u32, span: Span) {
-        let held = &mut self.held[value as usize];
-        held.is_found = true;
-        held.found.end = held.found.end.min(span.end);
-        held.found.start = held.found.start.max(span.start);
+    fn add_read(&mut self, value: u32, span: Span) {
+        let value_info = &mut self.value_info[value as usize];
+        value_info.is_observed = true;
+        value_info.reads.end = value_info.reads.end.min(span.end);
+        value_info.reads.start = value_info.reads.start.max(span.start);
     }
 
     fn write(&mut self, value: u32, after: u32, span: Span, is_done: bool) {
-        let held = &mut self.held[value as usize];
-        held.writers += 1;
-        held.write = self.writes.len() as u32;
+        let value_info = &mut self.value_info[value as usize];
+        value_info.writers += 1;
+        value_info.write = self.writes.len() as u32;
         if is_done && after != NONE {
-            self.held[after as usize].is_found = true;
+            self.value_info[after as usize].is_observed = true;
         }
         self.writes.push(Write {
             span,
@@ -209,81 +209,79 @@ impl<'h> Values<'h> {
 
     /// Infers which writes took effect and what each replaced. Returns false if an observed value has no writer or was replaced twice, and
     /// `None` if it has several possible writers.
-    fn settle(&mut self) -> Option<bool> {
-        let all = 0..self.held.len() as u32;
-        let mut found: Vec<u32> = all
-            .filter(|value| self.held[*value as usize].is_found)
+    fn infer_writes(&mut self) -> Option<bool> {
+        let value_ids = 0..self.value_info.len() as u32;
+        let mut observed: Vec<u32> = value_ids
+            .filter(|value| self.value_info[*value as usize].is_observed)
             .collect();
-        while let Some(value) = found.pop() {
-            let held = self.held[value as usize];
-            match held.writers + u32::from(value == self.initial) {
+        while let Some(value) = observed.pop() {
+            let value_info = self.value_info[value as usize];
+            match value_info.writers + u32::from(value == self.initial) {
                 0 => return Some(false),
                 1 => {}
                 _ => return None,
             }
-            if held.writers == 0 {
+            if value_info.writers == 0 {
                 continue;
             }
-            let write = &mut self.writes[held.write as usize];
+            let write = &mut self.writes[value_info.write as usize];
             write.is_done = true;
-            if write.after != NONE && !self.held[write.after as usize].is_found {
-                self.held[write.after as usize].is_found = true;
-                found.push(write.after);
+            if write.after != NONE && !self.value_info[write.after as usize].is_observed {
+                self.value_info[write.after as usize].is_observed = true;
+                observed.push(write.after);
             }
         }
         for (write, index) in self.writes.iter().zip(0..) {
             if write.is_done && write.after != NONE {
-                let heir = &mut self.held[write.after as usize].heir;
-                if *heir != NONE {
+                let replaced_by = &mut self.value_info[write.after as usize].replaced_by;
+                if *replaced_by != NONE {
                     return Some(false);
                 }
-                *heir = index;
+                *replaced_by = index;
             }
         }
         Some(true)
     }
 
-    /// True if all zones can follow one another; `None` if a failed compare-and-set may need another order.
-    fn follow(&self, timeline: &Timeline<'_>) -> Option<bool> {
+    /// True if the zones have a valid order; `None` if a failed compare-and-set may need another order.
+    fn check_zones(&self, timeline: &Timeline<'_>) -> Option<bool> {
         let is_root = |write: &Write| write.is_done && write.after == NONE;
         let roots = (0..self.writes.len()).filter(|index| is_root(&self.writes[*index]));
         let roots = [NONE].into_iter().chain(roots.map(|index| index as u32));
-        let mut stretches = Vec::new();
+        let mut zones = Vec::new();
         let mut reached = 0;
         for root in roots {
-            let mut stretch = Stretch {
+            let mut zone = Zone {
                 first_end: if root == NONE { 0 } else { NONE },
                 last_start: 0,
                 write: root,
             };
-            let is_ordered = self.each(root, |span, write| {
+            let is_ordered = self.visit_chain(root, |span, write| {
                 reached += usize::from(write.is_some());
-                let is_late = span.end >= stretch.last_start;
-                stretch.first_end = stretch.first_end.min(span.end);
-                stretch.last_start = stretch.last_start.max(span.start);
+                let is_late = span.end >= zone.last_start;
+                zone.first_end = zone.first_end.min(span.end);
+                zone.last_start = zone.last_start.max(span.start);
                 is_late
             });
             if !is_ordered {
                 return Some(false);
             }
-            stretches.push(stretch);
+            zones.push(zone);
         }
-        // Compare-and-sets that only replace each other's values have no beginning.
+        // A cycle of compare-and-sets is unreachable from any write or initial value.
         if reached < self.writes.iter().filter(|write| write.is_done).count() {
             return Some(false);
         }
-        sort::by_key(&mut stretches, |stretch| {
-            stretch.first_end.min(stretch.last_start)
-        });
-        if overlap(&stretches) {
+        sort::by_key(&mut zones, |zone| zone.first_end.min(zone.last_start));
+        if overlap(&zones) {
             return Some(false);
         }
-        let is_certain = !timeline.has_ties && self.explains_misses(&stretches);
+        let is_certain = !timeline.has_ties && self.explains_misses(&zones);
         is_certain.then_some(true)
     }
 
     /// Visits a chain: each write with its value, then that value's reads as one span. Returns false as soon as `visit` does.
-    fn each(&self, root: u32, mut visit: impl FnMut(Span, Option<u32>) -> bool) -> bool {
+    fn visit_chain(&self, root: u32, mut visit: impl FnMut(Span, Option<u32>) -> bool) -> bool {
         let mut next = root;
         loop {
             let value = if next == NONE {
@@ -295,49 +293,49 @@ impl<'h> Values<'h> {
                 }
                 write.value
             };
-            let held = &self.held[value as usize];
-            if !held.is_found {
+            let value_info = &self.value_info[value as usize];
+            if !value_info.is_observed {
                 return true;
             }
-            if held.found.end != NONE && !visit(held.found, None) {
+            if value_info.reads.end != NONE && !visit(value_info.reads, None) {
                 return false;
             }
-            if held.heir == NONE {
+            if value_info.replaced_by == NONE {
                 return true;
             }
-            next = held.heir;
+            next = value_info.replaced_by;
         }
     }
 
     /// True if every failed compare-and-set finds another value than the expected one just before it returns, in the order of these zones.
-    fn explains_misses(&self, stretches: &[Stretch]) -> bool {
+    fn explains_misses(&self, zones: &[Zone]) -> bool {
         if self.missed.is_empty() {
             return true;
         }
-        // When each value comes, at the earliest.
-        let mut comes = vec![(0, self.initial)];
+        // The earliest position at which each value can be written.
+        let mut earliest_writes = vec![(0, self.initial)];
         let mut now = 0;
-        for stretch in stretches {
-            self.each(stretch.write, |span, value| {
+        for zone in zones {
+            self.visit_chain(zone.write, |span, value| {
                 now = span.start.max(now);
-                comes.extend(value.map(|value| (now, value)));
+                earliest_writes.extend(value.map(|value| (now, value)));
                 true
             });
         }
         self.missed.iter().all(|(missed, span)| {
-            let behind = comes.partition_point(|(at, _)| *at <= span.end);
-            comes[behind - 1].1 != *missed
+            let next_write = earliest_writes.partition_point(|(at, _)| *at <= span.end);
+            earliest_writes[next_write - 1].1 != *missed
         })
     }
 }
 
-/// True if a zone overlaps a forward one before it: of all that begin earlier, the one that lasts longest decides.
-fn overlap(stretches: &[Stretch]) -> bool {
+/// True if a zone overlaps an earlier forward zone. Only the earlier zone that ends last needs checking.
+fn overlap(zones: &[Zone]) -> bool {
     let mut held_until = 0;
-    stretches.iter().any(|stretch| {
-        let is_over = stretch.first_end < held_until;
-        if stretch.first_end < stretch.last_start {
-            held_until = held_until.max(stretch.last_start);
+    zones.iter().any(|zone| {
+        let is_over = zone.first_end < held_until;
+        if zone.first_end < zone.last_start {
+            held_until = held_until.max(zone.last_start);
         }
         is_over
     })

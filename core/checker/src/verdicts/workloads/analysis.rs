@@ -9,7 +9,7 @@ use netsplit_base::summary::Holds;
 
 use super::anomalies::{Anomalies, Anomaly, Detail, Kind};
 use super::transactions::{Keys, parts};
-use super::{Judgement, Step, Tree, unfit, unknown};
+use super::{Judgement, Step, Tree, invalid_value_error, unsupported_error};
 use crate::history::Value;
 use crate::history::workload::End;
 use crate::verdicts::isolation::polygraph::{
@@ -17,7 +17,7 @@ use crate::verdicts::isolation::polygraph::{
 };
 use crate::verdicts::isolation::{Isolation, IsolationLevel};
 
-/// The writes of a workload.
+/// The syntax of a workload's writes.
 pub(super) struct Syntax {
     /// The function of a write.
     pub(super) write: &'static str,
@@ -49,7 +49,7 @@ pub(super) struct Read<'a> {
     pub(super) key: u32,
     pub(super) reader: u32,
     /// The transaction's latest write to the key before this read.
-    pub(super) own: Option<WriteId>,
+    pub(super) own_write: Option<WriteId>,
 }
 
 impl Read<'_> {
@@ -69,7 +69,7 @@ impl Read<'_> {
         }
     }
 
-    /// An anomaly that consists in reading a write.
+    /// An anomaly in which this read returned `write`.
     pub(super) fn anomaly_from(&self, kind: Kind, write: &Write<'_>) -> Anomaly {
         Anomaly {
             kind,
@@ -113,12 +113,12 @@ impl<'a> Analysis<'a> {
                         value,
                         key,
                         reader: number,
-                        own: latest.get(&key).copied(),
+                        own_write: latest.get(&key).copied(),
                     })),
                     Tree::Leaf(value) if function == syntax.write => {
                         let id = writes.len() as WriteId;
                         if by_value.insert((key, value), id).is_some() {
-                            return Err(unfit(step, syntax.unique));
+                            return Err(invalid_value_error(step, syntax.unique));
                         }
                         let previous = latest.insert(key, id);
                         if let Some(previous) = previous {
@@ -132,7 +132,7 @@ impl<'a> Analysis<'a> {
                             is_final: true,
                         });
                     }
-                    _ => return Err(unknown(step, syntax.shape)),
+                    _ => return Err(unsupported_error(step, syntax.shape)),
                 }
             }
         }
@@ -170,7 +170,7 @@ impl<'a> Analysis<'a> {
     /// Checks that a write could be visible to a read, whether it is the read's result or an earlier element of a list.
     pub(super) fn check_visible(&mut self, read: &Read<'_>, id: WriteId) -> Result<(), Anomaly> {
         let write = *self.write(id);
-        if write.writer == read.reader && read.own < Some(id) {
+        if write.writer == read.reader && read.own_write < Some(id) {
             let text = format!("but writes {} only later", write.value);
             return Err(read.anomaly(Kind::FutureRead, &text));
         }

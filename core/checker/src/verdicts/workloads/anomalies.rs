@@ -9,7 +9,7 @@ use crate::verdicts::isolation::polygraph::Cycle;
 use crate::verdicts::isolation::{Dependency, Edge, Precedence};
 
 /// The number of examples that are kept of each kind of anomaly.
-const EXAMPLES: usize = 3;
+const MAX_EXAMPLES: usize = 3;
 
 /// An anomaly that needs no search for cycles.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -45,11 +45,11 @@ impl Kind {
     }
 }
 
-/// An anomaly in numbers: it is put into words only if it is kept as an example.
+/// An anomaly, identified by indices. It is formatted only if it is kept as an example.
 pub(super) struct Anomaly {
     pub(super) kind: Kind,
     pub(super) key: u32,
-    /// The transaction whose read shows it.
+    /// The transaction whose read exposes the anomaly.
     pub(super) reader: u32,
     /// The other transaction involved, or the reader again.
     pub(super) other: u32,
@@ -60,7 +60,7 @@ pub(super) struct Anomaly {
 pub(super) enum Detail {
     /// The reader read the other transaction's write.
     ReadFrom,
-    /// Both read the same version and wrote the key.
+    /// Both transactions read the same version and wrote the key.
     SameVersion,
     /// The rest of a sentence that begins "The transaction on line 3 read key 7".
     Text(String),
@@ -78,7 +78,7 @@ impl Anomalies {
     pub(super) fn add(&mut self, anomaly: Anomaly) {
         let (count, examples) = self.kinds.entry(anomaly.kind).or_default();
         *count += 1;
-        if examples.len() < EXAMPLES {
+        if examples.len() < MAX_EXAMPLES {
             examples.push(anomaly);
         }
     }
@@ -104,7 +104,7 @@ impl Anomalies {
             evidence.extend(examples.iter().map(|anomaly| names.anomaly(anomaly)));
             if *count > examples.len() {
                 let says = format!("{} more ({})", count - examples.len(), kind.names().1);
-                evidence.push(Fault::shown_by(&[], says));
+                evidence.push(Fault::involving(&[], says));
             }
         }
         evidence.extend(self.cycle.iter().map(|cycle| names.cycle(cycle)));
@@ -112,7 +112,7 @@ impl Anomalies {
     }
 }
 
-/// Translates the numbers of transactions and keys into the terms of the file.
+/// Maps transaction and key indices to the lines and keys of the history file.
 struct Names<'a> {
     steps: &'a [Step],
     keys: &'a Keys<'a>,
@@ -147,7 +147,7 @@ impl Names<'_> {
                 let says = format!(
                     "{title} ({code}): The transaction on line {line} read key {key} {text}."
                 );
-                return Fault::shown_by(&shown, says);
+                return Fault::involving(&shown, says);
             }
         };
         linked(&format!("{title} ({code})"), links, "")
@@ -173,8 +173,8 @@ impl Names<'_> {
     }
 
     fn link(&self, edge: &Edge, precedence: Precedence) -> Link {
-        let [one, other] = [edge.from, edge.to].map(|number| &self.steps[number as usize]);
-        let (from, to) = (one.line, other.line);
+        let [earlier, later] = [edge.from, edge.to].map(|number| &self.steps[number as usize]);
+        let (from, to) = (earlier.line, later.line);
         let key = match edge.dependency {
             Dependency::RealTime => String::new(),
             _ => self.keys.name(edge.item),
@@ -212,8 +212,8 @@ impl Names<'_> {
             ),
         };
         Link {
-            from: one.turns.0,
-            to: other.turns.0,
+            from: earlier.turns.0,
+            to: later.turns.0,
             key,
             code,
             says,
@@ -221,7 +221,7 @@ impl Names<'_> {
     }
 }
 
-/// A fault that is explained by dependencies, with a sentence for each.
+/// Describes an anomaly with one sentence per dependency edge.
 fn linked(heading: &str, circle: Vec<Link>, remark: &str) -> Fault {
     let sentences: Vec<&str> = circle.iter().map(|link| link.says.as_str()).collect();
     let ends = circle.iter().flat_map(|link| [link.from, link.to]);

@@ -11,7 +11,7 @@ use netsplit_base::params::Issue;
 
 use super::analysis::{Analysis, Read, Syntax, WriteId};
 use super::anomalies::{Anomaly, Kind};
-use super::{Judgement, Step, Tree, unfit};
+use super::{Judgement, Step, Tree, invalid_value_error};
 use crate::history::workload::End;
 use crate::verdicts::isolation::IsolationLevel;
 use crate::verdicts::linearizability::Options;
@@ -52,7 +52,8 @@ pub(super) fn check(
     for (number, read) in (1..).zip(&reads) {
         let step = lists.analysis.step(read.reader);
         let list = read.value.list();
-        let list = list.ok_or_else(|| unfit(step, "a list as the value of a read"))?;
+        let list =
+            list.ok_or_else(|| invalid_value_error(step, "a list as the value of a read"))?;
         if let Err(anomaly) = lists.check_read(read, list, number) {
             damaged_keys.push(read.key as usize);
             lists.analysis.anomalies.add(anomaly);
@@ -82,9 +83,9 @@ impl<'a> Lists<'a> {
     ) -> Result<(), Anomaly> {
         let mut appends = self.resolve(read, list, number)?;
         let analysis = &self.analysis;
-        if let Some(own) = read.own.filter(|own| appends.last() != Some(own)) {
-            let own = analysis.write(own).value;
-            let text = format!("which does not end with its own append of {own}");
+        if let Some(prior_write) = read.own_write.filter(|id| appends.last() != Some(id)) {
+            let appended = analysis.write(prior_write).value;
+            let text = format!("which does not end with its own append of {appended}");
             return Err(read.anomaly(Kind::Internal, &text));
         }
         if analysis.allows_dirty_reads() {
@@ -133,7 +134,8 @@ impl<'a> Lists<'a> {
         for &id in appends {
             let append = self.analysis.write(id);
             let unfinished = before.map(|before| self.analysis.write(before));
-            let unfinished = unfinished.filter(|one| !one.is_final && one.writer != append.writer);
+            let unfinished =
+                unfinished.filter(|write| !write.is_final && write.writer != append.writer);
             if let Some(unfinished) = unfinished {
                 let line = self.analysis.step(unfinished.writer).line;
                 let text = format!(
@@ -142,7 +144,7 @@ impl<'a> Lists<'a> {
                 );
                 return Err(read.anomaly_with(Kind::DirtyWrite, unfinished.writer, &text));
             }
-            if let Some(previous) = append.previous.filter(|one| Some(*one) != before) {
+            if let Some(previous) = append.previous.filter(|id| Some(*id) != before) {
                 let line = self.analysis.step(append.writer).line;
                 let (previous, value) = (self.analysis.write(previous).value, append.value);
                 let text = format!("but line {line} appended {previous} directly before {value}");
@@ -157,11 +159,11 @@ impl<'a> Lists<'a> {
     fn check_prefix(&mut self, read: &Read<'_>, appends: Vec<WriteId>) -> Result<(), Anomaly> {
         let longest = &mut self.longest[read.key as usize];
         let mut pairs = appends.iter().zip(&longest.appends);
-        if let Some((own, other)) = pairs.find(|(own, other)| own != other) {
-            let [own, other] = [own, other].map(|id| self.analysis.write(*id).value);
+        if let Some((actual, expected)) = pairs.find(|(actual, expected)| actual != expected) {
+            let [actual, expected] = [actual, expected].map(|id| self.analysis.write(*id).value);
             let line = self.analysis.step(longest.reader).line;
             let text = format!(
-                "with {own} at the list position where the transaction on line {line} read {other}"
+                "with {actual} at the list position where the transaction on line {line} read {expected}"
             );
             return Err(read.anomaly_with(Kind::IncompatibleOrder, longest.reader, &text));
         }

@@ -1,11 +1,11 @@
-//! A bank: whatever is transferred, a read of all accounts finds the same total, and no account below zero.
+//! The bank workload: every read of all accounts must show the same total and no negative balance.
 //!
-//! `read` gives a map from accounts to balances, `transfer` is not looked at. The expected total is the initial balance times the number
+//! `read` returns a map from accounts to balances, and `transfer` is ignored. The expected total is the initial balance times the number
 //! of accounts in the first read; without an initial balance it is the total of that read.
 
 use netsplit_base::params::Issue;
 
-use super::{Fault, Judgement, Step, Tree, unfit, unknown};
+use super::{Fault, Judgement, Step, Tree, invalid_value_error, unsupported_error};
 use crate::history::workload::End;
 
 pub(super) fn check(steps: &[Step], initial: Option<i64>) -> Result<Judgement, Issue> {
@@ -15,13 +15,13 @@ pub(super) fn check(steps: &[Step], initial: Option<i64>) -> Result<Judgement, I
         match (step.function.as_str(), step.end) {
             ("read", End::Done) => {}
             ("read" | "transfer", _) => continue,
-            _ => return Err(unknown(step, "read or transfer")),
+            _ => return Err(unsupported_error(step, "read or transfer")),
         }
         reads += 1;
         let balances = balances(step)?;
         accounts = balances.len().max(accounts);
         let sum: i128 = balances.iter().copied().map(i128::from).sum();
-        let expected = initial.map_or(sum, |each| i128::from(each) * balances.len() as i128);
+        let expected = initial.map_or(sum, |balance| i128::from(balance) * balances.len() as i128);
         let (total, first) = *total.get_or_insert((expected, step));
         let line = step.line;
         if sum != total {
@@ -30,10 +30,10 @@ pub(super) fn check(steps: &[Step], initial: Option<i64>) -> Result<Judgement, I
             );
             let mut shown = vec![first, step];
             shown.dedup();
-            evidence.push(Fault::shown_by(&shown, says));
+            evidence.push(Fault::involving(&shown, says));
         } else if let Some(low) = balances.iter().find(|balance| **balance < 0) {
             let says = format!("The read on line {line} returns a negative balance of {low}.");
-            evidence.push(Fault::shown_by(&[step], says));
+            evidence.push(Fault::involving(&[step], says));
         }
     }
     let Some((total, _)) = total.filter(|_| accounts > 0) else {
@@ -61,10 +61,10 @@ pub(super) fn check(steps: &[Step], initial: Option<i64>) -> Result<Judgement, I
 
 fn balances(step: &Step) -> Result<Vec<i64>, Issue> {
     let Tree::Map(accounts) = &step.told else {
-        return Err(unfit(step, "a map from accounts to integers"));
+        return Err(invalid_value_error(step, "a map from accounts to integers"));
     };
     let balances = accounts.iter().map(|(_, balance)| balance.number());
     balances
         .collect::<Option<_>>()
-        .ok_or_else(|| unfit(step, "a map from accounts to integers"))
+        .ok_or_else(|| invalid_value_error(step, "a map from accounts to integers"))
 }

@@ -9,15 +9,15 @@
 
 use netsplit_base::params::Issue;
 
-use super::{Fault, Judgement, Step, unfit, unknown};
+use super::{Fault, Judgement, Step, invalid_value_error, unsupported_error};
 use crate::history::workload::End;
 
 /// An event that moves the counter's bounds, or is checked against them.
-enum Turn<'a> {
-    /// An addition begins: it may count from now on.
-    Begins(i64),
-    /// It has happened: it counts from now on.
-    Ends(i64),
+enum CounterEvent<'a> {
+    /// An add is invoked, so later reads may include it.
+    AddBegins(i64),
+    /// An add is acknowledged, so later reads must include it.
+    AddEnds(i64),
     ReadBegins(&'a Step),
     ReadEnds(&'a Step),
 }
@@ -29,20 +29,20 @@ pub(super) fn check(steps: &[Step], initial: i64) -> Result<Judgement, Issue> {
         match step.function.as_str() {
             "add" => {
                 let number = step.asked.number();
-                let number = number.ok_or_else(|| unfit(step, "an integer"))?;
+                let number = number.ok_or_else(|| invalid_value_error(step, "an integer"))?;
                 if step.end != End::Failed {
-                    turns.push((begins, Turn::Begins(number)));
+                    turns.push((begins, CounterEvent::AddBegins(number)));
                 }
                 if step.end == End::Done {
-                    turns.push((ends, Turn::Ends(number)));
+                    turns.push((ends, CounterEvent::AddEnds(number)));
                 }
             }
             "read" if step.end == End::Done => {
-                turns.push((begins, Turn::ReadBegins(step)));
-                turns.push((ends, Turn::ReadEnds(step)));
+                turns.push((begins, CounterEvent::ReadBegins(step)));
+                turns.push((ends, CounterEvent::ReadEnds(step)));
             }
             "read" => {}
-            _ => return Err(unknown(step, "add or read")),
+            _ => return Err(unsupported_error(step, "add or read")),
         }
     }
     turns.sort_by_key(|(turn, _)| *turn);
@@ -63,7 +63,7 @@ impl Sums {
     }
 }
 
-fn judge(turns: Vec<(u32, Turn<'_>)>, initial: i64) -> Result<Judgement, Issue> {
+fn judge(turns: Vec<(u32, CounterEvent<'_>)>, initial: i64) -> Result<Judgement, Issue> {
     let (mut begun, mut ended) = (Sums::default(), Sums::default());
     begun.add(initial);
     ended.add(initial);
@@ -71,23 +71,23 @@ fn judge(turns: Vec<(u32, Turn<'_>)>, initial: i64) -> Result<Judgement, Issue> 
     let (mut reads, mut evidence) = (0, Vec::new());
     for (_, turn) in turns {
         match turn {
-            Turn::Begins(number) => begun.add(number),
-            Turn::Ends(number) => ended.add(number),
-            Turn::ReadBegins(step) => {
+            CounterEvent::AddBegins(number) => begun.add(number),
+            CounterEvent::AddEnds(number) => ended.add(number),
+            CounterEvent::ReadBegins(step) => {
                 open.insert(step.turns, ended);
             }
-            Turn::ReadEnds(step) => {
-                let found = step.told.number().map(i128::from);
-                let found = found.ok_or_else(|| unfit(step, "an integer"))?;
+            CounterEvent::ReadEnds(step) => {
+                let value = step.told.number().map(i128::from);
+                let value = value.ok_or_else(|| invalid_value_error(step, "an integer"))?;
                 let sure = open.remove(&step.turns).unwrap_or(ended);
                 let (least, most) = (sure.up + begun.down, sure.down + begun.up);
                 reads += 1;
-                if !(least..=most).contains(&found) {
+                if !(least..=most).contains(&value) {
                     let line = step.line;
                     let says = format!(
-                        "The read on line {line} returns {found}, but the counter must have been between {least} and {most}."
+                        "The read on line {line} returns {value}, but the counter must have been between {least} and {most}."
                     );
-                    evidence.push(Fault::shown_by(&[step], says));
+                    evidence.push(Fault::involving(&[step], says));
                 }
             }
         }

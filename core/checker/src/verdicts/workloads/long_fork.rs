@@ -5,14 +5,14 @@
 //! read x -> nil, y -> 1        y was written before x
 //! ```
 //!
-//! The reads alone show it, so a history need not have the writes. As in Jepsen's test of long forks, reads of the same keys are compared.
+//! Reads alone prove a long fork, so a history may omit the writes. As in Jepsen, only reads of the same keys are compared.
 
 use netsplit_base::internal::SortedMap;
 use netsplit_base::params::Issue;
 use netsplit_base::sort;
 
-use super::transactions::{internal, parts};
-use super::{Fault, Judgement, Step, Tree, unfit};
+use super::transactions::{internal_inconsistency, parts};
+use super::{Fault, Judgement, Step, Tree, invalid_value_error};
 use crate::history::Value;
 use crate::history::workload::End;
 
@@ -25,10 +25,12 @@ struct Read<'a> {
     seen: Vec<&'a Value>,
 }
 
-/// True if there are transactions, and all of them do nothing but read.
+/// True if the history is not empty and has only read-only transactions.
 pub(super) fn only_reads(steps: &[Step]) -> bool {
     let reads = |step| {
-        parts(step).is_ok_and(|all| !all.is_empty() && all.iter().all(|(word, ..)| *word == "r"))
+        parts(step).is_ok_and(|micro_ops| {
+            !micro_ops.is_empty() && micro_ops.iter().all(|(word, ..)| *word == "r")
+        })
     };
     !steps.is_empty() && steps.iter().all(reads)
 }
@@ -38,24 +40,28 @@ pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
     for step in steps.iter().filter(|step| step.end == End::Done) {
         reads.push(Read::of(step, &mut values)?);
     }
-    let mut reads: Vec<_> = reads.iter().filter(|one| !one.keys.is_empty()).collect();
+    let mut reads: Vec<_> = reads.iter().filter(|read| !read.keys.is_empty()).collect();
     if reads.is_empty() {
         return Ok(Judgement::undecided("No read succeeded."));
     }
-    // Without a fork each read of a group sees all that the one before it in this order does.
-    sort::by_key(&mut reads, |one| (&one.keys, one.seen.len()));
-    let mut pairs = reads.windows(2).filter(|two| two[0].keys == two[1].keys);
+    // Without a fork, each read of a group then sees a superset of the previous read's writes.
+    sort::by_key(&mut reads, |read| (&read.keys, read.seen.len()));
+    let mut pairs = reads.windows(2).filter(|pair| pair[0].keys == pair[1].keys);
     let mut faults: Vec<_> = pairs
         .clone()
-        .filter_map(|two| fork(two[0], two[1]))
+        .filter_map(|pair| fork(pair[0], pair[1]))
         .collect();
-    faults.extend(reads.iter().filter_map(|one| internal(one.step)));
+    faults.extend(
+        reads
+            .iter()
+            .filter_map(|read| internal_inconsistency(read.step)),
+    );
     faults.extend(aborted_reads(steps, &reads));
     if faults.is_empty() {
         if let Some(says) = overlap(&reads) {
             return Ok(Judgement::undecided(&says));
         }
-        if !pairs.any(|two| two[0].keys.len() > 1) {
+        if !pairs.any(|pair| pair[0].keys.len() > 1) {
             let says = "The long fork check needs two reads of the same group of keys, but the history has no such pair.";
             return Ok(Judgement::undecided(says));
         }
@@ -94,21 +100,23 @@ fn aborted_reads(steps: &[Step], reads: &[&Read<'_>]) -> Vec<Fault> {
             "An aborted read (G1a): the read on line {} sees key {key}, whose write on line {} failed.",
             read.step.line, writer.line
         );
-        Some(Fault::shown_by(&[writer, read.step], says))
+        Some(Fault::involving(&[writer, read.step], says))
     });
     aborted.collect()
 }
 
 /// Describes two key groups that overlap, since a fork between them would be missed. `reads` must be sorted by group.
 fn overlap(reads: &[&Read<'_>]) -> Option<String> {
-    let groups = reads.chunk_by(|one, other| one.keys == other.keys);
-    let groups = groups.map(|all| all[0]).filter(|one| one.keys.len() > 1);
-    let mut keys = groups.flat_map(|one| one.keys.iter().map(|key| (key, one.step.line)));
+    let groups = reads.chunk_by(|read, next| read.keys == next.keys);
+    let groups = groups
+        .map(|group| group[0])
+        .filter(|read| read.keys.len() > 1);
+    let mut keys = groups.flat_map(|read| read.keys.iter().map(|key| (key, read.step.line)));
     let mut lines = SortedMap::new();
-    let (key, other, line) =
+    let (key, first_line, line) =
         keys.find_map(|(key, line)| Some((key, lines.insert(key, line)?, line)))?;
     Some(format!(
-        "The reads on lines {other} and {line} share key {key} but cover different sets of keys. The long fork check requires any two reads to cover identical or disjoint sets of keys."
+        "The reads on lines {first_line} and {line} share key {key} but cover different sets of keys. The long fork check requires any two reads to cover identical or disjoint sets of keys."
     ))
 }
 
@@ -120,7 +128,7 @@ impl<'a> Read<'a> {
             let is_there = *value != Tree::Leaf(Value::Nil);
             let differs = is_there && *values.entry(key).or_insert(value) != value;
             if differs || !["r", "w"].contains(&word) {
-                return Err(unfit(
+                return Err(invalid_value_error(
                     step,
                     "[:r key nil] or [:w key value], with one value per key",
                 ));
@@ -137,18 +145,18 @@ impl<'a> Read<'a> {
         Ok(Self { step, keys, seen })
     }
 
-    /// A key that it has seen and the other has not.
-    fn beyond(&self, other: &Self) -> Option<&'a Value> {
+    /// A key whose write this read saw and `other` missed.
+    fn key_missed_by(&self, other: &Self) -> Option<&'a Value> {
         let mut seen = self.seen.iter().copied();
         seen.find(|key| other.seen.binary_search(key).is_err())
     }
 }
 
-fn fork<'a>(one: &Read<'a>, other: &Read<'a>) -> Option<Fault> {
-    let (first, second) = (one.beyond(other)?, other.beyond(one)?);
+fn fork<'a>(left: &Read<'a>, right: &Read<'a>) -> Option<Fault> {
+    let (first, second) = (left.key_missed_by(right)?, right.key_missed_by(left)?);
     let says = format!(
         "Long fork: the read on line {} sees the write to key {first} but not to key {second}, while the read on line {} sees the write to key {second} but not to key {first}.",
-        one.step.line, other.step.line
+        left.step.line, right.step.line
     );
-    Some(Fault::shown_by(&[one.step, other.step], says))
+    Some(Fault::involving(&[left.step, right.step], says))
 }

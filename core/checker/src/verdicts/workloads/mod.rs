@@ -64,24 +64,24 @@ pub const WORKLOADS: [(Workload, &str); 8] = [
 impl Workload {
     /// The workload's command-line name.
     pub fn name(self) -> &'static str {
-        let found = WORKLOADS.iter().find(|(workload, _)| *workload == self);
-        found.map_or("", |(_, name)| name)
+        let entry = WORKLOADS.iter().find(|(workload, _)| *workload == self);
+        entry.map_or("", |(_, name)| name)
     }
 
     /// Detects the workload from a history's operations; `None` if they match no known workload.
     pub fn of(steps: &[Step]) -> Option<Self> {
-        let found = steps.iter().find_map(|step| match step.function.as_str() {
+        let detected = steps.iter().find_map(|step| match step.function.as_str() {
             "transfer" => Some(Self::Bank),
             "enqueue" | "dequeue" | "drain" => Some(Self::Queue),
-            "add" => Some(Self::of_additions(steps)),
+            "add" => Some(Self::counter_or_set(steps)),
             "txn" | "write" => transactions::workload(step),
             _ => None,
         });
-        found.or_else(|| long_fork::only_reads(steps).then_some(Self::LongFork))
+        detected.or_else(|| long_fork::only_reads(steps).then_some(Self::LongFork))
     }
 
     /// Distinguishes a counter from a set by the values that reads return.
-    fn of_additions(steps: &[Step]) -> Self {
+    fn counter_or_set(steps: &[Step]) -> Self {
         let has_number = |step: &Step| {
             step.function == "read" && step.end == End::Done && step.told.number().is_some()
         };
@@ -97,9 +97,9 @@ impl FromStr for Workload {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        let found = WORKLOADS.iter().find(|(_, name)| *name == text);
+        let entry = WORKLOADS.iter().find(|(_, name)| *name == text);
         let names = WORKLOADS.map(|(_, name)| name);
-        found.map(|(workload, _)| *workload).ok_or_else(|| {
+        entry.map(|(workload, _)| *workload).ok_or_else(|| {
             format!(
                 "expected one of {}, found \"{}\"",
                 names.join(", "),
@@ -152,7 +152,7 @@ pub struct Link {
 
 impl Fault {
     /// An anomaly that involves these operations.
-    fn shown_by(steps: &[&Step], says: String) -> Self {
+    fn involving(steps: &[&Step], says: String) -> Self {
         Self {
             says,
             turns: steps.iter().map(|step| step.turns.0).collect(),
@@ -162,20 +162,20 @@ impl Fault {
 }
 
 /// Maximum number of anomalies reported.
-const MOST: usize = 8;
+const MAX_ANOMALIES: usize = 8;
 
 impl Judgement {
-    /// A pass with the message `well` if `evidence` is empty, and otherwise a failure with the message `badly`.
-    fn of(well: String, badly: String, mut evidence: Vec<Fault>) -> Self {
-        let more = evidence.len().saturating_sub(MOST);
-        evidence.truncate(MOST);
+    /// A pass with the message `pass_message` if `evidence` is empty, and otherwise a failure with the message `fail_message`.
+    fn of(pass_message: String, fail_message: String, mut evidence: Vec<Fault>) -> Self {
+        let more = evidence.len().saturating_sub(MAX_ANOMALIES);
+        evidence.truncate(MAX_ANOMALIES);
         if more > 0 {
-            evidence.push(Fault::shown_by(&[], format!("{more} more")));
+            evidence.push(Fault::involving(&[], format!("{more} more")));
         }
         let (holds, says) = if evidence.is_empty() {
-            (Holds::Yes, well)
+            (Holds::Yes, pass_message)
         } else {
-            (Holds::No, badly)
+            (Holds::No, fail_message)
         };
         Self {
             holds,
@@ -234,7 +234,7 @@ pub(super) fn check_with_anomalies(
 }
 
 /// The error for an unsupported operation.
-fn unknown(step: &Step, allowed: &str) -> Issue {
+fn unsupported_error(step: &Step, allowed: &str) -> Issue {
     Issue {
         path: format!("line {}", step.line),
         problem: format!("expected {allowed}, found operation {}", step.function),
@@ -242,7 +242,7 @@ fn unknown(step: &Step, allowed: &str) -> Issue {
 }
 
 /// The error for an operation with an invalid value.
-fn unfit(step: &Step, allowed: &str) -> Issue {
+fn invalid_value_error(step: &Step, allowed: &str) -> Issue {
     Issue {
         path: format!("line {}", step.line),
         problem: format!(
@@ -253,6 +253,8 @@ fn unfit(step: &Step, allowed: &str) -> Issue {
 }
 
 /// The items of the list that an operation returned.
-fn told_list<'a>(step: &'a Step, allowed: &str) -> Result<&'a [Tree], Issue> {
-    step.told.list().ok_or_else(|| unfit(step, allowed))
+fn result_list<'a>(step: &'a Step, allowed: &str) -> Result<&'a [Tree], Issue> {
+    step.told
+        .list()
+        .ok_or_else(|| invalid_value_error(step, allowed))
 }

@@ -14,15 +14,15 @@ use netsplit_base::params::{Issue, listed};
 use netsplit_base::sort;
 
 use super::transactions::{Keys, parts};
-use super::{Fault, Judgement, Step, unfit};
+use super::{Fault, Judgement, Step, invalid_value_error};
 use crate::history::Value;
 use crate::history::workload::End;
 use crate::verdicts::linearizability::{Nil, Options};
 
 /// Trying a transaction costs one step per this many integers of state, so that the step limit also bounds memory.
-const NUMBERS: usize = 4;
+const WORDS_PER_STEP: usize = 4;
 
-/// A read or a write, with numbers for its key and its value. Value 0 is the initial one.
+/// A read or a write, with its key and value interned. Value 0 is the initial value.
 #[derive(Clone, Copy)]
 struct Access {
     writes: bool,
@@ -30,7 +30,7 @@ struct Access {
     value: u32,
 }
 
-/// A transaction that may have happened.
+/// A committed or indeterminate transaction.
 struct Transaction<'a> {
     step: &'a Step,
     accesses: Vec<Access>,
@@ -39,7 +39,7 @@ struct Transaction<'a> {
 /// A prefix of a linearization.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 struct State {
-    /// Number of completions that it explains.
+    /// The number of completions that the prefix explains.
     explained: usize,
     /// Number of transactions that were invoked before the next completion.
     invoked: usize,
@@ -56,7 +56,10 @@ struct Search<'a> {
 
 pub(super) fn check(steps: &[Step], options: &Options) -> Result<Judgement, Issue> {
     let search = Search::new(steps, options)?;
-    let mut accesses = search.all.iter().flat_map(|one| &one.accesses);
+    let mut accesses = search
+        .all
+        .iter()
+        .flat_map(|transaction| &transaction.accesses);
     if accesses.all(|access| access.writes) {
         return Ok(Judgement::undecided("No read succeeded."));
     }
@@ -90,7 +93,7 @@ impl<'a> Transaction<'a> {
                 ("write" | "w", Some(value)) => (true, value),
                 ("read" | "r", Some(value)) => (false, value),
                 _ => {
-                    return Err(unfit(
+                    return Err(invalid_value_error(
                         step,
                         "a list of [:write key value] and [:read key value]",
                     ));
@@ -117,10 +120,13 @@ impl<'a> Transaction<'a> {
         Some(values)
     }
 
-    /// The keys that it writes, or those that it reads.
+    /// The transaction's write set if `writes` is true, and otherwise its read set.
     fn keys(&self, writes: bool) -> impl Iterator<Item = usize> {
-        let accesses = self.accesses.iter().filter(move |one| one.writes == writes);
-        accesses.map(|one| one.key)
+        let accesses = self
+            .accesses
+            .iter()
+            .filter(move |access| access.writes == writes);
+        accesses.map(|access| access.key)
     }
 }
 
@@ -130,15 +136,17 @@ impl<'a> Search<'a> {
         numbers[1].number(&options.initial);
         let read = |step| Transaction::read(step, &mut numbers, options.nil);
         let mut all = steps.iter().map(read).collect::<Result<Vec<_>, _>>()?;
-        all.retain(|one| one.step.end != End::Failed && !one.accesses.is_empty());
-        let step = |one: &u32| all[*one as usize].step;
-        let done = (0..all.len() as u32).filter(|one| step(one).end == End::Done);
+        all.retain(|transaction| {
+            transaction.step.end != End::Failed && !transaction.accesses.is_empty()
+        });
+        let step = |index: &u32| all[*index as usize].step;
+        let done = (0..all.len() as u32).filter(|index| step(index).end == End::Done);
         let mut completions: Vec<_> = done.collect();
-        sort::by_key(&mut completions, |one| step(one).turns.1);
+        sort::by_key(&mut completions, |index| step(index).turns.1);
         Ok(Self { all, completions })
     }
 
-    /// The most completions that any order explains; `None` if the steps are used up.
+    /// The largest number of completions that any order explains; `None` if the step budget runs out.
     fn furthest(&self, mut steps: u64) -> Option<usize> {
         let (mut next, mut seen, mut furthest) = (vec![self.start()], SortedSet::new(), 0);
         while let Some(state) = next.pop() {
@@ -149,8 +157,8 @@ impl<'a> Search<'a> {
             if seen.contains(&state) {
                 continue;
             }
-            let each = 1 + (state.open.len() + state.values.len()) / NUMBERS;
-            steps = steps.checked_sub(each as u64 * state.open.len() as u64)?;
+            let step_cost = 1 + (state.open.len() + state.values.len()) / WORDS_PER_STEP;
+            steps = steps.checked_sub(step_cost as u64 * state.open.len() as u64)?;
             next.extend(self.successors(&state));
             seen.insert(state);
         }
@@ -158,8 +166,11 @@ impl<'a> Search<'a> {
     }
 
     fn start(&self) -> State {
-        let accesses = self.all.iter().flat_map(|one| &one.accesses);
-        let keys = accesses.map(|one| one.key + 1).max().unwrap_or(0);
+        let accesses = self
+            .all
+            .iter()
+            .flat_map(|transaction| &transaction.accesses);
+        let keys = accesses.map(|access| access.key + 1).max().unwrap_or(0);
         self.advanced(State {
             explained: 0,
             invoked: 0,
@@ -168,13 +179,13 @@ impl<'a> Search<'a> {
         })
     }
 
-    /// The states with one more transaction in the order; the one that completes soonest is the last.
+    /// The states that order one more transaction, with the earliest-completing transaction last.
     fn successors(&self, state: &State) -> Vec<State> {
-        let mut all = Vec::new();
+        let mut successors = Vec::new();
         let mut open = state.open.clone();
-        sort::by_key(&mut open, |one| self.all[*one as usize].step.turns.1);
-        for one in open.into_iter().rev() {
-            let transaction = &self.all[one as usize];
+        sort::by_key(&mut open, |index| self.all[*index as usize].step.turns.1);
+        for index in open.into_iter().rev() {
+            let transaction = &self.all[index as usize];
             let Some(values) = transaction.after(&state.values) else {
                 continue;
             };
@@ -182,7 +193,7 @@ impl<'a> Search<'a> {
                 .open
                 .iter()
                 .copied()
-                .filter(|other| *other != one)
+                .filter(|other| *other != index)
                 .collect();
             let next = self.advanced(State {
                 open,
@@ -193,16 +204,18 @@ impl<'a> Search<'a> {
             if transaction.keys(true).next().is_none() {
                 return vec![next];
             }
-            all.push(next);
+            successors.push(next);
         }
-        all
+        successors
     }
 
-    /// Goes on to the first completion of a transaction that is not in the order.
+    /// Advances to the first completion of an unordered transaction.
     fn advanced(&self, mut state: State) -> State {
         while let Some(next) = self.completions.get(state.explained) {
             let turn = self.all[*next as usize].step.turns.1;
-            let invoked = self.all.partition_point(|one| one.step.turns.0 < turn);
+            let invoked = self
+                .all
+                .partition_point(|transaction| transaction.step.turns.0 < turn);
             state.open.extend(state.invoked as u32..invoked as u32);
             state.invoked = invoked;
             if state.open.binary_search(next).is_ok() {
@@ -236,7 +249,7 @@ impl<'a> Search<'a> {
         };
         let Step { line, told, .. } = stuck.step;
         shown.push(stuck.step);
-        Fault::shown_by(
+        Fault::involving(
             &shown,
             format!(
                 "The transaction on line {line}, {told}, read values that are impossible in any valid order of the transactions. {sources}."
@@ -250,9 +263,9 @@ impl<'a> Search<'a> {
         let writers = self
             .all
             .iter()
-            .filter(|one| one.keys(true).any(|own| own == key));
+            .filter(|transaction| transaction.keys(true).any(|written| written == key));
         let writers = writers
-            .map(|one| one.step)
+            .map(|transaction| transaction.step)
             .filter(|step| step.turns.0 < to && step.turns.0 != from);
         let before = writers.clone().filter(|step| step.turns.1 < from);
         let last = before.map(|step| step.turns.0).max().unwrap_or(0);

@@ -6,52 +6,54 @@
 use netsplit_base::internal::SortedMap;
 use netsplit_base::params::Issue;
 
-use super::{Fault, Judgement, Step, Tree, told_list, unfit, unknown};
+use super::{Fault, Judgement, Step, Tree, invalid_value_error, result_list, unsupported_error};
 use crate::history::Value;
 use crate::history::workload::End;
 
 /// An element's acknowledged enqueues, possible enqueues and dequeues.
 struct Count<'a> {
-    /// The operation that put it in or took it out first.
+    /// The first enqueue or dequeue of the element.
     first: &'a Step,
-    confirmed: u32,
-    tried: u32,
-    taken: u32,
-    /// The turn at which the first enqueue that did not fail was invoked.
+    acknowledged: u32,
+    attempted: u32,
+    dequeued: u32,
+    /// The event index at which the first enqueue that did not fail was invoked.
     first_enqueued: u32,
-    /// The turn at which it first came out.
-    first_taken: u32,
+    /// The event index of the first dequeue.
+    first_dequeued: u32,
 }
 
 impl Count<'_> {
     fn take(&mut self, step: &Step) {
-        self.taken += 1;
-        self.first_taken = self.first_taken.min(step.turns.1);
+        self.dequeued += 1;
+        self.first_dequeued = self.first_dequeued.min(step.turns.1);
     }
 
-    /// True if it came out before any enqueue of it began.
-    fn is_invented(&self) -> bool {
-        self.first_taken < self.first_enqueued
+    /// True if the element was dequeued before any enqueue of it began.
+    fn is_phantom(&self) -> bool {
+        self.first_dequeued < self.first_enqueued
     }
 }
 
-/// All elements.
+/// The counts of each element.
 type Counts<'a> = SortedMap<&'a Value, Count<'a>>;
 
 /// The counts of an element, created on first use.
-fn of<'c, 'a>(
+fn counts_of<'c, 'a>(
     counts: &'c mut Counts<'a>,
     step: &'a Step,
     tree: &'a Tree,
 ) -> Result<&'c mut Count<'a>, Issue> {
-    let element = tree.leaf().ok_or_else(|| unfit(step, "one element"))?;
+    let element = tree
+        .leaf()
+        .ok_or_else(|| invalid_value_error(step, "one element"))?;
     Ok(counts.entry(element).or_insert(Count {
         first: step,
-        confirmed: 0,
-        tried: 0,
-        taken: 0,
+        acknowledged: 0,
+        attempted: 0,
+        dequeued: 0,
         first_enqueued: u32::MAX,
-        first_taken: u32::MAX,
+        first_dequeued: u32::MAX,
     }))
 }
 
@@ -60,23 +62,23 @@ pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
     for step in steps {
         match step.function.as_str() {
             "enqueue" => {
-                let count = of(&mut counts, step, &step.asked)?;
+                let count = counts_of(&mut counts, step, &step.asked)?;
                 if step.end != End::Failed {
-                    count.tried += 1;
+                    count.attempted += 1;
                     count.first_enqueued = count.first_enqueued.min(step.turns.0);
                 }
-                count.confirmed += u32::from(step.end == End::Done);
+                count.acknowledged += u32::from(step.end == End::Done);
             }
             "dequeue" if step.end == End::Done => {
-                of(&mut counts, step, &step.told)?.take(step);
+                counts_of(&mut counts, step, &step.told)?.take(step);
             }
             "drain" if step.end == End::Done => {
-                for one in told_list(step, "a list of elements")? {
-                    of(&mut counts, step, one)?.take(step);
+                for element in result_list(step, "a list of elements")? {
+                    counts_of(&mut counts, step, element)?.take(step);
                 }
             }
             "dequeue" | "drain" => {}
-            _ => return Err(unknown(step, "enqueue, dequeue or drain")),
+            _ => return Err(unsupported_error(step, "enqueue, dequeue or drain")),
         }
     }
     let judgement = judge(&counts);
@@ -85,10 +87,13 @@ pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
 
 /// The reason why the history shows neither that the queue keeps its elements nor that it loses them.
 fn inconclusive(steps: &[Step], counts: &Counts<'_>) -> Option<&'static str> {
-    if counts.values().any(Count::is_invented) {
+    if counts.values().any(Count::is_phantom) {
         return None;
     }
-    if counts.values().all(|one| one.confirmed + one.taken == 0) {
+    if counts
+        .values()
+        .all(|count| count.acknowledged + count.dequeued == 0)
+    {
         return Some(
             "There is nothing to check, because no enqueue was acknowledged and no element was dequeued.",
         );
@@ -99,7 +104,7 @@ fn inconclusive(steps: &[Step], counts: &Counts<'_>) -> Option<&'static str> {
             "The queue cannot be checked, because the history has no dequeue or drain operation.",
         );
     }
-    let missing = (counts.values()).map(|one| one.confirmed.saturating_sub(one.taken));
+    let missing = (counts.values()).map(|count| count.acknowledged.saturating_sub(count.dequeued));
     let missing = missing.sum::<u32>() as usize;
     let mut unknown = removals().filter(|step| step.end == End::Unknown);
     let may_have_taken =
@@ -112,18 +117,18 @@ fn inconclusive(steps: &[Step], counts: &Counts<'_>) -> Option<&'static str> {
 fn judge(counts: &Counts<'_>) -> Judgement {
     let mut evidence = Vec::new();
     for (element, count) in counts {
-        if count.taken < count.confirmed {
+        if count.dequeued < count.acknowledged {
             let says = format!("Element {element} was successfully enqueued but never dequeued.");
-            evidence.push(Fault::shown_by(&[count.first], says));
-        } else if count.is_invented() {
+            evidence.push(Fault::involving(&[count.first], says));
+        } else if count.is_phantom() {
             let says = format!("Element {element} was dequeued but never enqueued.");
-            evidence.push(Fault::shown_by(&[count.first], says));
+            evidence.push(Fault::involving(&[count.first], says));
         }
     }
-    let confirmed: u32 = counts.values().map(|count| count.confirmed).sum();
+    let acknowledged: u32 = counts.values().map(|count| count.acknowledged).sum();
     let again = counts
         .values()
-        .filter(|count| count.taken > count.tried && count.tried > 0);
+        .filter(|count| count.dequeued > count.attempted && count.attempted > 0);
     let again = match again.count() {
         0 => String::new(),
         count => format!(
@@ -132,7 +137,9 @@ fn judge(counts: &Counts<'_>) -> Judgement {
         ),
     };
     Judgement::of(
-        format!("Every successfully enqueued element was dequeued ({confirmed} in total).{again}"),
+        format!(
+            "Every successfully enqueued element was dequeued ({acknowledged} in total).{again}"
+        ),
         format!(
             "Elements that were lost (enqueued but never dequeued) or unexpected (dequeued but never enqueued): {}.{again}",
             evidence.len()

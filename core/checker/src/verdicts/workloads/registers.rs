@@ -11,7 +11,7 @@ use netsplit_base::params::Issue;
 
 use super::analysis::{Analysis, Read, Syntax};
 use super::anomalies::{Anomaly, Kind};
-use super::{Judgement, Step, unfit};
+use super::{Judgement, Step, invalid_value_error};
 use crate::history::Value;
 use crate::history::workload::End;
 use crate::verdicts::isolation::IsolationLevel;
@@ -32,11 +32,12 @@ pub(super) fn check(
     reads.retain(|read| !options.ignores(read.value.leaf()));
     for read in &reads {
         let value = read.value.leaf();
-        let value =
-            value.ok_or_else(|| unfit(analysis.step(read.reader), "a single register value"))?;
-        // Such a read could be of either version.
+        let value = value.ok_or_else(|| {
+            invalid_value_error(analysis.step(read.reader), "a single register value")
+        })?;
+        // If the initial value is also written, a read of that value is ambiguous.
         if *value == options.initial
-            && read.own.is_none()
+            && read.own_write.is_none()
             && let Some(id) = analysis.write_of(read.key, value)
             && let writer = analysis.write(id).writer
             && writer != read.reader
@@ -45,7 +46,7 @@ pub(super) fn check(
             let line = analysis.step(read.reader).line;
             let allowed =
                 format!("a value other than the initial {value}, which line {line} reads");
-            return Err(unfit(analysis.step(writer), &allowed));
+            return Err(invalid_value_error(analysis.step(writer), &allowed));
         }
         if let Err(anomaly) = check_read(&mut analysis, read, value, &options.initial) {
             analysis.anomalies.add(anomaly);
@@ -60,11 +61,11 @@ fn check_read<'a>(
     value: &'a Value,
     initial: &Value,
 ) -> Result<(), Anomaly> {
-    if let Some(own) = read.own.map(|own| analysis.write(own).value) {
-        return if own == value {
+    if let Some(written) = read.own_write.map(|id| analysis.write(id).value) {
+        return if written == value {
             Ok(())
         } else {
-            Err(read.anomaly(Kind::Internal, &format!("after writing {own}")))
+            Err(read.anomaly(Kind::Internal, &format!("after writing {written}")))
         };
     }
     if value == initial {

@@ -7,18 +7,18 @@
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::params::Issue;
 
-use super::{Fault, Judgement, Step, Tree, told_list, unfit, unknown};
+use super::{Fault, Judgement, Step, Tree, invalid_value_error, result_list, unsupported_error};
 use crate::history::Value;
 use crate::history::workload::End;
 
 /// The operations on one set.
 #[derive(Default)]
 struct Set<'a> {
-    /// Elements whose addition has not failed, each with the turn at which it was first invoked.
-    tried: SortedMap<&'a Value, u32>,
+    /// The elements whose add did not fail, each with the event index of its first invocation.
+    attempted: SortedMap<&'a Value, u32>,
     /// Elements known to have been present, each with the first operation that showed it.
     known: SortedMap<&'a Value, &'a Step>,
-    /// The read that began last, and what it found.
+    /// The final read and its result.
     last: Option<(&'a Step, &'a [Tree])>,
 }
 
@@ -41,7 +41,7 @@ pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
             "There is nothing to check, because no add was acknowledged and no element was read from the set.",
         ));
     }
-    let well = match sets.values().flat_map(Set::missing).count() {
+    let pass_message = match sets.values().flat_map(Set::missing).count() {
         0 => {
             format!("The set contains every element whose add was acknowledged ({known} in total).")
         }
@@ -54,11 +54,11 @@ pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
             "No element is lost, but {late} of {known} elements could not be checked, because their adds were not acknowledged before the final read started."
         ),
     };
-    let badly = format!(
+    let fail_message = format!(
         "Elements that were lost (added but later missing) or unexpected (read but never added): {}.",
         evidence.len()
     );
-    Ok(Judgement::of(well, badly, evidence))
+    Ok(Judgement::of(pass_message, fail_message, evidence))
 }
 
 /// True if additions are tuples `[key element]`.
@@ -67,14 +67,14 @@ pub(in crate::verdicts) fn is_keyed(steps: &[Step]) -> bool {
     first.is_some_and(|step| tuple(&step.asked).is_some())
 }
 
-/// The sets by their keys; a single one has the key nil.
+/// The sets by key. A history without keys has one set, under nil.
 fn sets(steps: &[Step]) -> Result<SortedMap<&Value, Set<'_>>, Issue> {
     let is_keyed = is_keyed(steps);
     let mut sets: SortedMap<_, Set<'_>> = SortedMap::new();
     for step in steps {
         let (key, asked) = if is_keyed {
             let allowed = "a tuple [key value], as in the first add";
-            tuple(&step.asked).ok_or_else(|| unfit(step, allowed))?
+            tuple(&step.asked).ok_or_else(|| invalid_value_error(step, allowed))?
         } else {
             (&Value::Nil, &step.asked)
         };
@@ -83,7 +83,7 @@ fn sets(steps: &[Step]) -> Result<SortedMap<&Value, Set<'_>>, Issue> {
             "add" => set.add(step, asked)?,
             "read" if step.end == End::Done => set.read(step, key)?,
             "read" => {}
-            _ => return Err(unknown(step, "add or read")),
+            _ => return Err(unsupported_error(step, "add or read")),
         }
     }
     Ok(sets)
@@ -98,59 +98,66 @@ fn tuple(value: &Tree) -> Option<(&Value, &Tree)> {
 
 impl<'a> Set<'a> {
     fn add(&mut self, step: &'a Step, element: &'a Tree) -> Result<(), Issue> {
-        let element = element.leaf().ok_or_else(|| unfit(step, "one element"))?;
+        let element = element
+            .leaf()
+            .ok_or_else(|| invalid_value_error(step, "one element"))?;
         if step.end != End::Failed {
-            self.tried.entry(element).or_insert(step.turns.0);
+            self.attempted.entry(element).or_insert(step.turns.0);
         }
         if step.end == End::Done {
-            self.know(step, element);
+            self.mark_present(step, element);
         }
         Ok(())
     }
 
-    /// The answer to a read may repeat the key, or be the elements alone.
+    /// Records a read, whose result is either `[key elements]` or just the elements.
     fn read(&mut self, step: &'a Step, key: &Value) -> Result<(), Issue> {
         const ALLOWED: &str = "a set of elements";
-        let keyed = tuple(&step.told).filter(|(own, _)| *own == key);
+        let keyed = tuple(&step.told).filter(|(read_key, _)| *read_key == key);
         let keyed = keyed.and_then(|(_, elements)| elements.list());
-        let found = keyed.map_or_else(|| told_list(step, ALLOWED), Ok)?;
-        for element in found {
-            self.know(step, element.leaf().ok_or_else(|| unfit(step, ALLOWED))?);
+        let elements = keyed.map_or_else(|| result_list(step, ALLOWED), Ok)?;
+        for element in elements {
+            self.mark_present(
+                step,
+                element
+                    .leaf()
+                    .ok_or_else(|| invalid_value_error(step, ALLOWED))?,
+            );
         }
-        self.last = Some((step, found));
+        self.last = Some((step, elements));
         Ok(())
     }
 
-    fn know(&mut self, step: &'a Step, element: &'a Value) {
+    fn mark_present(&mut self, step: &'a Step, element: &'a Value) {
         let first = self.known.entry(element).or_insert(step);
         if step.turns.1 < first.turns.1 {
             *first = step;
         }
     }
 
-    /// Elements that were there at some time, and that the last read has not found.
+    /// The elements that were once present but are missing from the final read.
     fn missing(&self) -> impl Iterator<Item = (&&'a Value, &&'a Step)> {
-        let found = self.last.iter().flat_map(|(_, found)| *found);
-        let found: SortedSet<_> = found.filter_map(Tree::leaf).collect();
+        let last_read = self.last.iter().flat_map(|(_, elements)| *elements);
+        let present: SortedSet<_> = last_read.filter_map(Tree::leaf).collect();
         self.known
             .iter()
-            .filter(move |(element, _)| !found.contains(*element))
+            .filter(move |(element, _)| !present.contains(*element))
     }
 
     fn faults(&self) -> impl Iterator<Item = Fault> {
         let added = self
             .missing()
-            .filter(|(one, _)| self.tried.contains_key(*one));
-        let lost = added.filter_map(|(element, told)| {
-            let (last, _) = self.last.filter(|(last, _)| told.turns.1 < last.turns.0)?;
-            let line = told.line;
+            .filter(|(element, _)| self.attempted.contains_key(*element));
+        let lost = added.filter_map(|(element, witness)| {
+            let (last, _) = self.last.filter(|(last, _)| witness.turns.1 < last.turns.0)?;
+            let line = witness.line;
             let says =
                 format!("Element {element} was successfully added on line {line} but later lost from the set.");
-            Some(Fault::shown_by(&[told, last], says))
+            Some(Fault::involving(&[witness, last], says))
         });
         let known = self.known.iter();
         lost.chain(known.filter_map(|(element, read)| {
-            let says = match self.tried.get(*element) {
+            let says = match self.attempted.get(*element) {
                 None => format!("Element {element} was read from the set but never added."),
                 Some(invoked) if *invoked > read.turns.1 => {
                     format!(
@@ -160,7 +167,7 @@ impl<'a> Set<'a> {
                 }
                 Some(_) => return None,
             };
-            Some(Fault::shown_by(&[read], says))
+            Some(Fault::involving(&[read], says))
         }))
     }
 }

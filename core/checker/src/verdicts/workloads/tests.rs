@@ -1,15 +1,15 @@
-//! Histories that must pass and must fail, in the notations of Jepsen.
+//! Tests of the workload checkers on valid and invalid Jepsen histories.
 
 use super::*;
 use crate::history::{Value, workload};
 use crate::verdicts::linearizability::Nil;
 
-/// A history of operations that follow one another, each `(function, asked, type, told)` in EDN.
+/// A history of consecutive operations, each `(function, argument, type, result)` in EDN.
 fn steps(operations: &[(&str, &str, &str, &str)]) -> Vec<Step> {
-    let events = operations.iter().map(|(function, asked, end, told)| {
+    let events = operations.iter().map(|(function, asked, end, result)| {
         format!(
             "{{:process 0, :type :invoke, :f :{function}, :value {asked}}}\n\
-             {{:process 0, :type :{end}, :f :{function}, :value {told}}}\n"
+             {{:process 0, :type :{end}, :f :{function}, :value {result}}}\n"
         )
     });
     let text: String = events.collect();
@@ -26,17 +26,17 @@ fn judged(workload: Workload, operations: &[(&str, &str, &str, &str)]) -> Judgem
     .unwrap()
 }
 
-/// Transactions that have happened, by what they were told.
-fn transactions(told: &[&str]) -> Vec<Step> {
-    let operations: Vec<_> = told
+/// A history of committed transactions with these results.
+fn transactions(results: &[&str]) -> Vec<Step> {
+    let operations: Vec<_> = results
         .iter()
-        .map(|told| ("txn", *told, "ok", *told))
+        .map(|result| ("txn", *result, "ok", *result))
         .collect();
     steps(&operations)
 }
 
-fn level(workload: Workload, told: &[&str]) -> Option<Level> {
-    let steps = transactions(told);
+fn level(workload: Workload, results: &[&str]) -> Option<Level> {
+    let steps = transactions(results);
     let holds = |level| {
         check(workload, &steps, level, &Options::default())
             .unwrap()
@@ -49,8 +49,8 @@ fn level(workload: Workload, told: &[&str]) -> Option<Level> {
 }
 
 #[test]
-fn lists_tell_their_anomalies() {
-    let list = |told| level(Workload::ListAppend, told);
+fn list_append_anomalies_fail_the_expected_levels() {
+    let list = |results| level(Workload::ListAppend, results);
     assert_eq!(
         list(&[
             "[[:append x 1]]",
@@ -103,12 +103,12 @@ fn lists_tell_their_anomalies() {
 fn an_aborted_append_must_not_be_read() {
     let failed = ("txn", "[[:append x 1]]", "fail", "[[:append x 1]]");
     let read = ("txn", "[[:r x nil]]", "ok", "[[:r x [1]]]");
-    let found = judged(Workload::ListAppend, &[failed, read]);
+    let judgement = judged(Workload::ListAppend, &[failed, read]);
     assert!(
-        found.evidence[0]
+        judgement.evidence[0]
             .says
             .contains("(G1a): The transaction on line 3 read the value of key x written by the transaction on line 1"),
-        "{found:?}"
+        "{judgement:?}"
     );
     let unknown = ("txn", "[[:append x 1]]", "info", "[[:append x 1]]");
     assert_eq!(
@@ -118,7 +118,7 @@ fn an_aborted_append_must_not_be_read() {
 }
 
 #[test]
-fn appends_that_nobody_read_come_after_all_reads() {
+fn unobserved_appends_follow_all_reads() {
     let skewed = [
         "[[:r x []] [:append y 1]]",
         "[[:r y []] [:append x 1]]",
@@ -132,7 +132,7 @@ fn appends_that_nobody_read_come_after_all_reads() {
 }
 
 #[test]
-fn a_long_fork_is_no_snapshot() {
+fn a_long_fork_violates_snapshot_isolation() {
     let seen = |last| {
         level(
             Workload::RwRegister,
@@ -145,8 +145,8 @@ fn a_long_fork_is_no_snapshot() {
 }
 
 #[test]
-fn registers_tell_less_but_the_same() {
-    let registers = |told| level(Workload::RwRegister, told);
+fn rw_register_anomalies_fail_the_expected_levels() {
+    let registers = |results| level(Workload::RwRegister, results);
     assert_eq!(
         registers(&["[[:w x 1]]", "[[:r x 1] [:w x 2]]", "[[:r x 2]]"]),
         Some(Level::Serializable)
@@ -168,14 +168,14 @@ fn registers_tell_less_but_the_same() {
 }
 
 #[test]
-fn banks_keep_their_total() {
+fn bank_reads_must_preserve_the_total() {
     let transfer = (
         "transfer",
         "{:from 0, :to 1, :amount 5}",
         "ok",
         "{:from 0, :to 1, :amount 5}",
     );
-    let read = |told| ("read", "nil", "ok", told);
+    let read = |result| ("read", "nil", "ok", result);
     let good = judged(
         Workload::Bank,
         &[read("{0 10, 1 10}"), transfer, read("{0 5, 1 15}")],
@@ -199,9 +199,9 @@ fn banks_keep_their_total() {
 }
 
 #[test]
-fn counters_read_what_is_possible() {
+fn counter_reads_must_be_within_bounds() {
     let add = |end| ("add", "2", end, "2");
-    let read = |told| ("read", "nil", "ok", told);
+    let read = |result| ("read", "nil", "ok", result);
     let holds = |operations: &[_]| judged(Workload::Counter, operations).holds;
     assert_eq!(holds(&[add("ok"), read("2")]), Holds::Yes);
     assert_eq!(holds(&[add("ok"), read("0")]), Holds::No);
@@ -210,7 +210,7 @@ fn counters_read_what_is_possible() {
 }
 
 #[test]
-fn sets_and_queues_lose_nothing() {
+fn lost_set_and_queue_elements_are_detected() {
     let add = |function, end| (function, "1", end, "1");
     let holds = |workload, operations: &[_]| judged(workload, operations).holds;
     assert_eq!(
@@ -274,15 +274,15 @@ fn operations_of_another_workload_are_refused() {
 }
 
 #[test]
-fn registers_that_change_together_are_read_together() {
+fn multi_register_writes_must_be_atomic() {
     let write = "[[:write x 1] [:write y 1]]";
-    let found = |end, read| {
+    let check_read = |end, read| {
         judged(
             Workload::MultiRegister,
             &[("txn", write, end, write), ("txn", read, "ok", read)],
         )
     };
-    let [all, half, none] = [
+    let [complete, half, none] = [
         "[[:read x 1] [:read y 1]]",
         "[[:read x 1] [:read y nil]]",
         "[[:read x nil] [:read y nil]]",
@@ -293,19 +293,19 @@ fn registers_that_change_together_are_read_together() {
         ("fail", [false, false, true]),
     ] {
         assert_eq!(
-            [all, half, none].map(|read| found(end, read).holds == Holds::Yes),
+            [complete, half, none].map(|read| check_read(end, read).holds == Holds::Yes),
             allowed,
             "{end}"
         );
     }
     assert_eq!(
-        found("ok", half).evidence[0].says,
+        check_read("ok", half).evidence[0].says,
         "The transaction on line 3, [[read x 1] [read y nil]], read values that are impossible in any valid order of the transactions. The most recent writes to the keys read by this transaction are on line 1."
     );
 }
 
 #[test]
-fn options_say_what_registers_begin_with_and_how_long_to_search() {
+fn multi_register_honours_initial_value_and_step_limit() {
     let steps = transactions(&["[[:read x 0] [:read y nil]]"]);
     let holds = |options: &Options| {
         check(Workload::MultiRegister, &steps, Level::default(), options)
@@ -324,13 +324,13 @@ fn options_say_what_registers_begin_with_and_how_long_to_search() {
 }
 
 #[test]
-fn each_key_is_a_set_of_its_own() {
-    let holds = |end, told| {
+fn keyed_sets_are_checked_independently() {
+    let holds = |end, result| {
         let operations = [
             ("add", "[0 5]", "ok", "[0 5]"),
             ("add", "[1 6]", "ok", "[1 6]"),
             ("read", "[0 nil]", "ok", "[0 #{5}]"),
-            ("read", "[1 nil]", end, told),
+            ("read", "[1 nil]", end, result),
         ];
         judged(Workload::Set, &operations).holds
     };
@@ -342,10 +342,10 @@ fn each_key_is_a_set_of_its_own() {
 }
 
 #[test]
-fn a_set_keeps_what_was_known_before_its_last_read() {
+fn final_set_read_must_contain_all_known_elements() {
     let holds = |operations: &[_]| judged(Workload::Set, operations).holds;
     let [added, unsure] = ["ok", "info"].map(|end| ("add", "1", end, "1"));
-    let [full, empty] = ["#{1}", "#{}"].map(|told| ("read", "nil", "ok", told));
+    let [full, empty] = ["#{1}", "#{}"].map(|result| ("read", "nil", "ok", result));
     assert_eq!(holds(&[unsure, empty]), Holds::Undecided);
     assert_eq!(holds(&[unsure, full, empty]), Holds::No);
     assert_eq!(holds(&[added, empty, full]), Holds::Yes);
@@ -358,7 +358,9 @@ fn a_set_keeps_what_was_known_before_its_last_read() {
 fn reads_alone_show_a_long_fork() {
     let holds = |last| {
         let steps = transactions(&["[[:r 0 1] [:r 1 nil]]", "[[:r 0 1] [:r 1 1]]", last]);
-        long_fork::check(&steps).ok().map(|found| found.holds)
+        long_fork::check(&steps)
+            .ok()
+            .map(|judgement| judgement.holds)
     };
     assert_eq!(holds("[[:r 1 1] [:r 0 nil]]"), Some(Holds::No));
     assert_eq!(holds("[[:r 1 nil] [:r 0 nil]]"), Some(Holds::Yes));
@@ -383,10 +385,10 @@ fn only_operations_that_overlap_need_a_process() {
 }
 
 #[test]
-fn a_key_does_not_change_within_a_transaction_that_leaves_it_alone() {
+fn internally_inconsistent_reads_are_detected() {
     let group = "[[:r 0 1] [:r 1 1]]";
-    let holds = |told| {
-        long_fork::check(&transactions(&[group, group, told]))
+    let holds = |result| {
+        long_fork::check(&transactions(&[group, group, result]))
             .unwrap()
             .holds
     };
@@ -398,14 +400,14 @@ fn a_key_does_not_change_within_a_transaction_that_leaves_it_alone() {
 }
 
 #[test]
-fn a_register_that_is_read_twice_may_change_only_below_snapshots() {
+fn non_repeatable_reads_pass_only_below_snapshot_isolation() {
     let level = |last| level(Workload::RwRegister, &["[[:w a 5]]", "[[:w a 6]]", last]);
     assert_eq!(level("[[:r a 5] [:r a 6]]"), Some(Level::ReadCommitted));
     assert_eq!(level("[[:r a 5] [:r a 5]]"), Some(Level::Serializable));
 }
 
 #[test]
-fn no_level_allows_a_value_that_nobody_wrote() {
+fn unwritten_values_fail_every_level() {
     assert_eq!(
         level(Workload::RwRegister, &["[[:w a 5]]", "[[:r a 9]]"]),
         None
@@ -413,18 +415,18 @@ fn no_level_allows_a_value_that_nobody_wrote() {
 }
 
 #[test]
-fn additions_that_nobody_reads_prove_nothing() {
+fn adds_without_reads_are_inconclusive() {
     for workload in [Workload::Counter, Workload::Set] {
-        let found = judged(workload, &[("add", "5", "ok", "5")]);
-        assert_eq!(found, Judgement::undecided("No read succeeded."));
+        let judgement = judged(workload, &[("add", "5", "ok", "5")]);
+        assert_eq!(judgement, Judgement::undecided("No read succeeded."));
     }
 }
 
 #[test]
-fn a_slow_read_may_find_a_count_that_came_and_went() {
-    let holds = |first, second, found| {
+fn a_slow_counter_read_may_return_a_transient_value() {
+    let holds = |first, second, value| {
         let add = |number| ("add", number, "ok", number);
-        let mut steps = steps(&[("read", "nil", "ok", found), add(first), add(second)]);
+        let mut steps = steps(&[("read", "nil", "ok", value), add(first), add(second)]);
         steps[0].turns.1 = 9;
         counter::check(&steps, 0).unwrap().holds
     };

@@ -3,37 +3,39 @@
 use netsplit_base::internal::SortedMap;
 use netsplit_base::params::Issue;
 
-use super::{Fault, Step, Tree, Workload, unfit, unknown};
+use super::{Fault, Step, Tree, Workload, invalid_value_error, unsupported_error};
 use crate::history::Value;
 use crate::history::workload::End;
 
 /// A micro-operation such as `[:r 3 [1 2]]`: its function, key and value.
-pub(super) type Part<'a> = (&'a str, &'a Value, &'a Tree);
+pub(super) type MicroOp<'a> = (&'a str, &'a Value, &'a Tree);
 
 /// A transaction's micro-operations: from its completion if it succeeded, otherwise from its invocation.
-pub(super) fn parts(step: &Step) -> Result<Vec<Part<'_>>, Issue> {
+pub(super) fn parts(step: &Step) -> Result<Vec<MicroOp<'_>>, Issue> {
     const ALLOWED: &str = "a list of micro-operations such as [:r 3 nil]";
     // Jepsen's long-fork test names its transactions `read` and `write`.
     if !["txn", "read", "write"].contains(&step.function.as_str()) {
-        return Err(unknown(step, "txn"));
+        return Err(unsupported_error(step, "txn"));
     }
-    let told = if step.end == End::Done {
+    let micro_ops = if step.end == End::Done {
         &step.told
     } else {
         &step.asked
     };
-    let parts = told.list().ok_or_else(|| unfit(step, ALLOWED))?;
+    let parts = micro_ops
+        .list()
+        .ok_or_else(|| invalid_value_error(step, ALLOWED))?;
     if parts.is_empty() && step.asked.list().is_some_and(|asked| !asked.is_empty()) {
-        return Err(unfit(
+        return Err(invalid_value_error(
             step,
             "a completion with the same micro-operations as its invocation",
         ));
     }
-    let read = parts.iter().map(|one| match one.list() {
+    let read = parts.iter().map(|micro_op| match micro_op.list() {
         Some([Tree::Leaf(Value::Text(word)), Tree::Leaf(key), value]) => {
             Ok((word.as_str(), key, value))
         }
-        _ => Err(unfit(step, ALLOWED)),
+        _ => Err(invalid_value_error(step, ALLOWED)),
     });
     read.collect()
 }
@@ -49,7 +51,7 @@ pub(super) fn workload(step: &Step) -> Option<Workload> {
 }
 
 /// Finds an internal inconsistency: a read that contradicts the transaction's own last read or write of the key.
-pub(super) fn internal(step: &Step) -> Option<Fault> {
+pub(super) fn internal_inconsistency(step: &Step) -> Option<Fault> {
     let mut known = SortedMap::new();
     let (_, key, _) = parts(step).ok()?.into_iter().find(|&(word, key, value)| {
         known.insert(key, value).is_some_and(|last| last != value) && word == "r"
@@ -58,10 +60,10 @@ pub(super) fn internal(step: &Step) -> Option<Fault> {
         "Internal inconsistency: the transaction on line {} reads a value of key {key} that differs from its own preceding read or write.",
         step.line
     );
-    Some(Fault::shown_by(&[step], says))
+    Some(Fault::involving(&[step], says))
 }
 
-/// Numbers of keys, in the order in which they were first seen.
+/// Interns keys as integers, in order of first appearance.
 #[derive(Default)]
 pub(super) struct Keys<'a>(SortedMap<&'a Value, u32>);
 
@@ -77,7 +79,7 @@ impl<'a> Keys<'a> {
 
     pub(super) fn name(&self, number: u32) -> String {
         let mut keys = self.0.iter();
-        let found = keys.find(|(_, own)| **own == number);
-        found.map_or_else(String::new, |(key, _)| key.to_string())
+        let entry = keys.find(|(_, id)| **id == number);
+        entry.map_or_else(String::new, |(key, _)| key.to_string())
     }
 }

@@ -1,11 +1,11 @@
-//! Tests of promises: histories that keep some and break others, sentences, refusals, and a slow and obvious checker beside it.
+//! Tests of the consistency guarantees: verdicts, messages, unsupported histories and agreement with a brute-force oracle.
 
 mod brute;
 
 use super::*;
 use crate::history::{Call, Completion, Moment, Operation, Value};
 
-/// An operation: the client, the function, the key, and the value that it writes or finds.
+/// An operation: the client, the function, the key, and the value written or read.
 type Done = (u32, &'static str, &'static str, &'static str);
 
 /// A history of operations that follow one another in time.
@@ -26,27 +26,28 @@ fn history(done: &[Done]) -> History {
     crate::history::read(both.collect::<String>().as_bytes()).unwrap()
 }
 
-/// The names of the promises that a history breaks.
-fn broken(done: &[Done]) -> Vec<&'static str> {
+/// The names of the guarantees that a history violates.
+fn violated_guarantees(done: &[Done]) -> Vec<&'static str> {
     let history = history(done);
     let is_broken = |guarantee: &Guarantee| {
-        let found = check(&history, &Options::default(), *guarantee).unwrap();
-        found.holds == Holds::No
+        let finding = check(&history, &Options::default(), *guarantee).unwrap();
+        finding.holds == Holds::No
     };
-    let all = GUARANTEES.iter().map(|(guarantee, _)| guarantee);
-    all.filter(|guarantee| is_broken(guarantee))
+    let guarantees = GUARANTEES.iter().map(|(guarantee, _)| guarantee);
+    guarantees
+        .filter(|guarantee| is_broken(guarantee))
         .map(|guarantee| guarantee.name())
         .collect()
 }
 
-fn says(done: &[Done], guarantee: Guarantee) -> String {
-    let found = check(&history(done), &Options::default(), guarantee);
-    found.unwrap().says
+fn verdict_message(done: &[Done], guarantee: Guarantee) -> String {
+    let finding = check(&history(done), &Options::default(), guarantee);
+    finding.unwrap().says
 }
 
-const OWN_WRITE: [Done; 2] = [(0, "write", ":x", "1"), (0, "read", ":x", "nil")];
+const MISSED_OWN_WRITE: [Done; 2] = [(0, "write", ":x", "1"), (0, "read", ":x", "nil")];
 
-const BACKWARDS: [Done; 4] = [
+const NON_MONOTONIC_READS: [Done; 4] = [
     (0, "write", ":x", "1"),
     (0, "write", ":x", "2"),
     (1, "read", ":x", "2"),
@@ -61,8 +62,8 @@ const REPLY_WITHOUT_QUESTION: [Done; 5] = [
     (2, "read", ":x", "nil"),
 ];
 
-/// Each of two clients misses what the other has written, as processors with buffers do.
-const BUFFERS: [Done; 4] = [
+/// The store-buffering litmus test: each of two clients misses the other's write.
+const STORE_BUFFERING: [Done; 4] = [
     (0, "write", ":x", "1"),
     (1, "write", ":y", "1"),
     (0, "read", ":y", "nil"),
@@ -70,41 +71,50 @@ const BUFFERS: [Done; 4] = [
 ];
 
 #[test]
-fn every_promise_is_broken_by_what_it_excludes() {
+fn each_guarantee_detects_its_anomaly() {
     let strong = ["linearizable", "sequential", "causal"];
     let with = |more: &[&'static str]| [&strong[..], more].concat();
-    assert_eq!(broken(&OWN_WRITE), with(&["read-your-writes"]));
+    assert_eq!(
+        violated_guarantees(&MISSED_OWN_WRITE),
+        with(&["read-your-writes"])
+    );
     let both = ["monotonic-reads", "monotonic-writes"];
-    assert_eq!(broken(&BACKWARDS), with(&both));
+    assert_eq!(violated_guarantees(&NON_MONOTONIC_READS), with(&both));
     let two_keys = [
         (0, "write", ":x", "1"),
         (0, "write", ":y", "1"),
         (1, "read", ":y", "1"),
         (1, "read", ":x", "nil"),
     ];
-    assert_eq!(broken(&two_keys), with(&["monotonic-writes"]));
-    let reply = broken(&REPLY_WITHOUT_QUESTION);
+    assert_eq!(violated_guarantees(&two_keys), with(&["monotonic-writes"]));
+    let reply = violated_guarantees(&REPLY_WITHOUT_QUESTION);
     assert_eq!(reply, with(&["writes-follow-reads"]));
     let invented = [(0, "read", ":x", "7")];
-    assert_eq!(broken(&invented).len(), GUARANTEES.len());
+    assert_eq!(violated_guarantees(&invented).len(), GUARANTEES.len());
 }
 
 #[test]
-fn weaker_promises_allow_more() {
-    assert_eq!(broken(&BUFFERS), ["linearizable", "sequential"]);
+fn weaker_guarantees_accept_more_histories() {
+    assert_eq!(
+        violated_guarantees(&STORE_BUFFERING),
+        ["linearizable", "sequential"]
+    );
     let late = [(0, "write", ":x", "1"), (1, "read", ":x", "nil")];
-    assert_eq!(broken(&late), ["linearizable"]);
-    // Nobody has compared the two writes, so clients may disagree on their order; but none may change its mind.
+    assert_eq!(violated_guarantees(&late), ["linearizable"]);
+    // The writes are concurrent, so clients may see them in different orders, but no client may see both orders.
     let writes = [(0, "write", ":x", "1"), (1, "write", ":x", "2")];
     let read = |client, value| (client, "read", ":x", value);
     let disagree = [read(2, "1"), read(2, "2"), read(3, "2"), read(3, "1")];
     let disagree = [&writes[..], &disagree].concat();
-    assert_eq!(broken(&disagree), ["linearizable", "sequential"]);
+    assert_eq!(
+        violated_guarantees(&disagree),
+        ["linearizable", "sequential"]
+    );
     let wavers = [&writes[..], &[read(2, "1"), read(2, "2"), read(2, "1")]].concat();
-    let all = ["linearizable", "sequential", "causal", "monotonic-reads"];
-    assert_eq!(broken(&wavers), all);
+    let expected = ["linearizable", "sequential", "causal", "monotonic-reads"];
+    assert_eq!(violated_guarantees(&wavers), expected);
     let right = [&writes[..], &[read(2, "2"), read(3, "2")]].concat();
-    assert!(broken(&right).is_empty());
+    assert!(violated_guarantees(&right).is_empty());
 }
 
 /// Client 1's write of x wins the conflict, although it could only come last after z was written.
@@ -119,7 +129,10 @@ fn last_writer_wins_is_causally_consistent() {
         (1, "read", ":y", "1"),
         (1, "read", ":x", "2"),
     ];
-    assert_eq!(broken(&converges), ["linearizable", "sequential"]);
+    assert_eq!(
+        violated_guarantees(&converges),
+        ["linearizable", "sequential"]
+    );
 }
 
 #[test]
@@ -153,47 +166,50 @@ fn a_session_continues_in_another_process() {
             {{:process 1, :type :invoke, :f :read {session}}} {{:process 1, :type :ok, :f :read, :value nil}}"
         );
         let history = crate::history::read(text.as_bytes()).unwrap();
-        let found = check(&history, &Options::default(), Guarantee::ReadYourWrites);
-        assert_eq!(found.unwrap().holds, expected);
+        let finding = check(&history, &Options::default(), Guarantee::ReadYourWrites);
+        assert_eq!(finding.unwrap().holds, expected);
     }
 }
 
 #[test]
-fn a_compare_and_set_finds_and_writes() {
+fn compare_and_set_counts_as_a_read_and_a_write() {
     let swap = |client, pair| (client, "cas", ":x", pair);
     let both = [(0, "write", ":x", "1"), swap(1, "[1 2]"), swap(2, "[1 3]")];
-    assert_eq!(broken(&both), ["linearizable", "sequential"]);
+    assert_eq!(violated_guarantees(&both), ["linearizable", "sequential"]);
     let reply = [
         &both[..2],
         &[(2, "read", ":x", "2"), (2, "read", ":x", "1")],
     ]
     .concat();
-    let found = broken(&reply);
-    assert!(found.contains(&"writes-follow-reads"), "{found:?}");
+    let violations = violated_guarantees(&reply);
+    assert!(
+        violations.contains(&"writes-follow-reads"),
+        "{violations:?}"
+    );
 }
 
 #[test]
-fn the_sentence_tells_who_did_what() {
+fn violation_messages_list_operations_by_client() {
     assert_eq!(
-        says(&OWN_WRITE, Guarantee::ReadYourWrites),
+        verdict_message(&MISSED_OWN_WRITE, Guarantee::ReadYourWrites),
         "Read-your-writes violated: client 0 wrote value 1 to :x (line 1), then read value nil from :x (line 3)."
     );
     assert_eq!(
-        says(&BACKWARDS, Guarantee::MonotonicReads),
+        verdict_message(&NON_MONOTONIC_READS, Guarantee::MonotonicReads),
         "Monotonic reads violated: client 0 wrote value 1 to :x (line 1), then wrote value 2 to :x (line 3); but client 1 read value 2 from :x (line 5), then read value 1 from :x (line 7)."
     );
     assert_eq!(
-        says(&[(0, "read", ":x", "7")], Guarantee::Causal),
+        verdict_message(&[(0, "read", ":x", "7")], Guarantee::Causal),
         "Not causally consistent: client 0 read value 7 from :x (line 1), but no operation wrote that value."
     );
     assert_eq!(
-        says(&BUFFERS, Guarantee::Causal),
+        verdict_message(&STORE_BUFFERING, Guarantee::Causal),
         "Causally consistent: in 4 operations, no client observed an effect without its causes."
     );
 }
 
 #[test]
-fn evidence_is_no_more_than_needed() {
+fn counterexamples_are_minimal() {
     let noise = ["20", "21", "22", "23", "24"].map(|value| (3, "write", ":z", value));
     let pairs = noise.iter().zip(&REPLY_WITHOUT_QUESTION);
     let done: Vec<Done> = pairs.flat_map(|(noise, done)| [*noise, *done]).collect();
@@ -202,16 +218,16 @@ fn evidence_is_no_more_than_needed() {
         Guarantee::Causal,
         Guarantee::WritesFollowReads,
     ] {
-        let found = check(&history(&done), &Options::default(), guarantee).unwrap();
-        let violation = found.violation.expect("it is broken");
-        // Who read the question shows that it was there, so its write tells nothing more.
+        let finding = check(&history(&done), &Options::default(), guarantee).unwrap();
+        let violation = finding.violation.expect("it is broken");
+        // The read of the first value proves that it was written, so the write is redundant.
         assert_eq!(violation.operations, [3, 5, 7, 9], "{guarantee:?}");
         assert!(violation.minimal && violation.last == 9);
     }
 }
 
 #[test]
-fn a_value_that_two_have_written_is_refused_where_it_matters() {
+fn duplicate_writes_are_rejected_if_reads_need_a_unique_source() {
     let twice = [
         (0, "write", ":x", "1"),
         (1, "write", ":x", "1"),
@@ -235,13 +251,13 @@ fn a_value_that_two_have_written_is_refused_where_it_matters() {
 }
 
 #[test]
-fn what_failed_compare_and_sets_saw_counts_for_one_order_only() {
+fn failed_cas_constrains_only_total_order_models() {
     let text = "{:process 0, :type :invoke, :f :cas, :value [nil 1]}
         {:process 0, :type :fail, :f :cas, :value [nil 1]}";
     let history = crate::history::read(text.as_bytes()).unwrap();
-    let found = |guarantee| check(&history, &Options::default(), guarantee).unwrap();
-    assert_eq!(found(Guarantee::Sequential).holds, Holds::No);
-    let causal = found(Guarantee::Causal);
+    let finding_for = |guarantee| check(&history, &Options::default(), guarantee).unwrap();
+    assert_eq!(finding_for(Guarantee::Sequential).holds, Holds::No);
+    let causal = finding_for(Guarantee::Causal);
     assert_eq!(causal.holds, Holds::Yes);
     assert!(
         causal
@@ -251,15 +267,15 @@ fn what_failed_compare_and_sets_saw_counts_for_one_order_only() {
 }
 
 #[test]
-fn a_search_that_is_given_up_decides_nothing() {
+fn an_exhausted_search_is_inconclusive() {
     let options = Options {
         steps: 0,
         ..Options::default()
     };
     let read = [(0, "write", ":x", "1"), (0, "read", ":x", "1")];
-    let found = check(&history(&read), &options, Guarantee::Sequential).unwrap();
-    assert_eq!(found.holds, Holds::Undecided);
-    assert!(found.violation.is_none());
+    let finding = check(&history(&read), &options, Guarantee::Sequential).unwrap();
+    assert_eq!(finding.holds, Holds::Undecided);
+    assert!(finding.violation.is_none());
 }
 
 /// Cost must not grow with the number of interleavings.
@@ -274,7 +290,7 @@ fn long_histories_of_many_clients_are_decided() {
         outcome,
         source: turn as u32,
     };
-    // Every client reads what was written a while ago: never linearizable, always sequential.
+    // Every client reads stale values, so the history is sequentially consistent but not linearizable.
     let mut operations = Vec::new();
     for turn in 0..600_u64 {
         let value = |turn: u64| Value::Int(turn.cast_signed());

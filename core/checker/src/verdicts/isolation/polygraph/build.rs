@@ -105,7 +105,7 @@ impl Polygraph {
             transactions,
             start_offset: transactions * u32::from(isolation == Isolation::Snapshot),
         };
-        let mut this = Self {
+        let mut polygraph = Self {
             graph: Digraph::new(layout.first_junction()),
             layout,
             precedence,
@@ -113,17 +113,17 @@ impl Polygraph {
         };
         // `Layout::dependencies` drops these edges, so their label is arbitrary.
         for commit in 0..layout.start_offset {
-            let own = edge(layout.start(commit), commit, Dependency::Overwritten, 0);
-            this.graph.push(own);
+            let start_to_commit = edge(layout.start(commit), commit, Dependency::Overwritten, 0);
+            polygraph.graph.push(start_to_commit);
         }
         for (key, versions) in (0..).zip(&observed.keys) {
-            this.add_writes(key, versions);
+            polygraph.add_writes(key, versions);
             if isolation >= Isolation::Committed {
-                this.add_reads(key, versions);
+                polygraph.add_reads(key, versions);
             }
             if isolation >= Isolation::Snapshot {
-                let chains = this.add_chains(key, versions);
-                this.add_anti_dependencies(key, versions, &chains);
+                let chains = polygraph.add_chains(key, versions);
+                polygraph.add_anti_dependencies(key, versions, &chains);
                 // Any serial order of the transactions also orders single versions that have no readers.
                 let constrains = |chain: &Chain| {
                     isolation == Isolation::Snapshot
@@ -131,16 +131,16 @@ impl Polygraph {
                         || chain.first != chain.last
                 };
                 if chains.len() > 1 && chains.iter().any(constrains) {
-                    this.chains.extend(chains);
+                    polygraph.chains.extend(chains);
                 }
             }
         }
         match precedence {
             Precedence::None => {}
-            Precedence::Process => this.add_process_order(&observed.transactions),
-            Precedence::RealTime => this.add_real_time_order(&observed.transactions),
+            Precedence::Process => polygraph.add_process_order(&observed.transactions),
+            Precedence::RealTime => polygraph.add_real_time_order(&observed.transactions),
         }
-        this
+        polygraph
     }
 
     /// Adds an edge to the start of a transaction.
@@ -189,7 +189,7 @@ impl Polygraph {
         let writers = versions.unordered.iter().copied();
         let updaters = writers
             .clone()
-            .filter_map(|one| versions.updater(Some(one)));
+            .filter_map(|writer| versions.updater(Some(writer)));
         let mut updaters: Vec<u32> = updaters.collect();
         updaters.sort_unstable();
         let firsts = writers.filter(|writer| updaters.binary_search(writer).is_err());

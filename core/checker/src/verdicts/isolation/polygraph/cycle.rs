@@ -37,12 +37,15 @@ pub(super) struct Rank(bool, Precedence, Class, Reverse<usize>);
 
 impl Cycle {
     pub(super) fn new(mut edges: Vec<Edge>, precedence: Precedence) -> Self {
-        let is = |dependency| move |edge: &Edge| edge.dependency == dependency;
-        let (is_rw, is_order) = (is(Dependency::ReadBefore), is(Dependency::RealTime));
+        let has_type = |dependency| move |edge: &Edge| edge.dependency == dependency;
+        let (is_rw, is_order) = (
+            has_type(Dependency::ReadBefore),
+            has_type(Dependency::RealTime),
+        );
         let first = edges.iter().position(is_rw);
         let first = first.or_else(|| edges.iter().position(|edge| !is_order(edge)));
         edges.rotate_left(first.unwrap_or_default());
-        // Both precedences are transitive.
+        // Session order and real-time order are transitive, so consecutive edges of that type merge.
         edges.dedup_by(|next, previous| {
             let merges = is_order(next) && is_order(previous);
             if merges {
@@ -52,7 +55,7 @@ impl Cycle {
         });
         let mut pairs = edges.iter().zip(edges.iter().cycle().skip(1));
         let class = match edges.iter().filter(|edge| is_rw(edge)).count() {
-            0 if edges.iter().any(is(Dependency::Read)) => Class::G1c,
+            0 if edges.iter().any(has_type(Dependency::Read)) => Class::G1c,
             0 => Class::G0,
             1 => Class::GSingle,
             _ if pairs.any(|(edge, next)| is_rw(edge) && is_rw(next)) => Class::G2Item,

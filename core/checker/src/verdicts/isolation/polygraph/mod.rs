@@ -22,7 +22,7 @@ pub(crate) use cycle::Cycle;
 
 /// The facts that clients observed. Transactions and keys are numbered by their positions.
 pub(crate) struct Observations {
-    /// In invocation order.
+    /// The transactions, in invocation order.
     pub(crate) transactions: Vec<Interval>,
     pub(crate) keys: Vec<KeyVersions>,
 }
@@ -31,7 +31,7 @@ pub(crate) struct Observations {
 pub(crate) struct Interval {
     pub(crate) process: u32,
     pub(crate) invoked: u32,
-    /// `None` unless the commit was acknowledged.
+    /// The time at which the commit was acknowledged, if it was.
     pub(crate) acknowledged: Option<u32>,
 }
 
@@ -42,14 +42,14 @@ pub(crate) struct KeyVersions {
     pub(crate) ordered: Vec<u32>,
     /// The later versions, whose order is unknown; sorted by number.
     pub(crate) unordered: Vec<u32>,
-    /// Sorted. At snapshot isolation and above, at most one reader of a version also writes the key.
+    /// The reads, sorted. At snapshot isolation and above, at most one reader of a version also writes the key.
     pub(crate) reads: Vec<VersionRead>,
 }
 
 /// A read of another transaction's version.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct VersionRead {
-    /// `None` is the initial version.
+    /// The writer of the version; `None` for the initial version.
     pub(crate) version: Option<u32>,
     pub(crate) reader: u32,
 }

@@ -42,7 +42,7 @@ struct Assignment<T> {
     literal: Literal,
     /// The number of decisions up to this assignment. Assignments of level 0 are final.
     level: usize,
-    /// The nogood that implied it; `None` for a decision.
+    /// The nogood that implied the assignment; `None` for a decision.
     reason: Option<usize>,
     /// At level 0, the greatest tag that it depends on.
     tag: Option<T>,
@@ -128,18 +128,18 @@ impl<T: Copy + Ord> Solver<T> {
                 self.nogoods[index].literals.swap(0, 1);
             }
             let literals = &self.nogoods[index].literals;
-            let other = literals[0];
+            let other_watch = literals[0];
             *steps = steps.saturating_sub(1);
-            if self.is_true(!other) {
+            if self.is_true(!other_watch) {
                 next += 1;
             } else if let Some(open) = (2..literals.len()).find(|at| !self.is_true(literals[*at])) {
                 self.watches[literals[open].0 as usize].push(index);
                 self.watches[literal.0 as usize].swap_remove(next);
                 self.nogoods[index].literals.swap(1, open);
-            } else if self.is_true(other) {
+            } else if self.is_true(other_watch) {
                 return Err(self.nogoods[index].clone());
             } else {
-                self.assign(!other, Some(index));
+                self.assign(!other_watch, Some(index));
             }
         }
         Ok(Some(literal))
@@ -183,7 +183,8 @@ impl<T: Copy + Ord> Solver<T> {
                 break;
             }
             *steps = steps.saturating_sub(1);
-            let reason = self.assignments[literal.variable()].and_then(|one| one.reason);
+            let reason =
+                self.assignments[literal.variable()].and_then(|assignment| assignment.reason);
             if let Some(reason) = reason.map(|index| &self.nogoods[index])
                 && set.remove(literal)
             {

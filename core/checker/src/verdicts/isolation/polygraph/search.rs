@@ -70,7 +70,7 @@ fn suggested_order(polygraph: &Polygraph, observed: &Observations) -> Option<Vec
 
 /// The chains of each key in the current topological order. It tracks the chains that may overlap a neighbour.
 struct ChainOrder {
-    /// In the suggested order.
+    /// All chains, in the suggested order.
     chains: Vec<Chain>,
     layout: Layout,
     /// The key, the position of the first commit, and the index of each chain.
@@ -87,7 +87,10 @@ struct ChainOrder {
 impl ChainOrder {
     fn new(mut chains: Vec<Chain>, layout: Layout, graph: &OrderedGraph) -> Self {
         chains.sort_by_key(|chain| graph.position(chain.first));
-        let positions: Vec<u32> = chains.iter().map(|one| graph.position(one.first)).collect();
+        let positions: Vec<u32> = chains
+            .iter()
+            .map(|chain| graph.position(chain.first))
+            .collect();
         let mut ends = Vec::new();
         for (index, chain) in chains.iter().enumerate() {
             let nodes = [chain.first, layout.start(chain.first), chain.last].into_iter();
@@ -156,9 +159,9 @@ impl ChainOrder {
             let before = self.previous(index).map(|previous| (previous, index));
             let after = self.next(index).map(|next| (index, next));
             let mut pairs = before.into_iter().chain(after);
-            let found = pairs.find(|pair| !self.edges(*pair).all(|edge| graph.agrees(&edge)));
-            if found.is_some() {
-                return found;
+            let overlapping = pairs.find(|pair| !self.edges(*pair).all(|edge| graph.agrees(&edge)));
+            if overlapping.is_some() {
+                return overlapping;
             }
             self.is_unchecked[index] = false;
             self.unchecked.pop();
@@ -215,8 +218,8 @@ impl Search {
     }
 
     /// The literal that puts two chains in the suggested order. Following the current order instead would spread each wrong decision.
-    fn suggested_literal(&mut self, (one, other): Pair) -> Literal {
-        let pair = (one.min(other), one.max(other));
+    fn suggested_literal(&mut self, (left, right): Pair) -> Literal {
+        let pair = (left.min(right), left.max(right));
         *self.variables.entry(pair).or_insert_with(|| {
             self.pairs.push(pair);
             self.solver.add_variable()
@@ -259,7 +262,9 @@ impl Search {
         if !(edges.iter()).any(|edge| edge.dependency == Dependency::ReadBefore) {
             let earlier = |literal| self.chains.chains[self.pair(literal).0];
             let mut chains = literals.iter().map(|literal| literal.map(earlier));
-            if let Some(at) = chains.position(|one| one.is_some_and(|one| one.first != one.last)) {
+            if let Some(at) =
+                chains.position(|chain| chain.is_some_and(|chain| chain.first != chain.last))
+            {
                 edges[at].dependency = Dependency::ReadBefore;
             }
         }

@@ -1,8 +1,8 @@
-//! The slow and obvious checker: tries every order, by the definition, on plain values.
+//! A brute-force oracle that applies the definition of linearizability to every order.
 
 use super::*;
 
-/// The value after an operation, and its answer.
+/// The new value and the outcome of a call.
 pub(super) fn apply(state: &Value, call: &Call) -> (Value, Completion) {
     match call {
         Call::Read => (state.clone(), Completion::Returned(state.clone())),
@@ -29,32 +29,40 @@ fn text(value: &Value) -> String {
 /// True if some order explains all operations.
 pub(super) fn is_linearizable(operations: &[Operation], options: &Options) -> bool {
     let left: Vec<usize> = (0..operations.len()).collect();
-    continues(operations, options, &left, &options.initial)
+    has_valid_order(operations, options, &left, &options.initial)
 }
 
-fn continues(all: &[Operation], options: &Options, left: &[usize], state: &Value) -> bool {
-    left.iter().all(|index| all[*index].known().is_none())
+fn has_valid_order(
+    operations: &[Operation],
+    options: &Options,
+    left: &[usize],
+    state: &Value,
+) -> bool {
+    left.iter()
+        .all(|index| operations[*index].known().is_none())
         || left.iter().any(|index| {
             let rest: Vec<usize> = left
                 .iter()
                 .copied()
                 .filter(|other| other != index)
                 .collect();
-            !rest.iter().any(|other| precedes(all, *other, *index))
-                && after(options, state, &all[*index])
-                    .is_some_and(|next| continues(all, options, &rest, &next))
+            !rest
+                .iter()
+                .any(|other| precedes(operations, *other, *index))
+                && state_after(options, state, &operations[*index])
+                    .is_some_and(|next| has_valid_order(operations, options, &rest, &next))
         })
 }
 
-fn precedes(all: &[Operation], first: usize, second: usize) -> bool {
-    let (a, b) = (&all[first], &all[second]);
+fn precedes(operations: &[Operation], first: usize, second: usize) -> bool {
+    let (a, b) = (&operations[first], &operations[second]);
     a.known().is_some_and(|completed| {
         completed < b.invoked || completed == b.invoked && a.process == b.process && first < second
     })
 }
 
-/// The value after an operation, if that may answer as it did.
-fn after(options: &Options, state: &Value, operation: &Operation) -> Option<Value> {
+/// The value after an operation; `None` if its recorded outcome is impossible in `state`.
+fn state_after(options: &Options, state: &Value, operation: &Operation) -> Option<Value> {
     let (next, answer) = apply(state, &operation.call);
     let same = match options.model {
         Model::KeyValue => |a: &Value, b: &Value| text(a) == text(b),
@@ -64,11 +72,13 @@ fn after(options: &Options, state: &Value, operation: &Operation) -> Option<Valu
         (Completion::Unknown, _) => return Some(next),
         (Completion::Failed, _) => return Some(state.clone()),
         (Completion::Returned(Value::Nil), _) if options.nil == Nil::Unknown => true,
-        (Completion::Returned(found), Completion::Returned(there)) => same(found, there),
+        (Completion::Returned(recorded), Completion::Returned(computed)) => {
+            same(recorded, computed)
+        }
         (Completion::Mismatch, _) if options.failed_cas == FailedCas::NoEffect => {
             return Some(state.clone());
         }
-        (found, answer) => found == answer,
+        (recorded, answer) => recorded == answer,
     };
     right.then_some(next)
 }

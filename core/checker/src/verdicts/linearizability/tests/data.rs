@@ -47,7 +47,7 @@ fn shared_data_etcd_verdicts_match() {
     }
 }
 
-/// A linearizable history is sequentially consistent; the search may give up, but never finds otherwise.
+/// Linearizability implies sequential consistency, so the check may be inconclusive but must never fail.
 #[test]
 #[ignore = "needs the shared data"]
 fn shared_data_linearizable_etcd_histories_are_sequential() {
@@ -58,7 +58,7 @@ fn shared_data_linearizable_etcd_histories_are_sequential() {
     };
     let rows = expected(&folder.join("expected.csv"), 1);
     let linearizable = rows.iter().filter(|(_, expected)| *expected == Holds::Yes);
-    let found = linearizable.map(|(file, _)| {
+    let verdicts = linearizable.map(|(file, _)| {
         let text = fs::read(folder.join(file)).unwrap();
         let history = crate::history::read(&text).unwrap();
         let finding = guarantees::check(&history, &options, Guarantee::Sequential);
@@ -66,7 +66,7 @@ fn shared_data_linearizable_etcd_histories_are_sequential() {
         assert_ne!(holds, Holds::No, "{file}");
         holds
     });
-    let decided = found.filter(|holds| *holds == Holds::Yes).count();
+    let decided = verdicts.filter(|holds| *holds == Holds::Yes).count();
     assert!(decided > 5, "{decided}");
 }
 

@@ -1,4 +1,4 @@
-//! Tests of the checker: known answers, a slow and obvious checker beside it, evidence, hostile histories.
+//! Tests of the linearizability checker: known verdicts, a brute-force oracle, counterexamples and worst-case histories.
 
 mod brute;
 mod data;
@@ -9,9 +9,9 @@ mod zones;
 
 use super::*;
 use crate::history::{Call, Completion, Moment, Operation, Value};
-use random::Dice;
+use random::Rng;
 
-/// A history of one key of some operations.
+/// A single-key history of these operations.
 fn history(operations: Vec<Operation>) -> History {
     let processes = operations.iter().map(|operation| operation.process).max();
     History {
@@ -36,8 +36,8 @@ fn operation(process: u32, call: Call, from: u64, to: u64, outcome: Completion) 
     }
 }
 
-/// The verdict of the search on a register in at most `steps` steps, whatever the values tell.
-fn within(mut steps: u64, operations: &[Operation]) -> Holds {
+/// The verdict of the search on a register within `steps` steps, bypassing the zone check.
+fn search_within(mut steps: u64, operations: &[Operation]) -> Holds {
     let options = Options::default();
     let operations: Vec<&Operation> = operations.iter().collect();
     let timeline = Timeline::new(&operations);
@@ -49,7 +49,7 @@ fn within(mut steps: u64, operations: &[Operation]) -> Holds {
     }
 }
 
-/// One process reads these values, one after the other, from moment 200 on.
+/// Consecutive reads of these values by one process, from time 200.
 fn read_afterwards(values: [i64; 3]) -> impl Iterator<Item = Operation> {
     let from = (200..).step_by(10);
     let read = |(value, from)| {
@@ -59,26 +59,29 @@ fn read_afterwards(values: [i64; 3]) -> impl Iterator<Item = Operation> {
     values.into_iter().zip(from).map(read)
 }
 
-/// Agreement on thousands of small histories: all models, all options, outcomes unknown, moments that coincide.
+/// Covers thousands of small histories, with all models and options, indeterminate outcomes and equal timestamps.
 #[test]
-fn agrees_with_trying_every_order() {
+fn linearizability_matches_brute_force() {
     let mut answers = [0, 0];
     for seed in 0..12_000 {
-        let mut dice = Dice::new(seed);
-        let options = random::options(&mut dice);
-        let history = random::history(&mut dice, &options);
+        let mut rng = Rng::new(seed);
+        let options = random::options(&mut rng);
+        let history = random::history(&mut rng, &options);
         let expected = brute::is_linearizable(&history.operations, &options);
-        let found = check(&history, &options).unwrap();
+        let finding = check(&history, &options).unwrap();
         let wanted = if expected { Holds::Yes } else { Holds::No };
-        assert_eq!(found.holds, wanted, "seed {seed}: {options:?} {history:#?}");
+        assert_eq!(
+            finding.holds, wanted,
+            "seed {seed}: {options:?} {history:#?}"
+        );
         answers[usize::from(expected)] += 1;
     }
     assert!(answers.iter().all(|count| *count > 2000), "{answers:?}");
 }
 
-/// Operations that follow one another are judged as they come; those that overlap, or do not fit, are left to others.
+/// The linear scan leaves overlapping or inconsistent operations to the other checks.
 #[test]
-fn operations_that_follow_one_another_are_gone_through() {
+fn fast_path_accepts_only_valid_non_overlapping_operations() {
     let write = |from, to| operation(0, Call::Write(Value::Int(1)), from, to, Completion::Done);
     let read = |from, value| {
         let returned = Completion::Returned(Value::Int(value));
@@ -113,26 +116,25 @@ fn operations_that_follow_one_another_are_gone_through() {
     assert!(fits(&[write(1, 2), nothing], &options));
 }
 
-/// If the limit is reached, the answer is "undecided" or right; with more steps it is right.
 #[test]
-fn few_steps_leave_it_undecided_never_wrong() {
+fn a_small_step_budget_never_gives_a_wrong_verdict() {
     let mut undecided = 0;
     for seed in 0..2000 {
-        let mut dice = Dice::new(seed);
-        let mut options = random::options(&mut dice);
-        let history = random::history(&mut dice, &options);
+        let mut rng = Rng::new(seed);
+        let mut options = random::options(&mut rng);
+        let history = random::history(&mut rng, &options);
         let truth = check(&history, &options).unwrap().holds;
-        options.steps = dice.below(12);
-        let found = check(&history, &options).unwrap().holds;
-        assert!(found == truth || found == Holds::Undecided, "seed {seed}");
-        undecided += u32::from(found == Holds::Undecided);
+        options.steps = rng.below(12);
+        let actual = check(&history, &options).unwrap().holds;
+        assert!(actual == truth || actual == Holds::Undecided, "seed {seed}");
+        undecided += u32::from(actual == Holds::Undecided);
     }
     assert!(undecided > 500, "{undecided}");
 }
 
-/// Cost must not grow with the number of subsets of what may have happened.
+/// The cost must not grow exponentially with the number of indeterminate operations.
 #[test]
-fn many_unknown_outcomes_do_no_harm() {
+fn many_indeterminate_operations_fit_the_step_budget() {
     let mut operations = Vec::new();
     for n in 0..400 {
         let write = Call::Write(Value::Int(n));
@@ -143,14 +145,14 @@ fn many_unknown_outcomes_do_no_harm() {
         let at = 1000 + 10 * n as u64;
         operations.push(operation(500, Call::Read, at, at + 5, read));
     }
-    assert_eq!(within(2_000_000, &operations), Holds::Yes);
+    assert_eq!(search_within(2_000_000, &operations), Holds::Yes);
     let again = Completion::Returned(Value::Int(7));
     operations.push(operation(500, Call::Read, 9000, 9001, again));
-    assert_eq!(within(2_000_000, &operations), Holds::No);
+    assert_eq!(search_within(2_000_000, &operations), Holds::No);
 }
 
-/// Writes of seven values, each read by somebody, all at the same time; afterwards one reads two of the values in turns.
-fn back_again() -> Vec<Operation> {
+/// Seven concurrent writes, each with a concurrent read. A client then alternates between reading two of the values.
+fn alternating_reads() -> Vec<Operation> {
     let value = |n: u32| Value::Int(i64::from(n));
     let mut operations = Vec::new();
     for n in 0..7 {
@@ -163,19 +165,18 @@ fn back_again() -> Vec<Operation> {
     operations
 }
 
-/// Once a value is replaced for good while a read of it is still to come, nothing can follow. Seen only when the read is due,
-/// that takes three times the steps.
+/// Overwriting a value that a pending read needs is a dead end. Without this pruning, the search takes three times the steps.
 #[test]
-fn values_that_are_lost_for_good_are_noticed_at_once() {
-    assert_eq!(within(8_000, &back_again()), Holds::No);
+fn overwriting_a_needed_value_is_pruned() {
+    assert_eq!(search_within(8_000, &alternating_reads()), Holds::No);
 }
 
-/// Appends in all orders but one make a text that nobody reads: there are as many beginnings of such orders as there are subsets.
+/// Only one of the exponentially many append orders gives the string that was read.
 #[test]
-fn texts_that_lead_nowhere_are_noticed_at_once() {
+fn unobserved_append_orders_are_pruned() {
     let text = |text: &str| Value::Text(text.to_owned());
     let pieces = ["a", "b", "c", "d", "e", "f", "g", "h", "i"];
-    // Those that come last are tried first.
+    // Reversed, so that the search tries the wrong order first.
     let appends = (0..).zip(pieces.iter().rev());
     let mut operations: Vec<_> = appends
         .map(|(process, piece)| {
@@ -190,35 +191,35 @@ fn texts_that_lead_nowhere_are_noticed_at_once() {
         steps: 200,
         ..Options::default()
     };
-    let found = check(&history(operations), &options).unwrap();
-    assert_eq!(found.holds, Holds::Yes);
+    let finding = check(&history(operations), &options).unwrap();
+    assert_eq!(finding.holds, Holds::Yes);
 }
 
-/// Of operations of unknown outcome that do the same it matters how many took effect, not which.
+/// The search tracks only how many operations of a class took effect.
 #[test]
-fn what_may_have_happened_is_interchangeable() {
+fn identical_indeterminate_operations_are_interchangeable() {
     let swap = |process, expected, new| {
         let (expected, new) = (Value::Int(expected), Value::Int(new));
         let call = Call::CompareAndSet { expected, new };
         operation(process, call, 1, 0, Completion::Unknown)
     };
-    let there = (0..9).map(|process| swap(process, 1, 2));
-    let back = (20..29).map(|process| swap(process, 2, 1));
+    let forward = (0..9).map(|process| swap(process, 1, 2));
+    let backward = (20..29).map(|process| swap(process, 2, 1));
     let write = Call::Write(Value::Int(1));
     let begin = operation(40, write, 0, 1, Completion::Done);
-    let mut operations: Vec<_> = [begin].into_iter().chain(there).chain(back).collect();
-    // There and back as often as can be, and once more.
+    let mut operations: Vec<_> = [begin].into_iter().chain(forward).chain(backward).collect();
+    // The value alternates more often than the compare-and-sets allow.
     for turn in 0..20 {
         let returned = Completion::Returned(Value::Int(1 + turn % 2));
         let at = 10 * (turn.cast_unsigned() + 1);
         operations.push(operation(50, Call::Read, at, at + 5, returned));
     }
-    assert_eq!(within(2_000, &operations), Holds::No);
+    assert_eq!(search_within(2_000, &operations), Holds::No);
 }
 
-/// Reads that may come now are ordered and never reconsidered: there are as many orders of them as there are subsets.
+/// Enabled reads are ordered greedily. Trying their subsets would take exponential time.
 #[test]
-fn many_reads_at_the_same_time_do_no_harm() {
+fn many_concurrent_reads_fit_the_step_budget() {
     let write = Call::Write(Value::Int(1));
     let mut operations = vec![operation(0, write, 0, 100, Completion::Done)];
     for process in 1..60 {
@@ -232,12 +233,12 @@ fn many_reads_at_the_same_time_do_no_harm() {
     }
     let never = Completion::Returned(Value::Int(2));
     operations.push(operation(0, Call::Read, 200, 201, never));
-    assert_eq!(within(20_000, &operations), Holds::No);
+    assert_eq!(search_within(20_000, &operations), Holds::No);
 }
 
-/// Writes at which nobody looks go before any other, in one order: there are as many orders of them as there are subsets.
+/// Unobserved writes go first, in a fixed order. Trying their subsets would take exponential time.
 #[test]
-fn many_writes_that_nobody_reads_do_no_harm() {
+fn many_unobserved_writes_fit_the_step_budget() {
     let mut operations = Vec::new();
     for n in 0..24 {
         let write = Call::Write(Value::Int(100 + n));
@@ -250,12 +251,12 @@ fn many_writes_that_nobody_reads_do_no_harm() {
         operations.push(operation(40 + n as u32, Call::Read, 0, 100, read));
     }
     operations.extend(read_afterwards([1, 2, 1]));
-    assert_eq!(within(20_000, &operations), Holds::No);
+    assert_eq!(search_within(20_000, &operations), Holds::No);
 }
 
-/// The same happens again and again: what was tried in one round is not what is tried in the next.
+/// Identical rounds must have different memo keys.
 #[test]
-fn a_long_history_that_repeats_itself_is_not_taken_for_its_beginning() {
+fn memo_distinguishes_repeated_rounds() {
     let write = |n| Call::Write(Value::Int(n));
     let mut operations = Vec::new();
     for round in 0..64 {
@@ -274,13 +275,12 @@ fn a_long_history_that_repeats_itself_is_not_taken_for_its_beginning() {
     assert_eq!(holds(operations), Holds::No);
 }
 
-/// Two of unknown outcome lead to the same value, and only if the right one of them is spared the rest can be explained; a third
-/// never can happen.
+/// Two indeterminate operations produce the same value, and a valid order must save a particular one for later. A third is never enabled.
 #[test]
-fn what_may_still_happen_tells_configurations_apart() {
+fn memo_distinguishes_which_indeterminate_operations_remain() {
     let read = |process, from| {
-        let one = Completion::Returned(Value::Int(1));
-        operation(process, Call::Read, from, from + 1, one)
+        let outcome = Completion::Returned(Value::Int(1));
+        operation(process, Call::Read, from, from + 1, outcome)
     };
     let swap = |process, expected| {
         let (expected, new) = (Value::Int(expected), Value::Int(1));
@@ -299,13 +299,13 @@ fn what_may_still_happen_tells_configurations_apart() {
         initial: Value::Int(0),
         ..Options::default()
     };
-    let found = check(&history(operations), &options).unwrap();
-    assert_eq!(found.holds, Holds::Yes);
+    let finding = check(&history(operations), &options).unwrap();
+    assert_eq!(finding.holds, Holds::Yes);
 }
 
-/// The same is ordered and the value is the same; but one of two writes may still happen, or none.
+/// Two configurations differ only in whether one of two indeterminate writes is still unused.
 #[test]
-fn how_much_may_still_happen_tells_configurations_apart() {
+fn memo_distinguishes_how_many_indeterminate_operations_remain() {
     let write = |value| Call::Write(Value::Int(value));
     let swap = |new| Call::CompareAndSet {
         expected: Value::Int(0),
@@ -313,7 +313,7 @@ fn how_much_may_still_happen_tells_configurations_apart() {
     };
     let returned = |value| Completion::Returned(Value::Int(value));
     let operations = vec![
-        // Changes nothing, so not all that may have happened is ever used up.
+        // This operation changes nothing, so an indeterminate operation always remains unused.
         operation(9, swap(0), 0, 0, Completion::Unknown),
         operation(0, write(0), 0, 0, Completion::Unknown),
         operation(1, swap(1), 1, 0, Completion::Unknown),
@@ -330,12 +330,12 @@ fn how_much_may_still_happen_tells_configurations_apart() {
         ..Options::default()
     };
     assert!(brute::is_linearizable(&operations, &options));
-    let found = check(&history(operations), &options).unwrap();
-    assert_eq!(found.holds, Holds::Yes);
+    let finding = check(&history(operations), &options).unwrap();
+    assert_eq!(finding.holds, Holds::Yes);
 }
 
 #[test]
-fn one_process_is_one_after_another_even_within_a_moment() {
+fn program_order_holds_at_equal_timestamps() {
     let write = |n| Call::Write(Value::Int(n));
     let read = |n| Completion::Returned(Value::Int(n));
     let history_of = |reader| {
@@ -355,7 +355,7 @@ fn one_process_is_one_after_another_even_within_a_moment() {
 }
 
 #[test]
-fn a_model_without_the_operation_is_refused() {
+fn operations_outside_the_model_are_rejected() {
     let operations = vec![operation(
         0,
         Call::Append(Value::Int(1)),

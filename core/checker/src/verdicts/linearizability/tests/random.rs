@@ -1,11 +1,11 @@
-//! Small random histories: mostly what a right system could have done, with a lie here and there.
+//! Generates small random histories: valid executions with occasional corrupted outcomes.
 
 use super::*;
 
-/// Draws that are the same everywhere: splitmix64, Steele, Lea and Flood 2014.
-pub(super) struct Dice(u64);
+/// A portable random number generator: splitmix64 (Steele, Lea and Flood 2014).
+pub(super) struct Rng(u64);
 
-impl Dice {
+impl Rng {
     pub(super) fn new(seed: u64) -> Self {
         Self(seed)
     }
@@ -23,22 +23,22 @@ impl Dice {
     }
 }
 
-pub(super) fn options(dice: &mut Dice) -> Options {
+pub(super) fn options(rng: &mut Rng) -> Options {
     let models = [Model::Register, Model::CasRegister, Model::KeyValue];
-    let model = models[dice.below(3) as usize];
+    let model = models[rng.below(3) as usize];
     Options {
         model,
-        initial: if dice.once_in(2) {
+        initial: if rng.once_in(2) {
             Value::Nil
         } else {
-            value(dice, model)
+            value(rng, model)
         },
-        nil: if dice.once_in(3) {
+        nil: if rng.once_in(3) {
             Nil::Unknown
         } else {
             Nil::Absent
         },
-        failed_cas: if dice.once_in(3) {
+        failed_cas: if rng.once_in(3) {
             FailedCas::NoEffect
         } else {
             FailedCas::Observed
@@ -47,27 +47,27 @@ pub(super) fn options(dice: &mut Dice) -> Options {
     }
 }
 
-pub(super) fn value(dice: &mut Dice, model: Model) -> Value {
+pub(super) fn value(rng: &mut Rng, model: Model) -> Value {
     match model {
-        Model::KeyValue => Value::Text(["a", "b", "ab", "ba"][dice.below(4) as usize].to_owned()),
-        _ => Value::Int(dice.below(3).cast_signed()),
+        Model::KeyValue => Value::Text(["a", "b", "ab", "ba"][rng.below(4) as usize].to_owned()),
+        _ => Value::Int(rng.below(3).cast_signed()),
     }
 }
 
-/// Two to eight operations of three clients, one thing at a time each.
-pub(super) fn history(dice: &mut Dice, options: &Options) -> History {
-    let count = 2 + dice.below(7);
+/// Two to eight operations of three sequential clients.
+pub(super) fn history(rng: &mut Rng, options: &Options) -> History {
+    let count = 2 + rng.below(7);
     let mut free_at = [0; 3];
     let mut plans = Vec::new();
     for _ in 0..count {
-        let process = dice.below(3) as usize;
-        let from = free_at[process] + dice.below(4);
-        let to = from + dice.below(6);
+        let process = rng.below(3) as usize;
+        let from = free_at[process] + rng.below(4);
+        let to = from + rng.below(6);
         free_at[process] = to;
-        let effect = from + dice.below(to - from + 1);
-        let unknown = dice.once_in(4);
+        let effect = from + rng.below(to - from + 1);
+        let unknown = rng.once_in(4);
         let effect = if unknown {
-            from + dice.below(20)
+            from + rng.below(20)
         } else {
             effect
         };
@@ -76,7 +76,7 @@ pub(super) fn history(dice: &mut Dice, options: &Options) -> History {
             unknown,
             operation(
                 process as u32,
-                call(dice, options.model),
+                call(rng, options.model),
                 from,
                 to,
                 Completion::Done,
@@ -86,7 +86,7 @@ pub(super) fn history(dice: &mut Dice, options: &Options) -> History {
     plans.sort_by_key(|(effect, ..)| *effect);
     let mut state = options.initial.clone();
     for (_, unknown, operation) in &mut plans {
-        if *unknown && dice.once_in(2) {
+        if *unknown && rng.once_in(2) {
             operation.outcome = Completion::Unknown;
             continue;
         }
@@ -97,8 +97,8 @@ pub(super) fn history(dice: &mut Dice, options: &Options) -> History {
         } else {
             outcome
         };
-        if dice.once_in(8) {
-            lie(dice, options.model, operation);
+        if rng.once_in(8) {
+            corrupt_outcome(rng, options.model, operation);
         }
     }
     let mut operations: Vec<_> = plans.into_iter().map(|(.., operation)| operation).collect();
@@ -106,9 +106,9 @@ pub(super) fn history(dice: &mut Dice, options: &Options) -> History {
     super::history(operations)
 }
 
-fn call(dice: &mut Dice, model: Model) -> Call {
-    let (first, second) = (value(dice, model), value(dice, model));
-    match (model, dice.below(4)) {
+fn call(rng: &mut Rng, model: Model) -> Call {
+    let (first, second) = (value(rng, model), value(rng, model));
+    match (model, rng.below(4)) {
         (Model::Mutex, 0 | 1) => Call::Acquire,
         (Model::Mutex, _) => Call::Release,
         (_, 0 | 1) => Call::Read,
@@ -121,16 +121,16 @@ fn call(dice: &mut Dice, model: Model) -> Call {
     }
 }
 
-fn lie(dice: &mut Dice, model: Model, operation: &mut Operation) {
+fn corrupt_outcome(rng: &mut Rng, model: Model, operation: &mut Operation) {
     operation.outcome = match operation.outcome.clone() {
-        Completion::Returned(_) if dice.once_in(4) => Completion::Returned(Value::Nil),
-        Completion::Returned(_) => Completion::Returned(value(dice, model)),
+        Completion::Returned(_) if rng.once_in(4) => Completion::Returned(Value::Nil),
+        Completion::Returned(_) => Completion::Returned(value(rng, model)),
         Completion::Mismatch => Completion::Done,
         Completion::Failed if model == Model::Mutex => Completion::Done,
         Completion::Done if matches!(operation.call, Call::CompareAndSet { .. }) => {
             Completion::Mismatch
         }
-        Completion::Done if dice.once_in(2) => Completion::Failed,
+        Completion::Done if rng.once_in(2) => Completion::Failed,
         other => other,
     };
 }

@@ -1,40 +1,40 @@
-//! Histories whose values tell who wrote them: no search is needed, and the answer is that of trying every order.
+//! Tests of the zone check, which decides histories with unique written values without a search.
 
 use super::*;
 use crate::verdicts::linearizability::zones::judge;
 
-/// The answer by the values of a history alone.
-fn by_values(history: &History, options: &Options) -> Option<bool> {
+/// The verdict of the zone check; `None` if it cannot decide.
+fn zone_verdict(history: &History, options: &Options) -> Option<bool> {
     let operations: Vec<&Operation> = history.operations.iter().collect();
     judge(options, &Timeline::new(&operations), |_| Role::Counts)
 }
 
-/// Gives every write a value of its own, and lets everybody find some of them.
-fn tell_apart(dice: &mut Dice, history: &mut History) {
+/// Makes the written values unique, and draws the observed values from them.
+fn make_values_unique(rng: &mut Rng, history: &mut History) {
     let operations = &mut history.operations;
-    let any = |dice: &mut Dice| match dice.below(8) {
+    let any = |rng: &mut Rng| match rng.below(8) {
         0 => Value::Nil,
         value => Value::Int(value.cast_signed()),
     };
-    for (operation, own) in operations.iter_mut().zip(1..) {
+    for (operation, unique) in operations.iter_mut().zip(1..) {
         match &mut operation.call {
-            Call::Write(value) => *value = Value::Int(own),
+            Call::Write(value) => *value = Value::Int(unique),
             Call::CompareAndSet { expected, new } => {
-                (*expected, *new) = (any(dice), Value::Int(own));
+                (*expected, *new) = (any(rng), Value::Int(unique));
             }
             _ => {}
         }
         if let Completion::Returned(value) = &mut operation.outcome {
-            *value = any(dice);
+            *value = any(rng);
         }
     }
 }
 
 #[test]
-fn values_decide_as_trying_every_order_does() {
+fn zone_check_matches_brute_force() {
     let (mut answers, mut open) = ([0, 0], 0);
     for seed in 0..8000 {
-        let mut dice = Dice::new(seed);
+        let mut rng = Rng::new(seed);
         let options = Options {
             initial: Value::Nil,
             model: if seed % 2 == 0 {
@@ -42,15 +42,15 @@ fn values_decide_as_trying_every_order_does() {
             } else {
                 Model::CasRegister
             },
-            ..random::options(&mut dice)
+            ..random::options(&mut rng)
         };
-        let mut history = random::history(&mut dice, &options);
-        tell_apart(&mut dice, &mut history);
+        let mut history = random::history(&mut rng, &options);
+        make_values_unique(&mut rng, &mut history);
         let expected = brute::is_linearizable(&history.operations, &options);
-        match by_values(&history, &options) {
+        match zone_verdict(&history, &options) {
             None => open += 1,
-            Some(found) => {
-                assert_eq!(found, expected, "seed {seed}: {options:?} {history:#?}");
+            Some(actual) => {
+                assert_eq!(actual, expected, "seed {seed}: {options:?} {history:#?}");
                 answers[usize::from(expected)] += 1;
             }
         }
@@ -77,48 +77,48 @@ fn swap(process: u32, pair: (i64, i64), from: u64, outcome: Completion) -> Opera
     operation(process, call, from, from + 1, outcome)
 }
 
-fn found(operations: Vec<Operation>) -> Option<bool> {
-    by_values(&history(operations), &Options::default())
+fn check_zones(operations: Vec<Operation>) -> Option<bool> {
+    zone_verdict(&history(operations), &Options::default())
 }
 
 #[test]
-fn a_value_that_comes_back_does_not_follow() {
+fn reading_an_overwritten_value_is_a_violation() {
     let mut operations = vec![write(0, 1, 1, 2), write(1, 2, 3, 6), read(2, 2, 4, 5)];
-    assert_eq!(found(operations.clone()), Some(true));
+    assert_eq!(check_zones(operations.clone()), Some(true));
     operations.push(read(3, 1, 6, 7));
-    assert_eq!(found(operations), Some(false));
+    assert_eq!(check_zones(operations), Some(false));
 }
 
 #[test]
-fn two_cannot_replace_the_same_value() {
+fn two_successful_cas_of_the_same_value_are_a_violation() {
     let swap = |process, new| swap(process, (1, new), 3, Completion::Done);
-    assert_eq!(found(vec![write(0, 1, 1, 2), swap(1, 2)]), Some(true));
+    assert_eq!(check_zones(vec![write(0, 1, 1, 2), swap(1, 2)]), Some(true));
     let both = vec![write(0, 1, 1, 2), swap(1, 2), swap(2, 3)];
-    assert_eq!(found(both), Some(false));
+    assert_eq!(check_zones(both), Some(false));
 }
 
 /// A failed compare-and-set that saw a newer value is explained; one that can only have seen the expected value is left to the search.
 #[test]
-fn what_was_missed_must_have_been_replaced() {
+fn failed_cas_requires_an_overwritten_value() {
     let miss = |expected| swap(3, (expected, 9), 7, Completion::Mismatch);
     let writes = [write(0, 1, 1, 2), write(1, 2, 3, 4)];
     let with = |miss| [&writes[..], &[miss]].concat();
-    assert_eq!(found(with(miss(1))), Some(true));
-    assert_eq!(found(with(miss(2))), None);
+    assert_eq!(check_zones(with(miss(1))), Some(true));
+    assert_eq!(check_zones(with(miss(2))), None);
 }
 
 #[test]
-fn what_values_do_not_tell_is_left_open() {
+fn ambiguous_histories_are_left_to_the_search() {
     let twice = vec![write(0, 1, 1, 3), write(1, 1, 2, 4), read(2, 1, 5, 6)];
-    assert_eq!(found(twice), None);
+    assert_eq!(check_zones(twice), None);
     let append = Call::Append(Value::Int(1));
     let append = operation(0, append, 1, 2, Completion::Done);
-    assert_eq!(found(vec![append]), None);
+    assert_eq!(check_zones(vec![append]), None);
 }
 
-/// A thousand writes at once, and readers who agree on their order, and then do not: the search gives up, values do not.
+/// A thousand concurrent writes exhaust the search, but the zone check decides them, whether or not the readers agree on their order.
 #[test]
-fn many_at_once_are_decided_without_a_step() {
+fn many_concurrent_writes_need_no_search_steps() {
     let count = 1000;
     let mut operations: Vec<Operation> = (0..count)
         .map(|value| write(value as u32, value, 0, 1_000_000))
