@@ -19,7 +19,7 @@ pub struct Lanes {
 struct Group {
     lanes: u32,
     free: SortedSet<u32>,
-    /// Taken lanes, each with the moment when it becomes free.
+    /// The occupied lanes, each with the time at which it becomes free.
     taken: BinaryHeap<Reverse<(Instant, u32)>>,
 }
 

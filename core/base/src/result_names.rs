@@ -179,9 +179,9 @@ pub fn result_id<'a>(
         let letters = word.bytes().filter(|letter| !b" -_.()'".contains(letter));
         letters.map(|letter| letter.to_ascii_lowercase())
     }
-    let is_named = |own: &str| own == name || letters(own).eq(letters(name));
+    let is_named = |candidate: &str| candidate == name || letters(candidate).eq(letters(name));
     ids.clone().find(|id| is_named(id)).or_else(|| {
-        let (_, meant) = result_names().find(|(own, _)| is_named(own))?;
+        let (_, meant) = result_names().find(|(alias, _)| is_named(alias))?;
         ids.find(|id| *id == meant)
     })
 }

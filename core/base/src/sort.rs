@@ -12,24 +12,24 @@ pub fn ascending<T: Ord>(items: &mut [T]) {
 
 /// Sorts by a key, computed at each comparison; items with equal keys keep their order.
 pub fn by_key<T, K: Ord>(items: &mut [T], key: impl Fn(&T) -> K) {
-    by(items, |one, other| key(one).cmp(&key(other)));
+    by(items, |left, right| key(left).cmp(&key(right)));
 }
 
 /// Sorts by a comparison; equal items keep their order.
 pub fn by<T>(items: &mut [T], compare: impl Fn(&T, &T) -> Ordering) {
-    let mut from = order(items.len(), &|one, other| {
-        compare(&items[one], &items[other])
+    let mut from = order(items.len(), &|left, right| {
+        compare(&items[left], &items[right])
     });
-    // Each cycle of the permutation is followed once, swapping; a place that is done points at itself.
+    // Applies the permutation cycle by cycle. A finished index maps to itself.
     for start in 0..items.len() {
-        let mut place = start;
+        let mut index = start;
         loop {
-            let next = std::mem::replace(&mut from[place], place);
+            let next = std::mem::replace(&mut from[index], index);
             if next == start {
                 break;
             }
-            items.swap(place, next);
-            place = next;
+            items.swap(index, next);
+            index = next;
         }
     }
 }
@@ -37,7 +37,7 @@ pub fn by<T>(items: &mut [T], compare: impl Fn(&T, &T) -> Ordering) {
 /// The sorting permutation: the current index of the item at each sorted position.
 fn order(count: usize, compare: &dyn Fn(usize, usize) -> Ordering) -> Vec<usize> {
     let mut order: Vec<usize> = (0..count).collect();
-    order.sort_by(|one, other| compare(*one, *other));
+    order.sort_by(|left, right| compare(*left, *right));
     order
 }
 
@@ -45,29 +45,29 @@ fn order(count: usize, compare: &dyn Fn(usize, usize) -> Ordering) -> Vec<usize>
 mod tests {
     use super::*;
 
-    /// Numbers from 0 to 9 in no order, each with its place.
-    fn scattered(count: u32) -> Vec<(u32, u32)> {
-        let digit = |place: u32| place.wrapping_mul(0x9e37_79b9) >> 16;
-        (0..count).map(|place| (digit(place) % 10, place)).collect()
+    /// Pseudo-random digits, each with its index.
+    fn shuffled_digits(count: u32) -> Vec<(u32, u32)> {
+        let digit = |index: u32| index.wrapping_mul(0x9e37_79b9) >> 16;
+        (0..count).map(|index| (digit(index) % 10, index)).collect()
     }
 
     #[test]
-    fn lists_of_any_length_are_sorted_as_the_library_sorts_them() {
+    fn sorting_matches_the_standard_library_at_any_length() {
         for count in (0..40).chain([1000]) {
-            let mut sorted = scattered(count);
+            let mut sorted = shuffled_digits(count);
             ascending(&mut sorted);
-            let mut expected = scattered(count);
+            let mut expected = shuffled_digits(count);
             expected.sort_unstable();
             assert_eq!(sorted, expected);
         }
     }
 
     #[test]
-    fn what_has_the_same_key_stays_in_its_order() {
-        let mut sorted = scattered(100);
+    fn sorting_by_key_is_stable() {
+        let mut sorted = shuffled_digits(100);
         by_key(&mut sorted, |(digit, _)| std::cmp::Reverse(*digit));
-        assert!(sorted.is_sorted_by(|one, other| {
-            one.0 > other.0 || (one.0 == other.0 && one.1 < other.1)
+        assert!(sorted.is_sorted_by(|left, right| {
+            left.0 > right.0 || (left.0 == right.0 && left.1 < right.1)
         }));
     }
 }

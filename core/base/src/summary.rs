@@ -211,7 +211,7 @@ pub enum Holds {
 impl Holds {
     /// Combines outcomes: failed if any failed, otherwise inconclusive if any is inconclusive, otherwise passed.
     pub fn all(outcomes: impl IntoIterator<Item = Self>) -> Self {
-        let worse = |one, other| match (one, other) {
+        let worse = |left, right| match (left, right) {
             (Self::No, _) | (_, Self::No) => Self::No,
             (Self::Undecided, _) | (_, Self::Undecided) => Self::Undecided,
             (Self::Yes, Self::Yes) => Self::Yes,
@@ -270,9 +270,9 @@ impl Line {
 impl Chart {
     /// Index of the last sample at or before `seconds`; `None` if the time is negative or not finite. The index is not bounds-checked.
     pub fn place(&self, seconds: f64) -> Option<usize> {
-        // Rounding may leave a moment in seconds just short of a multiple of the bin.
-        let place = seconds / self.bin + 1e-6;
-        (place.is_finite() && place >= 0.0).then_some(place as usize)
+        // Rounding may leave a time in seconds just short of a multiple of the bin.
+        let index = seconds / self.bin + 1e-6;
+        (index.is_finite() && index >= 0.0).then_some(index as usize)
     }
 }
 
@@ -287,21 +287,24 @@ impl Summary {
     /// The combined outcome of all objectives (SLOs). A run that stopped early is at best inconclusive.
     pub fn outcome(&self) -> Holds {
         let truncated = self.truncated.as_ref().map(|_| Holds::Undecided);
-        Holds::all(self.objectives.iter().map(|one| one.holds).chain(truncated))
+        Holds::all(self.objectives.iter().map(|slo| slo.holds).chain(truncated))
     }
 
     /// The expressions of the failed objectives (SLOs), followed by the IDs of the failed checks that are not also objectives.
     pub fn violated(&self) -> impl Iterator<Item = &str> {
-        let objectives = self.objectives.iter().filter(|one| one.holds == Holds::No);
+        let objectives = self.objectives.iter().filter(|slo| slo.holds == Holds::No);
         let is_wanted = |id: &str| {
             self.objectives
                 .iter()
-                .any(|one| crate::internal::names_verdict(&one.want, id))
+                .any(|slo| crate::internal::names_verdict(&slo.want, id))
         };
-        let verdicts = self.verdicts.iter().filter(|one| one.holds == Holds::No);
-        let verdicts = verdicts.filter(move |one| !is_wanted(&one.id));
-        let verdicts = verdicts.map(|one| one.id.as_str());
-        objectives.map(|one| one.want.as_str()).chain(verdicts)
+        let verdicts = self
+            .verdicts
+            .iter()
+            .filter(|verdict| verdict.holds == Holds::No);
+        let verdicts = verdicts.filter(move |verdict| !is_wanted(&verdict.id));
+        let verdicts = verdicts.map(|verdict| verdict.id.as_str());
+        objectives.map(|slo| slo.want.as_str()).chain(verdicts)
     }
 
     /// Moves the values of every chart line into one flat array, which can be transferred without serialisation.
@@ -325,8 +328,8 @@ impl Summary {
         let (lengths, mut values) = rest.split_at((*count as usize).min(rest.len()));
         let lines = self.charts.iter_mut().flat_map(|chart| &mut chart.lines);
         for (line, length) in lines.zip(lengths) {
-            let (own, others) = values.split_at((*length as usize).min(values.len()));
-            line.values = own.to_vec();
+            let (line_values, others) = values.split_at((*length as usize).min(values.len()));
+            line.values = line_values.to_vec();
             values = others;
         }
     }
@@ -339,8 +342,14 @@ impl Summary {
     /// The chart and line that plot `metric` over time, if any.
     pub fn line_of(&self, metric: &Metric) -> Option<(&Chart, &Line)> {
         let (chart, line) = metric.line.as_ref()?;
-        let chart = self.charts.iter().find(|one| one.id == *chart)?;
-        let line = chart.lines.iter().find(|one| one.name == *line)?;
+        let chart = self
+            .charts
+            .iter()
+            .find(|candidate| candidate.id == *chart)?;
+        let line = chart
+            .lines
+            .iter()
+            .find(|candidate| candidate.name == *line)?;
         Some((chart, line))
     }
 
@@ -355,7 +364,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn lines_survive_the_journey_as_bulk() {
+    fn chart_values_round_trip_through_detach_and_attach() {
         let line = |name: &str, values: &[f64]| Line {
             name: name.to_owned(),
             values: values.to_vec(),

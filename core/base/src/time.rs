@@ -176,10 +176,10 @@ impl Mul<u64> for Span {
 /// faster than a conversion, which has to check for values out of range.
 #[inline]
 fn nearest(value: f64) -> u64 {
-    const WHOLE: f64 = (1_u64 << 52) as f64;
-    if value < WHOLE {
+    const TWO_POW_52: f64 = (1_u64 << 52) as f64;
+    if value < TWO_POW_52 {
         let positive = if value > 0.0 { value } else { 0.0 };
-        (positive + WHOLE).to_bits() - WHOLE.to_bits()
+        (positive + TWO_POW_52).to_bits() - TWO_POW_52.to_bits()
     } else {
         value as u64
     }
@@ -199,12 +199,13 @@ const UNITS: [(&str, u64); 7] = [
 /// The length of a unit of time, in any of its spellings.
 pub(crate) fn unit(name: &str) -> Option<Span> {
     let mut units = UNITS.iter();
-    let (_, size) = units.find(|(names, _)| names.split(' ').any(|own| own == name))?;
+    let (_, size) = units.find(|(names, _)| names.split(' ').any(|spelling| spelling == name))?;
     Some(Span(*size))
 }
 
 /// Units in which a span is printed, largest first.
-const PRINTED: [(&str, u64); 4] = [("s", SECOND), ("ms", 1_000_000), ("us", 1_000), ("ns", 1)];
+const DISPLAY_UNITS: [(&str, u64); 4] =
+    [("s", SECOND), ("ms", 1_000_000), ("us", 1_000), ("ns", 1)];
 
 impl fmt::Display for Span {
     /// The largest unit that leaves at most three decimals: `250ms`, `1.5s`, `0s`.
@@ -212,11 +213,11 @@ impl fmt::Display for Span {
         if self.0 == 0 {
             return write!(f, "0s");
         }
-        let (unit, size) = PRINTED
+        let (unit, size) = DISPLAY_UNITS
             .into_iter()
             .find(|(_, size)| self.0 >= *size && self.0.is_multiple_of((*size / 1000).max(1)))
             .or_else(|| {
-                PRINTED
+                DISPLAY_UNITS
                     .into_iter()
                     .find(|(_, size)| self.0.is_multiple_of(*size))
             })
@@ -258,7 +259,7 @@ fn sum_of_terms(mut text: &str) -> Option<u64> {
         let (number, rest) = text.split_at(text.find(|c| !is_numeric(c))?);
         let (name, rest) = rest.split_at(rest.find(is_numeric).unwrap_or(rest.len()));
         let Span(size) = unit(name.trim()).filter(|size| size.0 < previous)?;
-        total = total.checked_add(decimal_times(number, size)?)?;
+        total = total.checked_add(scale_decimal(number, size)?)?;
         if rest.is_empty() {
             // Half the range, so that the sum of two spans that were read cannot overflow.
             return (total <= u64::MAX / 2).then_some(total);
@@ -268,7 +269,7 @@ fn sum_of_terms(mut text: &str) -> Option<u64> {
 }
 
 /// Exact product of `number` (digits with an optional fraction) and `size`; `None` if malformed or too large.
-fn decimal_times(number: &str, size: u64) -> Option<u64> {
+fn scale_decimal(number: &str, size: u64) -> Option<u64> {
     let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
     if whole.is_empty() || fraction.len() > 12 || (number.contains('.') && fraction.is_empty()) {
         return None;
@@ -290,7 +291,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn spans_read_what_people_write() {
+    fn durations_parse_in_common_spellings() {
         for (text, nanos) in [
             ("250ms", 250_000_000),
             ("1.5s", 1_500_000_000),
@@ -310,7 +311,7 @@ mod tests {
     }
 
     #[test]
-    fn numbers_become_the_nearest_span() {
+    fn floats_round_to_the_nearest_nanosecond() {
         for (nanos, nearest) in [
             (0.0, 0),
             (-1.0, 0),
@@ -328,7 +329,7 @@ mod tests {
     }
 
     #[test]
-    fn spans_refuse_what_has_no_meaning() {
+    fn malformed_durations_are_rejected() {
         for text in [
             "",
             "5",
@@ -350,7 +351,7 @@ mod tests {
     }
 
     #[test]
-    fn printing_loses_nothing() {
+    fn durations_round_trip_through_text() {
         for nanos in [
             0,
             1,

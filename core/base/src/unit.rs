@@ -34,7 +34,7 @@ impl Unit {
     /// Formats a value and returns the number and unit symbol separately, such as `("412", "ms")`.
     pub fn parts(self, value: f64) -> (String, &'static str) {
         match self {
-            Self::Share => (digits(value * 100.0, share_digits(value)), "%"),
+            Self::Share => (digits(value * 100.0, percentage_decimals(value)), "%"),
             Self::Seconds if value.abs() >= 1.0 => (significant(value), "s"),
             Self::Seconds if value.abs() >= 0.001 || value == 0.0 => {
                 (significant(value * 1e3), "ms")
@@ -52,21 +52,21 @@ impl Unit {
     }
 }
 
-/// Number of decimals, which grows as a share approaches 1: 99.95 % and 99.999 % are far apart.
-fn share_digits(value: f64) -> usize {
+/// The number of decimals, which grows as a ratio approaches 1: 99.95 % and 99.999 % are far apart.
+fn percentage_decimals(value: f64) -> usize {
     match 1.0 - value {
         missing if missing <= 0.0 => 0,
         missing if missing < 0.0001 => 4,
         missing if missing < 0.001 => 3,
         missing if missing < 0.1 => 2,
-        // A share that is not zero must not read as zero.
+        // A non-zero ratio must not be displayed as zero.
         _ if value != 0.0 && value.abs() < 0.000_05 => 4,
         _ if value != 0.0 && value.abs() < 0.0005 => 2,
         _ => 1,
     }
 }
 
-/// Three significant digits, and no fraction from a hundred on.
+/// Formats a value with three significant digits, or as an integer from 100 up.
 fn significant(value: f64) -> String {
     match value.abs() {
         size if size >= 99.95 || size == 0.0 => digits(value, 0),
@@ -101,7 +101,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn numbers_read_well() {
+    fn values_are_formatted_with_their_unit_and_precision() {
         assert_eq!(Unit::Share.print(0.998), "99.80 %");
         assert_eq!(Unit::Share.print(1.0), "100 %");
         assert_eq!(Unit::Share.print(0.5), "50.0 %");

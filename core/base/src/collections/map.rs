@@ -23,7 +23,7 @@ pub struct SortedMap<K, V> {
     pub(super) len: usize,
 }
 
-/// The place of an entry, or of the gap before it. The tail's chunk number is the length of the head.
+/// The position of an entry, or of the gap before it. The tail's chunk number is the length of the head.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) struct Position {
     pub(super) chunk: usize,

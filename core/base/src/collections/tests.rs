@@ -36,7 +36,7 @@ fn assert_same(map: &SortedMap<u32, Value>, oracle: &BTreeMap<u32, Value>) {
 
 #[test]
 fn random_operations_agree_with_a_b_tree() {
-    let mut most_chunks = 0;
+    let mut max_chunks = 0;
     for seed in 0..20 {
         let mut random = random_numbers(seed);
         let (mut map, mut oracle) = (SortedMap::new(), BTreeMap::new());
@@ -52,8 +52,8 @@ fn random_operations_agree_with_a_b_tree() {
             // The map grows, then empties.
             match random(if step < 1500 { 200 } else { 500 }) {
                 0 => {
-                    map.retain(|own, _| own / 40 != key / 40);
-                    oracle.retain(|own, _| own / 40 != key / 40);
+                    map.retain(|stored_key, _| stored_key / 40 != key / 40);
+                    oracle.retain(|stored_key, _| stored_key / 40 != key / 40);
                 }
                 1 => {
                     let (mut upper, mut expected) = (map.split_off(&key), oracle.split_off(&key));
@@ -81,10 +81,10 @@ fn random_operations_agree_with_a_b_tree() {
                 assert_same(&map, &oracle);
                 assert!(map.clone().into_iter().eq(oracle.clone()));
             }
-            most_chunks = most_chunks.max(map.head.len());
+            max_chunks = max_chunks.max(map.head.len());
         }
     }
-    assert!(most_chunks > 10, "{most_chunks}");
+    assert!(max_chunks > 10, "{max_chunks}");
 }
 
 #[test]

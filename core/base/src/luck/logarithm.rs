@@ -22,17 +22,17 @@ use std::f64::consts::LN_2;
 /// Bits of the fraction that select the cell; the rest is the position in the cell.
 const CELL_BITS: u32 = 7;
 
-/// Bits of the fraction below those of the cell.
-const BITS_BELOW: u32 = f64::MANTISSA_DIGITS - 1 - CELL_BITS;
+/// The number of fraction bits that give the offset within a cell.
+const OFFSET_BITS: u32 = f64::MANTISSA_DIGITS - 1 - CELL_BITS;
 
-/// The lowest centre.
-const LOWEST: u64 = 0.75_f64.to_bits();
+/// The bit pattern of the first cell's centre.
+const LOWEST_CENTRE: u64 = 0.75_f64.to_bits();
 
 /// Half a cell, since centres are in the middle of their cells.
-const HALF_A_CELL: u64 = 1 << (BITS_BELOW - 1);
+const HALF_A_CELL: u64 = 1 << (OFFSET_BITS - 1);
 
-/// The fraction of a number, without sign and exponent.
-const FRACTION: u64 = (1 << (f64::MANTISSA_DIGITS - 1)) - 1;
+/// Selects the fraction bits of an `f64`.
+const FRACTION_MASK: u64 = (1 << (f64::MANTISSA_DIGITS - 1)) - 1;
 
 /// Precomputed values of the centre of a cell.
 #[derive(Clone, Copy)]
@@ -48,20 +48,20 @@ static CENTRES: [Centre; 1 << CELL_BITS] = centres();
 #[doc(hidden)]
 pub fn ln(x: f64) -> f64 {
     // Relative to the lowest centre, the bits of a number are its exponent, its cell, and its position in the cell.
-    let above = x.to_bits().wrapping_sub(LOWEST - HALF_A_CELL);
+    let above = x.to_bits().wrapping_sub(LOWEST_CENTRE - HALF_A_CELL);
     let exponent = above.cast_signed() >> (f64::MANTISSA_DIGITS - 1);
-    let cell = (above & FRACTION) >> BITS_BELOW;
-    let z = f64::from_bits(LOWEST - HALF_A_CELL + (above & FRACTION));
-    let centre = f64::from_bits(LOWEST + (cell << BITS_BELOW));
+    let cell = (above & FRACTION_MASK) >> OFFSET_BITS;
+    let z = f64::from_bits(LOWEST_CENTRE - HALF_A_CELL + (above & FRACTION_MASK));
+    let centre = f64::from_bits(LOWEST_CENTRE + (cell << OFFSET_BITS));
     let known = CENTRES[cell as usize];
     // The difference is exact: both are within a factor of two of each other.
     let r = (z - centre) * known.inverse;
-    exponent as f64 * LN_2 + known.logarithm + r + r * r * beyond_first(r)
+    exponent as f64 * LN_2 + known.logarithm + r + r * r * higher_order_terms(r)
 }
 
 /// Series of `ln(1 + r)` from the second power on, divided by that power, as three independent sums.
 #[inline(always)]
-fn beyond_first(r: f64) -> f64 {
+fn higher_order_terms(r: f64) -> f64 {
     let square = r * r;
     let low = r * (1.0 / 3.0) - 1.0 / 2.0;
     let middle = r * (1.0 / 5.0) - 1.0 / 4.0;
@@ -76,10 +76,10 @@ const fn centres() -> [Centre; 1 << CELL_BITS] {
     }; 1 << CELL_BITS];
     let mut cell = 0;
     while cell < centres.len() {
-        let centre = f64::from_bits(LOWEST + ((cell as u64) << BITS_BELOW));
+        let centre = f64::from_bits(LOWEST_CENTRE + ((cell as u64) << OFFSET_BITS));
         centres[cell] = Centre {
             inverse: 1.0 / centre,
-            logarithm: slowly(centre),
+            logarithm: ln_by_series(centre),
         };
         cell += 1;
     }
@@ -87,7 +87,7 @@ const fn centres() -> [Centre; 1 << CELL_BITS] {
 }
 
 /// Logarithm of a number from 3/4 to 3/2 by `2 artanh((c - 1) / (c + 1))`, smallest terms first.
-const fn slowly(c: f64) -> f64 {
+const fn ln_by_series(c: f64) -> f64 {
     let ratio = (c - 1.0) / (c + 1.0);
     let mut power = 29_u32;
     let mut sum = 0.0;
@@ -103,13 +103,13 @@ mod tests {
     use super::*;
 
     /// Distance of a result from that of `libm`, in units of the last place.
-    fn distance(x: f64) -> u64 {
-        let (own, reference) = (ln(x), libm::log(x));
-        own.to_bits().abs_diff(reference.to_bits())
+    fn ulp_error(x: f64) -> u64 {
+        let (actual, reference) = (ln(x), libm::log(x));
+        actual.to_bits().abs_diff(reference.to_bits())
     }
 
     #[test]
-    fn it_agrees_with_another_implementation() {
+    fn ln_agrees_with_libm() {
         let mut state = 1_u64;
         let mut worst = 0;
         for _ in 0..1_000_000 {
@@ -124,25 +124,25 @@ mod tests {
                 uniform * 1e-12,
                 uniform * 1e12,
             ] {
-                worst = worst.max(distance(x));
+                worst = worst.max(ulp_error(x));
             }
         }
         assert!(worst <= 2, "{worst} units in the last place");
     }
 
     #[test]
-    fn borders_of_cells_are_as_exact() {
+    fn ln_is_accurate_at_cell_boundaries() {
         for cell in 0..1_u64 << CELL_BITS {
-            let border = LOWEST + (cell << BITS_BELOW) - HALF_A_CELL;
+            let border = LOWEST_CENTRE + (cell << OFFSET_BITS) - HALF_A_CELL;
             for bits in border - 2..=border + 2 {
                 let x = f64::from_bits(bits);
-                assert!(distance(x) <= 2, "{x}");
+                assert!(ulp_error(x) <= 2, "{x}");
             }
         }
     }
 
     #[test]
-    fn the_ends_are_right() {
+    fn ln_is_accurate_at_extreme_inputs() {
         assert_eq!(ln(1.0), 0.0);
         assert_eq!(ln(2.0), LN_2);
         assert_eq!(ln(f64::MIN_POSITIVE), libm::log(f64::MIN_POSITIVE));
@@ -152,9 +152,9 @@ mod tests {
 
     /// Samples are monotone in the uniform, so the logarithm has to be monotone.
     #[test]
-    fn it_never_falls() {
+    fn ln_is_monotonic() {
         for cell in 0..1_u64 << CELL_BITS {
-            let border = LOWEST + (cell << BITS_BELOW) - HALF_A_CELL;
+            let border = LOWEST_CENTRE + (cell << OFFSET_BITS) - HALF_A_CELL;
             let around = (border - 1000..border + 1000).map(|bits| ln(f64::from_bits(bits)));
             assert!(around.is_sorted(), "cell {cell}");
         }

@@ -220,13 +220,13 @@ impl Draw {
     /// A uniform random number in the open interval (0, 1). Repeated calls on the same draw return the same number.
     #[inline]
     pub fn uniform(self) -> f64 {
-        inside_unit(self.words()[0])
+        to_open_unit_interval(self.words()[0])
     }
 
     /// A second uniform random number in (0, 1), independent of [`Self::uniform`].
     #[inline]
     pub fn second(self) -> f64 {
-        inside_unit(self.words()[1])
+        to_open_unit_interval(self.words()[1])
     }
 
     /// A uniform random integer in `0..n`, or 0 if `n` is 0.
@@ -267,7 +267,7 @@ fn below(word: u64, n: u32) -> u32 {
 /// The bits become the fraction of a number in [1, 2), minus one, plus half a cell: on x86 this avoids a conversion that
 /// would make every draw wait for the one before it.
 #[inline]
-fn inside_unit(word: u64) -> f64 {
+fn to_open_unit_interval(word: u64) -> f64 {
     const ONE_LESS_HALF_A_CELL: f64 = 1.0 - f64::EPSILON / 2.0;
     f64::from_bits(1.0_f64.to_bits() | word >> 12) - ONE_LESS_HALF_A_CELL
 }

@@ -83,13 +83,13 @@ const TAIL: [[f64; 8]; 2] = [
 pub fn quantile(p: f64) -> f64 {
     let from_centre = p - 0.5;
     if from_centre.abs() <= 0.425 {
-        return from_centre * ratio(CENTRE, 0.180_625 - from_centre * from_centre);
+        return from_centre * rational_function(CENTRE, 0.180_625 - from_centre * from_centre);
     }
     let tail = (-ln(if from_centre < 0.0 { p } else { 1.0 - p })).sqrt();
     let size = if tail <= 5.0 {
-        ratio(MIDDLE, tail - 1.6)
+        rational_function(MIDDLE, tail - 1.6)
     } else {
-        ratio(TAIL, tail - 5.0)
+        rational_function(TAIL, tail - 5.0)
     };
     if from_centre < 0.0 { -size } else { size }
 }
@@ -105,7 +105,7 @@ pub(crate) fn density(x: f64) -> f64 {
 }
 
 /// Numerator over denominator, both by Horner's rule.
-fn ratio([numerator, denominator]: [[f64; 8]; 2], x: f64) -> f64 {
+fn rational_function([numerator, denominator]: [[f64; 8]; 2], x: f64) -> f64 {
     let horner = |powers: [f64; 8]| {
         powers
             .iter()
@@ -131,16 +131,16 @@ mod tests {
             (0.99, 2.326_347_874_040_841),
             (1e-9, -5.997_807_015_007_686_5),
         ] {
-            let found = quantile(p);
+            let actual = quantile(p);
             assert!(
-                (found - expected).abs() <= 4e-15 * expected.abs(),
-                "{p}: {found}"
+                (actual - expected).abs() <= 4e-15 * expected.abs(),
+                "{p}: {actual}"
             );
         }
     }
 
     #[test]
-    fn quantile_undoes_cdf() {
+    fn quantile_inverts_cdf() {
         for step in -80..=80_i32 {
             let x = f64::from(step) / 10.0;
             // Above zero the probability is rounded near one, so the lower tail is the sharper test.

@@ -12,10 +12,10 @@
 
 /// Rotation distances of the first four rounds and every second four after them (`R_64x2` in the
 /// authors' Random123).
-const FIRST: [u32; 4] = [16, 42, 12, 31];
+const ODD_GROUP_ROTATIONS: [u32; 4] = [16, 42, 12, 31];
 
 /// Rotation distances of the other groups of four rounds.
-const SECOND: [u32; 4] = [16, 32, 24, 21];
+const EVEN_GROUP_ROTATIONS: [u32; 4] = [16, 32, 24, 21];
 
 /// The word that completes the key schedule: the constant `C240` of Threefish.
 const PARITY: u64 = 0x1BD1_1BDA_A9FC_1A22;
@@ -31,10 +31,10 @@ pub(crate) fn threefry2x64(key: [u64; 2], counter: [u64; 2]) -> [u64; 2] {
         counter[0].wrapping_add(key[0]),
         counter[1].wrapping_add(key[1]),
     ];
-    let words = four_rounds(words, FIRST, schedule, 1);
-    let words = four_rounds(words, SECOND, schedule, 2);
-    let words = four_rounds(words, FIRST, schedule, 3);
-    round(words, SECOND[0])
+    let words = four_rounds(words, ODD_GROUP_ROTATIONS, schedule, 1);
+    let words = four_rounds(words, EVEN_GROUP_ROTATIONS, schedule, 2);
+    let words = four_rounds(words, ODD_GROUP_ROTATIONS, schedule, 3);
+    round(words, EVEN_GROUP_ROTATIONS[0])
 }
 
 /// The key, followed by the word that makes the xor of all three a constant.
@@ -45,8 +45,11 @@ fn schedule(key: [u64; 2]) -> [u64; 3] {
 
 /// Four rounds, then the `step`-th injection of the key.
 #[inline(always)]
-fn four_rounds(words: [u64; 2], by: [u32; 4], schedule: [u64; 3], step: usize) -> [u64; 2] {
-    let words = round(round(round(round(words, by[0]), by[1]), by[2]), by[3]);
+fn four_rounds(words: [u64; 2], rotation: [u32; 4], schedule: [u64; 3], step: usize) -> [u64; 2] {
+    let words = round(
+        round(round(round(words, rotation[0]), rotation[1]), rotation[2]),
+        rotation[3],
+    );
     let second = schedule[(step + 1) % 3].wrapping_add(step as u64);
     [
         words[0].wrapping_add(schedule[step % 3]),
@@ -55,9 +58,9 @@ fn four_rounds(words: [u64; 2], by: [u32; 4], schedule: [u64; 3], step: usize) -
 }
 
 #[inline(always)]
-fn round([left, right]: [u64; 2], by: u32) -> [u64; 2] {
+fn round([left, right]: [u64; 2], rotation: u32) -> [u64; 2] {
     let left = left.wrapping_add(right);
-    [left, right.rotate_left(by) ^ left]
+    [left, right.rotate_left(rotation) ^ left]
 }
 
 #[cfg(test)]
@@ -87,7 +90,7 @@ mod tests {
     }
 
     /// Any multiple of four rounds, as the known answers for 20 and 32 rounds need.
-    fn fours(count: usize, key: [u64; 2], counter: [u64; 2]) -> [u64; 2] {
+    fn with_round_groups(count: usize, key: [u64; 2], counter: [u64; 2]) -> [u64; 2] {
         let start = [
             counter[0].wrapping_add(key[0]),
             counter[1].wrapping_add(key[1]),
@@ -95,7 +98,11 @@ mod tests {
         (1..=count).fold(start, |words, step| {
             four_rounds(
                 words,
-                if step % 2 == 1 { FIRST } else { SECOND },
+                if step % 2 == 1 {
+                    ODD_GROUP_ROTATIONS
+                } else {
+                    EVEN_GROUP_ROTATIONS
+                },
                 schedule(key),
                 step,
             )
@@ -106,19 +113,19 @@ mod tests {
     #[test]
     fn more_rounds_give_the_published_answers() {
         assert_eq!(
-            fours(5, [0; 2], [0; 2]),
+            with_round_groups(5, [0; 2], [0; 2]),
             [0xc2b6_e3a8_c2c6_9865, 0x6f81_ed42_f350_084d]
         );
         assert_eq!(
-            fours(5, ONES, ONES),
+            with_round_groups(5, ONES, ONES),
             [0xe02c_b7c4_d95d_277a, 0xd066_33d0_893b_8b68]
         );
         assert_eq!(
-            fours(5, PI_KEY, PI_COUNTER),
+            with_round_groups(5, PI_KEY, PI_COUNTER),
             [0x263c_7d30_bb0f_0af1, 0x56be_8361_d331_1526]
         );
         assert_eq!(
-            fours(8, PI_KEY, PI_COUNTER),
+            with_round_groups(8, PI_KEY, PI_COUNTER),
             [0xdad4_92f3_2efb_d0c4, 0xb6d7_d0cd_1f19_3e84]
         );
     }

@@ -3,10 +3,10 @@
 use std::sync::Arc;
 
 /// Largest number of keys: 12 bytes each, so at most 16 MB.
-const MOST_KEYS: u32 = 1_000_000;
+const MAX_KEYS: u32 = 1_000_000;
 
 /// Largest exponent; beyond it nearly every request goes to one key.
-const STEEPEST: f64 = 10.0;
+const MAX_EXPONENT: f64 = 10.0;
 
 /// A Zipf distribution over the keys `0..n`, where key 0 is the most popular. Clones share the lookup tables.
 ///
@@ -28,12 +28,12 @@ impl Zipf {
     ///
     /// Returns a message if `n` is outside 1 to 1,000,000, or `s` is outside 0 to 10.
     pub fn new(n: u32, s: f64) -> Result<Self, String> {
-        if n == 0 || n > MOST_KEYS {
-            return Err(format!("expected 1 to {MOST_KEYS} keys, found {n}"));
+        if n == 0 || n > MAX_KEYS {
+            return Err(format!("expected 1 to {MAX_KEYS} keys, found {n}"));
         }
-        if !(0.0..=STEEPEST).contains(&s) {
+        if !(0.0..=MAX_EXPONENT).contains(&s) {
             return Err(format!(
-                "expected a key skew (Zipf exponent) from 0 to {STEEPEST}, found {s}"
+                "expected a key skew (Zipf exponent) from 0 to {MAX_EXPONENT}, found {s}"
             ));
         }
         let cumulative = cumulative(n, s);
@@ -106,7 +106,7 @@ mod tests {
         counts
     }
 
-    /// The frequency of every key is within five standard deviations of the law.
+    /// The frequency of every key is within five standard deviations of its probability.
     #[test]
     fn keys_are_as_frequent_as_their_weight() {
         for s in [0.0, 0.5, 0.99, 1.0, 2.0] {
@@ -114,14 +114,14 @@ mod tests {
                 .map(|rank| libm::pow(f64::from(rank), -s))
                 .collect();
             let total: f64 = weights.iter().sum();
-            let found = frequencies(&Zipf::new(100, s).unwrap(), 100);
+            let measured = frequencies(&Zipf::new(100, s).unwrap(), 100);
             for (key, weight) in weights.iter().enumerate() {
                 let p = weight / total;
                 let deviation = (p * (1.0 - p) / DRAWS as f64).sqrt();
                 assert!(
-                    (found[key] - p).abs() < 5.0 * deviation,
+                    (measured[key] - p).abs() < 5.0 * deviation,
                     "s {s}, key {key}: {}",
-                    found[key]
+                    measured[key]
                 );
             }
         }
@@ -140,7 +140,7 @@ mod tests {
 
     /// The guide only shortens the search: the result is that of searching the whole table.
     #[test]
-    fn the_guide_changes_no_answer() {
+    fn the_guide_table_agrees_with_a_full_search() {
         for (n, s) in [
             (1, 1.0),
             (3, 0.7),
@@ -166,17 +166,17 @@ mod tests {
     }
 
     #[test]
-    fn the_largest_table_works() {
-        let zipf = Zipf::new(MOST_KEYS, 0.99).unwrap();
+    fn the_maximum_key_count_can_be_sampled() {
+        let zipf = Zipf::new(MAX_KEYS, 0.99).unwrap();
         assert_eq!(zipf.sample(f64::MIN_POSITIVE), 0);
-        assert_eq!(zipf.sample(1.0_f64.next_down()), MOST_KEYS - 1);
+        assert_eq!(zipf.sample(1.0_f64.next_down()), MAX_KEYS - 1);
     }
 
     #[test]
-    fn what_has_no_meaning_is_refused() {
+    fn out_of_range_parameters_are_rejected() {
         for (n, s) in [
             (0, 1.0),
-            (MOST_KEYS + 1, 1.0),
+            (MAX_KEYS + 1, 1.0),
             (10, -0.1),
             (10, 10.1),
             (10, f64::NAN),

@@ -108,7 +108,7 @@ macro_rules! declare {
         }
     };
 
-    // Parts of a declaration that may be left out.
+    // Defaults for the optional parts of a declaration.
     (@range) => { $crate::params::declared::ANY };
     (@range $min:literal, $max:literal) => { ($min, $max) };
     (@fixed) => { false };
@@ -141,10 +141,10 @@ macro_rules! choices {
         }
 
         impl $name {
-            /// Allowed words, in the order of the declaration.
+            /// The allowed keywords, in declaration order.
             pub const WORDS: &'static [&'static str] = &[$($word),+];
 
-            /// The word of this choice.
+            /// The keyword of this option in a scenario.
             pub const fn word(self) -> &'static str {
                 match self { $( Self::$variant => $word, )+ }
             }
@@ -200,7 +200,7 @@ macro_rules! tagged {
             /// Allowed values of the tag.
             pub const WORDS: &'static [&'static str] = &[$($word),+];
 
-            /// The word of this variant.
+            /// The tag value of this variant.
             pub const fn word(&self) -> &'static str {
                 match self { $( Self::$variant(_) => $word, )+ }
             }
@@ -264,7 +264,7 @@ macro_rules! tagged {
         }
 
         impl $name {
-            /// Reads the tag of an opened object: the word of its variant.
+            /// Reads the tag that selects the object's variant.
             pub(crate) fn read_tag(
                 object: &mut $crate::params::Object<'_>,
                 issues: &mut $crate::params::Issues,
@@ -272,7 +272,7 @@ macro_rules! tagged {
                 object.tag($tag, Self::WORDS, issues)
             }
 
-            /// Reads the fields of the variant with this word.
+            /// Reads the fields of the variant with this tag value.
             pub(crate) fn read_variant(
                 word: &str,
                 object: &mut $crate::params::Object<'_>,

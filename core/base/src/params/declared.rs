@@ -90,8 +90,8 @@ impl Declaration {
 
 /// Looks up the metadata of the field called `name` in `declared`; `None` if there is no such field.
 pub fn param(declared: &[Declaration], name: &str) -> Option<Param> {
-    let found = declared.iter().find(|field| field.name() == name);
-    found.map(Declaration::param)
+    let declaration = declared.iter().find(|field| field.name() == name);
+    declaration.map(Declaration::param)
 }
 
 /// Returns `{}` if every declared field has a default, and `null` otherwise.
@@ -124,7 +124,7 @@ pub fn schema(declared: &[Declaration], types: &[fn() -> Value]) -> Value {
     let mut properties = Map::new();
     let mut required = Vec::new();
     for (param, of_type) in declared.iter().map(Declaration::param).zip(types) {
-        let mut schema = with_help(of_type(), &described(&param));
+        let mut schema = with_help(of_type(), &help_with_range(&param));
         if !param.default.is_null() {
             schema["default"] = param.default;
         }
@@ -151,8 +151,8 @@ pub fn with_help(schema: Value, help: &str) -> Value {
     schema
 }
 
-/// The help of a field, with the range that it may have.
-fn described(param: &Param) -> String {
+/// A field's help text, followed by its allowed range.
+fn help_with_range(param: &Param) -> String {
     let (low, high) = (param.kind.print(param.min), param.kind.print(param.max));
     match (param.min.is_finite(), param.max.is_finite()) {
         (true, true) => format!("{} Range: {low} to {high}.", param.help),

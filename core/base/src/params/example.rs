@@ -1,10 +1,10 @@
-//! Opens an object, or shows an example of it in the error.
+//! Starts reading a JSON object. For any other value, the error shows an example object.
 
 use serde_json::Value;
 
 use super::{Declaration, Issues, Object, Path, expected};
 
-/// The most keys in an example.
+/// The maximum number of keys in an example.
 const MAX_KEYS: usize = 3;
 
 /// Like [`Object::open`]. The example has the first keys that are required or have a scalar default.

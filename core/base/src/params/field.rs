@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use serde_json::{Map, Value, json};
 
 use super::issue::shorten;
-use super::suggestion::{alternatives, message, nearest, nearest_key, unknown_key};
+use super::suggestion::{NameSource, alternatives, message, nearest, nearest_key, unknown_key};
 use super::terms::option_of;
 use super::{Bytes, Declaration, Issues, Kind, Money, Param, Path, Rate, Share};
 use crate::luck::Distribution;
@@ -60,12 +60,12 @@ pub trait Field: Sized {
 }
 
 /// Longest name, in bytes.
-const LONGEST_NAME: usize = 40;
+const MAX_NAME_LEN: usize = 40;
 
 /// True if `text` is a valid name in a scenario: 1 to 40 lowercase ASCII letters, digits, hyphens or underscores.
 pub fn is_name(text: &str) -> bool {
     let is_plain = |c: u8| c.is_ascii_lowercase() || c.is_ascii_digit() || matches!(c, b'-' | b'_');
-    (1..=LONGEST_NAME).contains(&text.len()) && text.bytes().all(is_plain)
+    (1..=MAX_NAME_LEN).contains(&text.len()) && text.bytes().all(is_plain)
 }
 
 /// True if `text` is a valid list item name. Numbers are not, because paths use them as indices.
@@ -99,19 +99,19 @@ pub fn expected(value: &Value, allowed: &str, path: &Path, issues: &mut Issues) 
 pub fn expected_word(value: &Value, words: &[&str], path: &Path, issues: &mut Issues) {
     let key = path.as_str().rsplit('.').next().unwrap_or_default();
     let problem = match value.as_str() {
-        Some(found) => {
+        Some(input) => {
             let noun = if matches!(key, "kind" | "fault" | "mode") {
                 key
             } else {
                 "option"
             };
-            let meant = option_of(key, found, words).or_else(|| nearest(found, words));
-            message(noun, found, meant, words)
+            let suggested = option_of(key, input, words).or_else(|| nearest(input, words));
+            message(NameSource::Scenario, noun, input, suggested, words)
         }
         None => format!(
             "found {}; {}",
             describe(value),
-            alternatives("option", words)
+            alternatives(NameSource::Scenario, "option", words)
         ),
     };
     issues.add(path, problem);
@@ -128,14 +128,16 @@ pub fn expected_entry(value: &Value, forms: &[(&str, &str)], path: &Path, issues
             examples.push(*example);
         }
     }
-    let found = value.as_object().into_iter().flat_map(Map::keys);
-    let found: Vec<_> = found.map(String::as_str).collect();
-    let misspelled = found.iter().find(|key| nearest_key(key, &keys).is_some());
-    let problem = match misspelled.or(found.first()) {
+    let given_keys = value.as_object().into_iter().flat_map(Map::keys);
+    let given_keys: Vec<_> = given_keys.map(String::as_str).collect();
+    let misspelled = given_keys
+        .iter()
+        .find(|key| nearest_key(key, &keys).is_some());
+    let problem = match misspelled.or(given_keys.first()) {
         Some(key) if examples.is_empty() => unknown_key(key, &keys),
         Some(_) => {
-            let (found, examples) = (super::listed(found), examples.join(" or "));
-            format!("found the keys {found} in one object; expected {examples}")
+            let (given_keys, examples) = (super::listed(given_keys), examples.join(" or "));
+            format!("found the keys {given_keys} in one object; expected {examples}")
         }
         None => {
             let example = forms.first().map_or("", |(_, example)| example);
@@ -157,7 +159,7 @@ pub fn only_entry(value: &Value) -> Option<(&str, &Value)> {
         .map(|(name, inner)| (name.as_str(), inner))
 }
 
-/// Description of a value, for a sentence.
+/// Describes a JSON value for an error message.
 fn describe(value: &Value) -> String {
     match value {
         Value::Object(_) => "an object".to_owned(),
@@ -195,13 +197,16 @@ impl<'a> Object<'a> {
         issues: &mut Issues,
     ) -> Option<&'static str> {
         self.known.push(tag);
-        let found = self.map.get(tag).unwrap_or(&Value::Null);
-        let word = words.iter().find(|word| found == **word);
+        let tag_value = self.map.get(tag).unwrap_or(&Value::Null);
+        let word = words.iter().find(|word| tag_value == **word);
         if !self.map.contains_key(tag) {
-            let problem = format!("found no `{tag}` key; {}", alternatives("option", words));
+            let problem = format!(
+                "found no `{tag}` key; {}",
+                alternatives(NameSource::Scenario, "option", words)
+            );
             issues.add(&self.path.child(tag), problem);
         } else if word.is_none() {
-            expected_word(found, words, &self.path.child(tag), issues);
+            expected_word(tag_value, words, &self.path.child(tag), issues);
         }
         word.copied()
     }
@@ -380,8 +385,8 @@ impl Field for String {
     const KIND: Kind = Kind::Text;
 
     fn read(value: &Value, path: &Path, issues: &mut Issues) -> Option<Self> {
-        const LONGEST: usize = 4000;
-        let text = value.as_str().filter(|text| text.len() <= LONGEST);
+        const MAX_TEXT_LEN: usize = 4000;
+        let text = value.as_str().filter(|text| text.len() <= MAX_TEXT_LEN);
         if value.is_null() {
             issues.add(
                 path,

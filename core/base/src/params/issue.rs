@@ -22,7 +22,7 @@ pub struct Issue {
 pub struct Issues(pub Vec<Issue>);
 
 /// Maximum number of errors that are kept; further errors are dropped.
-const KEPT: usize = 20;
+const MAX_ISSUES: usize = 20;
 
 impl Path {
     /// The empty path, which refers to the whole document.
@@ -50,7 +50,7 @@ impl Path {
 impl Issues {
     /// Records a validation error at `path`. Errors after the first 20 are dropped.
     pub fn add(&mut self, path: &Path, problem: impl Into<String>) {
-        if self.0.len() < KEPT {
+        if self.0.len() < MAX_ISSUES {
             self.0.push(Issue {
                 path: path.0.clone(),
                 problem: problem.into(),
@@ -61,7 +61,7 @@ impl Issues {
     /// The remaining capacity: how many more errors [`add`](Self::add) records before it reaches the limit of 20.
     #[doc(hidden)]
     pub fn room(&self) -> usize {
-        KEPT.saturating_sub(self.0.len())
+        MAX_ISSUES.saturating_sub(self.0.len())
     }
 
     /// True if there are no issues.
@@ -127,10 +127,10 @@ impl std::error::Error for Issues {}
 /// Joins names with commas for a message. Names after the first 20 are summarised as "and 5 more".
 #[doc(hidden)]
 pub fn listed<'a>(names: impl IntoIterator<Item = &'a str>) -> String {
-    const MOST: usize = 20;
+    const MAX_LISTED: usize = 20;
     let mut names: Vec<_> = names.into_iter().map(shorten).collect();
-    let more = names.len().saturating_sub(MOST);
-    names.truncate(MOST);
+    let more = names.len().saturating_sub(MAX_LISTED);
+    names.truncate(MAX_LISTED);
     let names = names.join(", ");
     if more == 0 {
         names
@@ -159,32 +159,32 @@ pub fn capital(text: &str) -> String {
 
 /// Sanitises untrusted text for an error message: replaces control characters, and truncates after 60 characters with `...`.
 pub fn shorten(text: &str) -> String {
-    const LONGEST: usize = 60;
+    const MAX_CHARS: usize = 60;
     let is_plain = |c: u8| (b' '..=b'~').contains(&c);
-    if text.len() <= LONGEST && text.bytes().all(is_plain) {
+    if text.len() <= MAX_CHARS && text.bytes().all(is_plain) {
         return text.to_owned();
     }
     let clean: String = text
         .chars()
         .map(|c| if c.is_control() { '\u{fffd}' } else { c })
-        .take(LONGEST)
+        .take(MAX_CHARS)
         .collect();
-    if text.chars().nth(LONGEST).is_some() {
+    if text.chars().nth(MAX_CHARS).is_some() {
         format!("{clean}...")
     } else {
         clean
     }
 }
-/// Looks up `found` among the `(name, value)` pairs in `allowed`. The error message lists the allowed names.
+/// Looks up `input` among the `(name, value)` pairs in `allowed`. The error message lists the allowed names.
 #[doc(hidden)]
-pub fn choose<T: Copy>(found: &str, allowed: &[(&str, T)]) -> Result<T, String> {
+pub fn choose<T: Copy>(input: &str, allowed: &[(&str, T)]) -> Result<T, String> {
     let names: Vec<&str> = allowed.iter().map(|(name, _)| *name).collect();
-    let chosen = allowed.iter().find(|(name, _)| *name == found);
+    let chosen = allowed.iter().find(|(name, _)| *name == input);
     chosen.map(|(_, value)| *value).ok_or_else(|| {
         format!(
             "expected {}, found \"{}\"",
             names.join(" or "),
-            shorten(found)
+            shorten(input)
         )
     })
 }

@@ -5,29 +5,55 @@ use super::{Issue, STANDARD_TERMS, listed, shorten};
 /// The largest number of alternatives that an error lists in full.
 const MAX_LISTED: usize = 20;
 
-/// The number of examples that stand for a longer list.
+/// The number of names that an error shows from a longer list.
 const EXAMPLES: usize = 4;
 
-/// A word as it is compared. Shortening bounds the cost of the edit distance.
+/// Where the user can look up the valid names, if there are too many for an error message.
+#[derive(Clone, Copy, Debug)]
+pub enum NameSource {
+    /// The user's scenario.
+    Scenario,
+    /// The output of `netsplit schema`.
+    Schema,
+    /// The output of `netsplit labs`.
+    Labs,
+    /// The metrics reference.
+    Metrics,
+}
+
+impl NameSource {
+    /// Builds the error message for a name that is not in `known`. `noun` is the kind of name expected, such as `metric`.
+    pub fn unknown<'a>(
+        self,
+        noun: &str,
+        input: &str,
+        known: impl IntoIterator<Item = &'a str>,
+    ) -> String {
+        let known: Vec<_> = known.into_iter().collect();
+        message(self, noun, input, nearest(input, &known), &known)
+    }
+}
+
+/// Removes case and separators. Truncation bounds the cost of the edit distance.
 #[inline(never)]
-fn comparable(word: &str) -> String {
+fn normalise(word: &str) -> String {
     super::terms::letters(&shorten(word)).collect()
 }
 
-/// The closest match for `found` in `known`, for a "did you mean" hint; `None` if no word is similar by edit distance, prefix or suffix.
+/// The closest match for `input` in `known`, for a "did you mean" hint; `None` if no word is similar by edit distance, prefix or suffix.
 #[inline(never)]
-pub fn nearest<'a>(found: &str, known: &[&'a str]) -> Option<&'a str> {
-    let found = comparable(found);
+pub fn nearest<'a>(input: &str, known: &[&'a str]) -> Option<&'a str> {
+    let input = normalise(input);
     let is_affix = |part: &str, whole: &str| {
         part.len() >= 3 && (whole.starts_with(part) || whole.ends_with(part))
     };
     let (mut best, mut min) = (None, usize::MAX);
     for word in known {
-        let own = comparable(word);
-        let distance = strsim::osa_distance(&found, &own);
-        let is_close = distance <= found.len().max(own.len()) / 3
-            || is_affix(&found, &own)
-            || is_affix(&own, &found);
+        let candidate = normalise(word);
+        let distance = strsim::osa_distance(&input, &candidate);
+        let is_close = distance <= input.len().max(candidate.len()) / 3
+            || is_affix(&input, &candidate)
+            || is_affix(&candidate, &input);
         if is_close && distance < min {
             (best, min) = (Some(*word), distance);
         }
@@ -37,23 +63,23 @@ pub fn nearest<'a>(found: &str, known: &[&'a str]) -> Option<&'a str> {
 
 /// Like [`nearest`], for keys, where a longer name is usually another setting: `max_backoff` is not `backoff`, and not `min_backoff`.
 #[inline(never)]
-pub fn nearest_key<'a>(found: &str, known: &[&'a str]) -> Option<&'a str> {
+pub fn nearest_key<'a>(input: &str, known: &[&'a str]) -> Option<&'a str> {
     let units = ["_ms", "_secs", "_seconds", "_percent"];
-    let stem = units.iter().find_map(|unit| found.strip_suffix(unit));
-    let found = comparable(stem.unwrap_or(found));
+    let stem = units.iter().find_map(|unit| input.strip_suffix(unit));
+    let input = normalise(stem.unwrap_or(input));
     let (mut best, mut min, mut longer) = (None, usize::MAX, Vec::new());
     for word in known {
-        let own = comparable(word);
-        let distance = strsim::osa_distance(&found, &own);
+        let candidate = normalise(word);
+        let distance = strsim::osa_distance(&input, &candidate);
         let has_other_bound = ["min", "max"]
             .iter()
-            .any(|bound| found.starts_with(bound) != own.starts_with(bound));
+            .any(|bound| input.starts_with(bound) != candidate.starts_with(bound));
         let is_typo =
-            distance <= found.len().max(own.len()) / 3 && !(has_other_bound && distance > 1);
+            distance <= input.len().max(candidate.len()) / 3 && !(has_other_bound && distance > 1);
         if is_typo && distance < min {
             (best, min) = (Some(*word), distance);
-        } else if found.len() > 3
-            && (own.starts_with(&found) || own.ends_with(&found))
+        } else if input.len() > 3
+            && (candidate.starts_with(&input) || candidate.ends_with(&input))
             && !longer.contains(word)
         {
             longer.push(*word);
@@ -62,15 +88,15 @@ pub fn nearest_key<'a>(found: &str, known: &[&'a str]) -> Option<&'a str> {
     best.or(longer.first().copied().filter(|_| longer.len() == 1))
 }
 
-/// A list in full, or a few examples of a long one and where to find the others.
+/// Lists the valid names. For a long list, gives a few examples and says where to find the rest.
 #[inline(never)]
-pub(super) fn alternatives(noun: &str, known: &[&str]) -> String {
+pub(super) fn alternatives(source: NameSource, noun: &str, known: &[&str]) -> String {
     let first = |count: usize| listed(known[..count].iter().copied());
-    let source = match noun {
-        "key" | "control or path" => "`netsplit schema` lists",
-        "lab" => "`netsplit labs` lists",
-        "metric" | "verdict" => "the metrics reference lists",
-        _ => "the scenario defines",
+    let source = match source {
+        NameSource::Schema => "`netsplit schema` lists",
+        NameSource::Labs => "`netsplit labs` lists",
+        NameSource::Metrics => "the metrics reference lists",
+        NameSource::Scenario => "the scenario defines",
     };
     match known.len() {
         0 => "none is defined".to_owned(),
@@ -89,28 +115,33 @@ pub(super) fn alternatives(noun: &str, known: &[&str]) -> String {
 }
 
 #[inline(never)]
-pub(super) fn message(noun: &str, found: &str, meant: Option<&str>, known: &[&str]) -> String {
-    let fix = match meant {
+pub(super) fn message(
+    source: NameSource,
+    noun: &str,
+    input: &str,
+    suggested: Option<&str>,
+    known: &[&str],
+) -> String {
+    let fix = match suggested {
         Some(word) => format!("did you mean `{}`?", shorten(word)),
-        None => alternatives(noun, known),
+        None => alternatives(source, noun, known),
     };
-    format!("found the unknown {noun} \"{}\"; {fix}", shorten(found))
+    format!("found the unknown {noun} \"{}\"; {fix}", shorten(input))
 }
 
-/// Builds the error message for a name that is not in `known`. `noun` is the kind of name expected, such as `node`.
-pub fn unknown<'a>(noun: &str, found: &str, known: impl IntoIterator<Item = &'a str>) -> String {
-    let known: Vec<_> = known.into_iter().collect();
-    message(noun, found, nearest(found, &known), &known)
+/// Builds the error message for a name that is not among the `known` names of a scenario. `noun` is the kind of name, such as `node`.
+pub fn unknown<'a>(noun: &str, input: &str, known: impl IntoIterator<Item = &'a str>) -> String {
+    NameSource::Scenario.unknown(noun, input, known)
 }
 
-/// Builds the error message for an object key that is not in `known`. If `found` is a synonym of a known key, suggests that key.
-pub fn unknown_key(found: &str, known: &[&str]) -> String {
+/// Builds the error message for an object key that is not in `known`. If `input` is a synonym of a known key, suggests that key.
+pub fn unknown_key(input: &str, known: &[&str]) -> String {
     let mut terms = STANDARD_TERMS.iter();
-    let by_term = terms.find(|(key, term)| known.contains(key) && super::is_same_term(term, found));
-    let meant = by_term
+    let by_term = terms.find(|(key, term)| known.contains(key) && super::is_same_term(term, input));
+    let suggested = by_term
         .map(|(key, _)| *key)
-        .or_else(|| nearest_key(found, known));
-    message("key", found, meant, known)
+        .or_else(|| nearest_key(input, known));
+    message(NameSource::Schema, "key", input, suggested, known)
 }
 
 /// The keys that an unknown-key error offers instead.
@@ -135,12 +166,12 @@ impl Issue {
         let (_, fix) = rest.rsplit_once("; ")?;
         Some(if let Some(key) = fix.strip_prefix("did you mean `") {
             KeyHint::Nearest(key.split('`').next()?)
-        } else if let Some(all) = fix
+        } else if let Some(list) = fix
             .strip_prefix("expected ")
-            .filter(|all| all.contains(", ") && !all.contains('`'))
+            .filter(|list| list.contains(", ") && !list.contains('`'))
         {
-            let all = all.trim_start_matches("one of ").split(", ");
-            KeyHint::All(all.flat_map(|keys| keys.split(" or ")).collect())
+            let key_groups = list.trim_start_matches("one of ").split(", ");
+            KeyHint::All(key_groups.flat_map(|keys| keys.split(" or ")).collect())
         } else {
             KeyHint::Examples
         })
@@ -153,14 +184,14 @@ mod tests {
 
     #[test]
     fn the_hint_is_read_back_from_every_form_of_the_message() {
-        for (found, known, hint) in [
+        for (input, known, hint) in [
             ("too", &["to", "from"][..], KeyHint::Nearest("to")),
             ("a; `b`", &["to", "from"], KeyHint::All(vec!["to", "from"])),
             ("colour", &["to"], KeyHint::Examples),
             ("colour", &["to"; 9], KeyHint::All(vec!["to"; 9])),
             ("colour", &["to"; MAX_LISTED + 1], KeyHint::Examples),
         ] {
-            let issue = Issue::whole(unknown_key(found, known));
+            let issue = Issue::whole(unknown_key(input, known));
             assert_eq!(issue.key_hint(), Some(hint), "{issue}");
         }
         assert_eq!(Issue::whole(unknown("node", "a", ["b"])).key_hint(), None);
@@ -169,14 +200,14 @@ mod tests {
     #[test]
     fn typos_and_affixes_match_and_other_words_do_not() {
         let known = ["replicas", "balancer", "max_surge", "to"];
-        for (found, meant) in [
+        for (input, suggested) in [
             ("replcias", Some("replicas")),
             ("maxSurge", Some("max_surge")),
             ("load-balancer", Some("balancer")),
             ("colour", None),
             ("", None),
         ] {
-            assert_eq!(nearest(found, &known), meant, "{found}");
+            assert_eq!(nearest(input, &known), suggested, "{input}");
         }
     }
 
@@ -197,7 +228,7 @@ mod tests {
     }
 
     #[test]
-    fn another_setting_is_no_hint_for_a_key() {
+    fn a_different_setting_is_not_suggested_as_a_typo_fix() {
         let known = [
             "backoff",
             "min_replicas",
@@ -206,7 +237,7 @@ mod tests {
             "max_surge",
             "max_unavailable",
         ];
-        for (found, meant) in [
+        for (input, suggested) in [
             ("max_backoff", None),
             ("max_replicas", None),
             ("idle_timeout", None),
@@ -217,7 +248,7 @@ mod tests {
             ("mx_surge", Some("max_surge")),
             ("backof", Some("backoff")),
         ] {
-            assert_eq!(nearest_key(found, &known), meant, "{found}");
+            assert_eq!(nearest_key(input, &known), suggested, "{input}");
         }
     }
 }

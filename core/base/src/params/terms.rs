@@ -103,13 +103,16 @@ pub(super) fn letters(word: &str) -> impl Iterator<Item = char> {
 }
 
 /// True if two spellings differ only in case and punctuation: `virtual_nodes` and `Virtual nodes`.
-pub fn is_same_term(one: &str, other: &str) -> bool {
-    letters(one).eq(letters(other))
+pub fn is_same_term(left: &str, right: &str) -> bool {
+    letters(left).eq(letters(right))
 }
 
 /// Resolves the synonym `term` to one of `words`, the allowed values of the option `key`; `None` if it matches none.
 pub fn option_of(key: &str, term: &str, words: &[&str]) -> Option<&'static str> {
-    let mut all = OPTION_TERMS.iter();
-    all.find(|one| one.0 == key && words.contains(&one.1) && is_same_term(one.2, term))
-        .map(|one| one.1)
+    let mut synonyms = OPTION_TERMS.iter();
+    synonyms
+        .find(|&&(option_key, value, synonym)| {
+            option_key == key && words.contains(&value) && is_same_term(synonym, term)
+        })
+        .map(|&(_, value, _)| value)
 }

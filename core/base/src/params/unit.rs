@@ -37,9 +37,9 @@ const OTHER_SIZES: [(&str, f64); 4] = [
 ];
 
 /// The nouns that a rate may name, as in `40 req/s`. Any other word may be a multiplier or a size, so it is refused.
-const COUNTED: &str = "r req request op call msg message event tx txn";
+const RATE_NOUNS: &str = "r req request op call msg message event tx txn";
 
-/// A finite number that is not negative, written with digits and at most one point.
+/// Parses a finite, non-negative decimal number.
 fn number(text: &str) -> Option<f64> {
     let text = text.trim();
     let plain =
@@ -47,7 +47,7 @@ fn number(text: &str) -> Option<f64> {
     plain.then(|| text.parse().ok()).flatten()
 }
 
-fn refused<T>(text: &str, allowed: &str) -> Result<T, String> {
+fn parse_error<T>(text: &str, allowed: &str) -> Result<T, String> {
     Err(format!(
         "expected {allowed}, found \"{}\"",
         super::issue::shorten(text)
@@ -62,7 +62,7 @@ impl FromStr for Share {
         let percent = trimmed.strip_suffix('%').and_then(number);
         match percent.map(|percent| percent / 100.0).or_else(fraction) {
             Some(share) => Ok(Self(share)),
-            None => refused(text, "a percentage such as 0.1% or 50%"),
+            None => parse_error(text, "a percentage such as 0.1% or 50%"),
         }
     }
 }
@@ -85,12 +85,12 @@ impl FromStr for Rate {
             let (count, period) = trimmed.split_once('/').or(per_second.zip(Some("s")))?;
             let digits = count.trim_end().trim_end_matches(char::is_alphabetic);
             let noun = count[digits.len()..].trim().trim_end_matches('s');
-            let is_counted = COUNTED.split(' ').any(|known| known == noun);
+            let is_counted = RATE_NOUNS.split(' ').any(|known| known == noun);
             let count = number(if is_counted { digits } else { count })?;
             Some(Self(count / crate::time::unit(period.trim())?.as_secs()))
         };
         rate().map_or_else(
-            || refused(text, "a rate such as 100/s, 6/min or 3600/h"),
+            || parse_error(text, "a rate such as 100/s, 6/min or 3600/h"),
             Ok,
         )
     }
@@ -111,7 +111,7 @@ impl FromStr for Bytes {
                 return Ok(Self((count * size).round() as u64));
             }
         }
-        refused(text, "a size such as 512B, 64KB or 1.5MB")
+        parse_error(text, "a size such as 512B, 64KB or 1.5MB")
     }
 }
 
@@ -131,7 +131,7 @@ impl FromStr for Money {
     fn from_str(text: &str) -> Result<Self, String> {
         match text.trim().strip_prefix('$').and_then(number) {
             Some(dollars) => Ok(Self(dollars)),
-            None => refused(text, "an amount such as $100"),
+            None => parse_error(text, "an amount such as $100"),
         }
     }
 }

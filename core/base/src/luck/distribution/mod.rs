@@ -1,6 +1,6 @@
 //! Duration distributions: syntax, validation, means and quantiles.
 
-mod law;
+mod primitive;
 mod sampler;
 #[cfg(test)]
 mod tests;
@@ -9,19 +9,19 @@ mod text;
 pub use sampler::Sampler;
 
 use crate::time::{SECOND, Span};
-use text::{deeper, refuse};
+use text::{next_depth, parse_error};
 
 /// Upper limit of parameters and of samples.
-const LONGEST: Span = Span(3600 * SECOND);
+const MAX_DURATION: Span = Span(3600 * SECOND);
 
-/// Maximum number of parts of all mixtures together, or of points of one list of quantiles.
-const MOST_PARTS: usize = 32;
+/// The maximum total number of mixture components, or of points in a quantile list.
+const MAX_COMPONENTS: usize = 32;
 
 /// Tolerance of the sum of weights: the resolution of ten decimals of a percentage.
 const TOLERANCE: f64 = 1e-9;
 
 /// Smallest and largest probability that a draw can have.
-const PROBABILITIES: (f64, f64) = (f64::EPSILON / 2.0, 1.0 - f64::EPSILON / 2.0);
+const PROBABILITY_RANGE: (f64, f64) = (f64::EPSILON / 2.0, 1.0 - f64::EPSILON / 2.0);
 
 /// A probability distribution of durations, parsed from and serialised as text.
 ///
@@ -95,11 +95,11 @@ impl Distribution {
     ///
     /// Returns a message that says what was expected and what was found.
     pub fn check(&self) -> Result<(), String> {
-        self.check_level(0)?;
+        self.check_at_depth(0)?;
         let parts = self.parts();
-        if parts > MOST_PARTS {
+        if parts > MAX_COMPONENTS {
             return Err(format!(
-                "expected a distribution with at most {MOST_PARTS} components or quantiles, found {parts}"
+                "expected a distribution with at most {MAX_COMPONENTS} components or quantiles, found {parts}"
             ));
         }
         Ok(())
@@ -127,31 +127,31 @@ impl Distribution {
     /// Except for mixtures, this equals the result of [`Sampler::sample`] for a random draw whose uniform value is `p`.
     pub fn quantile(&self, p: f64) -> Span {
         self.sampler()
-            .quantile(p.clamp(PROBABILITIES.0, PROBABILITIES.1))
+            .quantile(p.clamp(PROBABILITY_RANGE.0, PROBABILITY_RANGE.1))
     }
 
-    fn check_level(&self, level: u32) -> Result<(), String> {
-        if let Some(rule) = self.broken_rule() {
-            return Err(refuse(&self.to_string(), rule));
+    fn check_at_depth(&self, level: u32) -> Result<(), String> {
+        if let Some(rule) = self.violated_constraint() {
+            return Err(parse_error(&self.to_string(), rule));
         }
         match self {
             Self::Mixture(parts) => {
-                let level = deeper(level)?;
+                let level = next_depth(level)?;
                 parts
                     .iter()
-                    .try_for_each(|(_, part)| part.check_level(level))
+                    .try_for_each(|(_, part)| part.check_at_depth(level))
             }
-            Self::Shifted { rest, .. } => rest.check_level(level),
+            Self::Shifted { rest, .. } => rest.check_at_depth(level),
             _ => Ok(()),
         }
     }
 
-    /// The rule that this breaks, if it breaks one; parts of mixtures are not checked.
-    fn broken_rule(&self) -> Option<&'static str> {
+    /// The constraint that the parameters violate, if any. Mixture components are not checked.
+    fn violated_constraint(&self) -> Option<&'static str> {
         let (holds, rule) = match self {
-            Self::Constant(value) => (*value <= LONGEST, "a time of at most 1h"),
+            Self::Constant(value) => (*value <= MAX_DURATION, "a time of at most 1h"),
             Self::Uniform { low, high } => (
-                low <= high && *high <= LONGEST,
+                low <= high && *high <= MAX_DURATION,
                 "a minimum no greater than the maximum, both at most 1h",
             ),
             Self::Exponential { mean } => (positive(*mean), "a mean above zero and at most 1h"),
@@ -160,27 +160,31 @@ impl Distribution {
                 "a mean and a standard deviation above zero and at most 1h",
             ),
             Self::Lognormal { p50, p99 } => (
-                positive(*p50) && p50 < p99 && *p99 <= LONGEST,
+                positive(*p50) && p50 < p99 && *p99 <= MAX_DURATION,
                 "a p50 above zero and a larger p99 of at most 1h",
             ),
             Self::Pareto { minimum, alpha } => (
                 positive(*minimum) && (0.1..=100.0).contains(alpha),
                 "a minimum above zero and at most 1h, and an exponent from 0.1 to 100",
             ),
-            Self::Mixture(parts) => (shares_add_up(parts), "weights above 0% that add up to 100%"),
+            Self::Mixture(parts) => (
+                weights_sum_to_one(parts),
+                "weights above 0% that add up to 100%",
+            ),
             Self::Shifted { offset, rest } => (
-                *offset <= LONGEST && !matches!(**rest, Self::Constant(_) | Self::Shifted { .. }),
+                *offset <= MAX_DURATION
+                    && !matches!(**rest, Self::Constant(_) | Self::Shifted { .. }),
                 "a time of at most 1h plus a distribution such as exp(5ms)",
             ),
             Self::Quantiles(points) => (
-                rising(points),
+                is_ascending(points),
                 "percentages that increase from 0% to 100%, with non-decreasing times of at most 1h",
             ),
         };
         (!holds).then_some(rule)
     }
 
-    /// Number of parts of all mixtures, or of points of quantiles: it bounds the work per sample.
+    /// The total number of mixture components or quantile points, which bounds the work per sample.
     fn parts(&self) -> usize {
         match self {
             Self::Mixture(parts) => parts.iter().map(|(_, part)| part.parts()).sum(),
@@ -192,19 +196,19 @@ impl Distribution {
 }
 
 fn positive(span: Span) -> bool {
-    span > Span::ZERO && span <= LONGEST
+    span > Span::ZERO && span <= MAX_DURATION
 }
 
-fn shares_add_up(parts: &[(f64, Distribution)]) -> bool {
+fn weights_sum_to_one(parts: &[(f64, Distribution)]) -> bool {
     let total: f64 = parts.iter().map(|(share, _)| share).sum();
     parts.iter().all(|(share, _)| *share > 0.0) && (total - 1.0).abs() <= TOLERANCE
 }
 
-fn rising(points: &[(f64, Span)]) -> bool {
+fn is_ascending(points: &[(f64, Span)]) -> bool {
     let (Some(first), Some(last)) = (points.first(), points.last()) else {
         return false;
     };
-    let ends = (first.0, last.0) == (0.0, 1.0) && last.1 <= LONGEST;
+    let ends = (first.0, last.0) == (0.0, 1.0) && last.1 <= MAX_DURATION;
     ends && points
         .windows(2)
         .all(|pair| pair[0].0 < pair[1].0 && pair[0].1 <= pair[1].1)

@@ -1,26 +1,26 @@
 //! A distribution compiled for sampling: a flat list of components, each with a weight and an offset.
 
-use super::law::Law;
-use super::{Distribution, LONGEST};
+use super::primitive::Primitive;
+use super::{Distribution, MAX_DURATION};
 use crate::luck::{Draw, normal};
 use crate::time::{SECOND, Span};
 
 /// One component of the flattened mixture.
 #[derive(Clone, Debug)]
-struct Part {
+struct Component {
     /// The component's weight.
     share: f64,
     /// The cumulative weight, including this component.
-    until: f64,
+    cumulative_weight: f64,
     /// A constant added to each sample.
     offset: Span,
-    law: Law,
+    primitive: Primitive,
 }
 
 /// A [`Distribution`] with precomputed constants; sampling allocates nothing.
 #[derive(Clone, Debug)]
 pub struct Sampler {
-    parts: Box<[Part]>,
+    parts: Box<[Component]>,
     /// The value of every sample, if all are the same. Most links have such a latency.
     constant: Option<Span>,
 }
@@ -45,29 +45,29 @@ impl Sampler {
 
     /// Samples a duration that is correlated with other samples that use the same `common` draw (a one-factor Gaussian copula).
     ///
-    /// `own` supplies this sample's independent randomness. `correlation`, from 0 to 1, is the correlation between the underlying normal
+    /// `independent` supplies the randomness specific to this sample. `correlation`, from 0 to 1, is the correlation between the underlying normal
     /// variables. The marginal distribution is unchanged.
-    pub fn sample_correlated(&self, own: Draw, common: Draw, correlation: f64) -> Span {
+    pub fn sample_correlated(&self, independent: Draw, common: Draw, correlation: f64) -> Span {
         if let Some(span) = self.constant {
             return span;
         }
         let score = correlation.sqrt() * normal::quantile(common.uniform())
-            + (1.0 - correlation).sqrt() * normal::quantile(own.uniform());
+            + (1.0 - correlation).sqrt() * normal::quantile(independent.uniform());
         self.quantile(normal::cdf(score).clamp(f64::EPSILON, 1.0 - f64::EPSILON))
     }
 
     pub(super) fn compile(distribution: &Distribution) -> Self {
         let mut parts = Vec::new();
         flatten(distribution, 1.0, Span::ZERO, &mut parts);
-        let mut until = 0.0;
+        let mut cumulative_weight = 0.0;
         for part in &mut parts {
-            until += part.share;
-            part.until = until;
+            cumulative_weight += part.share;
+            part.cumulative_weight = cumulative_weight;
         }
         let constant = match &parts[..] {
             [
-                only @ Part {
-                    law: Law::Constant(_),
+                only @ Component {
+                    primitive: Primitive::Constant(_),
                     ..
                 },
             ] => Some(only.at(0.5)),
@@ -81,10 +81,12 @@ impl Sampler {
 
     /// The cumulative distribution function at `span`, with samples capped at one hour.
     pub(super) fn cdf(&self, span: Span) -> f64 {
-        if span >= LONGEST {
+        if span >= MAX_DURATION {
             return 1.0;
         }
-        let below = |part: &Part| part.share * part.law.cdf(span.0 as f64 - part.offset.0 as f64);
+        let below = |part: &Component| {
+            part.share * part.primitive.cdf(span.0 as f64 - part.offset.0 as f64)
+        };
         self.parts.iter().map(below).sum::<f64>().min(1.0)
     }
 
@@ -93,7 +95,7 @@ impl Sampler {
     pub fn mean(&self) -> Option<f64> {
         let mut total = 0.0;
         for part in &self.parts {
-            total += part.share * (part.offset.0 as f64 + part.law.mean()?);
+            total += part.share * (part.offset.0 as f64 + part.primitive.mean()?);
         }
         Some(total / SECOND as f64)
     }
@@ -108,7 +110,7 @@ impl Sampler {
 
     /// The quantile of a mixture has no closed form, but 42 bisections of an hour are exact to the nanosecond.
     fn bisect(&self, p: f64) -> Span {
-        let (mut low, mut high) = (0, LONGEST.0);
+        let (mut low, mut high) = (0, MAX_DURATION.0);
         while low < high {
             let middle = u64::midpoint(low, high);
             if self.cdf(Span(middle)) >= p {
@@ -121,40 +123,43 @@ impl Sampler {
     }
 }
 
-impl Part {
-    /// Sample at `u`.
+impl Component {
+    /// The component's sample for the uniform random number `u`.
     #[inline]
     fn at(&self, u: f64) -> Span {
-        (self.offset + Span::nearest(self.law.at(u))).min(LONGEST)
+        (self.offset + Span::nearest(self.primitive.at(u))).min(MAX_DURATION)
     }
 }
 
-/// The part whose range of weights contains `at`; the last one if rounding left the sum below one.
-fn choose(parts: &[Part], at: f64) -> Option<&Part> {
-    parts.iter().find(|part| at < part.until).or(parts.last())
+/// The component whose range of weights contains `at`; the last one if rounding left the sum below one.
+fn choose(parts: &[Component], at: f64) -> Option<&Component> {
+    parts
+        .iter()
+        .find(|part| at < part.cumulative_weight)
+        .or(parts.last())
 }
 
 /// Appends the components of `distribution`. Nested mixtures multiply their weights, so one uniform chooses among all.
-fn flatten(distribution: &Distribution, share: f64, offset: Span, parts: &mut Vec<Part>) {
+fn flatten(distribution: &Distribution, share: f64, offset: Span, parts: &mut Vec<Component>) {
     let nanos = |span: &Span| span.0 as f64;
-    let law = match distribution {
-        Distribution::Constant(value) => Law::Constant(nanos(value)),
-        Distribution::Uniform { low, high } => Law::Uniform {
+    let primitive = match distribution {
+        Distribution::Constant(value) => Primitive::Constant(nanos(value)),
+        Distribution::Uniform { low, high } => Primitive::Uniform {
             low: nanos(low),
             width: nanos(high) - nanos(low),
         },
-        Distribution::Exponential { mean } => Law::Exponential { mean: nanos(mean) },
-        Distribution::Normal { mean, sd } => Law::Normal {
+        Distribution::Exponential { mean } => Primitive::Exponential { mean: nanos(mean) },
+        Distribution::Normal { mean, sd } => Primitive::Normal {
             mean: nanos(mean),
             sd: nanos(sd),
         },
         Distribution::Lognormal { p50, p99 } => lognormal(nanos(p50), nanos(p99)),
-        Distribution::Pareto { minimum, alpha } => Law::Pareto {
+        Distribution::Pareto { minimum, alpha } => Primitive::Pareto {
             minimum: nanos(minimum),
             alpha: *alpha,
         },
         Distribution::Quantiles(points) => {
-            Law::Quantiles(points.iter().map(|(p, span)| (*p, nanos(span))).collect())
+            Primitive::Quantiles(points.iter().map(|(p, span)| (*p, nanos(span))).collect())
         }
         Distribution::Shifted { offset: more, rest } => {
             return flatten(rest, share, offset + *more, parts);
@@ -163,22 +168,22 @@ fn flatten(distribution: &Distribution, share: f64, offset: Span, parts: &mut Ve
             let total: f64 = mixed.iter().map(|(share, _)| share).sum();
             return mixed
                 .iter()
-                .for_each(|(own, part)| flatten(part, share * own / total, offset, parts));
+                .for_each(|(weight, part)| flatten(part, share * weight / total, offset, parts));
         }
     };
-    parts.push(Part {
+    parts.push(Component {
         share,
-        until: 0.0,
+        cumulative_weight: 0.0,
         offset,
-        law,
+        primitive,
     });
 }
 
 /// The lognormal distribution with this median and 99th percentile.
-fn lognormal(p50: f64, p99: f64) -> Law {
+fn lognormal(p50: f64, p99: f64) -> Primitive {
     /// The 99th percentile of the standard normal distribution.
     const Z99: f64 = 2.326_347_874_040_841;
-    Law::Lognormal {
+    Primitive::Lognormal {
         median: p50,
         sigma: libm::log(p99 / p50) / Z99,
     }

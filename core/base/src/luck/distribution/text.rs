@@ -1,16 +1,16 @@
 //! Text form of distributions: `75ms + exp(5ms)`.
 
-use super::{Distribution, LONGEST};
+use super::{Distribution, MAX_DURATION};
 use crate::params::shorten;
 use crate::time::Span;
 use std::fmt;
 use std::str::FromStr;
 
 /// Maximum depth of nested mixtures: deeper text is refused, so that no input can exhaust the stack.
-const DEEPEST: u32 = 4;
+const MAX_DEPTH: u32 = 4;
 
 /// The expected form of a duration, for error messages.
-const TIME: &str = "a time such as 250ms, 1.5s or 2min";
+const DURATION_SYNTAX: &str = "a time such as 250ms, 1.5s or 2min";
 
 /// Name and example of each function.
 pub(super) const FORMS: [(&str, &str); 7] = [
@@ -38,7 +38,7 @@ impl FromStr for Distribution {
     }
 }
 
-/// A time, a sum of a time and a function, or a function.
+/// Parses a duration, a function, or a duration plus a function.
 fn read(text: &str, level: u32) -> Result<Distribution, String> {
     let text = text.trim();
     if !text.starts_with(|first: char| first.is_ascii_digit()) {
@@ -54,10 +54,10 @@ fn read(text: &str, level: u32) -> Result<Distribution, String> {
     })
 }
 
-/// A name with arguments, as in [`FORMS`].
+/// Parses a function name with arguments, as in [`FORMS`].
 fn read_function(text: &str, level: u32) -> Result<Distribution, String> {
     let call = text.strip_suffix(')').and_then(|call| call.split_once('('));
-    let (name, inner) = call.ok_or_else(|| refuse(text, &allowed_forms(text)))?;
+    let (name, inner) = call.ok_or_else(|| parse_error(text, &allowed_forms(text)))?;
     let arguments = split_arguments(inner);
     Ok(match (name.trim_end(), arguments.as_slice()) {
         ("uniform", [low, high]) => Distribution::Uniform {
@@ -80,15 +80,15 @@ fn read_function(text: &str, level: u32) -> Result<Distribution, String> {
             alpha: read_number(alpha)?,
         },
         ("mix", parts) => {
-            let level = deeper(level)?;
+            let level = next_depth(level)?;
             Distribution::Mixture(read_pairs(parts, |part| read(part, level))?)
         }
         ("quantiles", points) => Distribution::Quantiles(read_pairs(points, read_span)?),
-        _ => return Err(refuse(text, &allowed_forms(text))),
+        _ => return Err(parse_error(text, &allowed_forms(text))),
     })
 }
 
-/// Form of the function that `text` starts with, or all forms.
+/// The example of the function that `text` starts with, or else all examples.
 fn allowed_forms(text: &str) -> String {
     let named = |name: &str| {
         text.strip_prefix(name)
@@ -103,7 +103,7 @@ fn allowed_forms(text: &str) -> String {
     }
 }
 
-/// The texts between those commas that are outside parentheses.
+/// Splits at the commas outside parentheses.
 fn split_arguments(inner: &str) -> Vec<&str> {
     let mut depth = 0_i64;
     inner
@@ -114,7 +114,7 @@ fn split_arguments(inner: &str) -> Vec<&str> {
         .collect()
 }
 
-/// Pairs such as `95%: exp(5ms)`.
+/// Parses pairs such as `95%: exp(5ms)`.
 fn read_pairs<T>(
     pairs: &[&str],
     read: impl Fn(&str) -> Result<T, String>,
@@ -122,7 +122,7 @@ fn read_pairs<T>(
     let pair = |pair: &&str| {
         let (share, rest) = pair
             .split_once(':')
-            .ok_or_else(|| refuse(pair, "a percentage and a value, such as 95%: 5ms"))?;
+            .ok_or_else(|| parse_error(pair, "a percentage and a value, such as 95%: 5ms"))?;
         Ok((read_percentage(share)?, read(rest)?))
     };
     pairs.iter().map(pair).collect()
@@ -130,45 +130,45 @@ fn read_pairs<T>(
 
 fn read_span(text: &str) -> Result<Span, String> {
     match text.parse() {
-        Ok(span) if span <= LONGEST => Ok(span),
-        Ok(_) => Err(refuse(text, "a time of at most 1h")),
-        Err(_) => Err(refuse(text, TIME)),
+        Ok(span) if span <= MAX_DURATION => Ok(span),
+        Ok(_) => Err(parse_error(text, "a time of at most 1h")),
+        Err(_) => Err(parse_error(text, DURATION_SYNTAX)),
     }
 }
 
-/// A span with its name, as in `p50=20ms`.
+/// Parses a named duration, as in `p50=20ms`.
 fn read_named(name: &str, text: &str) -> Result<Span, String> {
     match text.split_once('=') {
-        Some((found, span)) if found.trim() == name => read_span(span),
-        _ => Err(refuse(
+        Some((label, span)) if label.trim() == name => read_span(span),
+        _ => Err(parse_error(
             text,
             &format!("{name}= and a time, as in lognormal(p50=20ms, p99=90ms)"),
         )),
     }
 }
 
-/// Digits with at most one point: no sign, no exponent, nothing infinite.
+/// Parses a finite decimal number without a sign or an exponent.
 fn read_number(text: &str) -> Result<f64, String> {
-    let refuse = || refuse(text, "a number such as 1.5");
+    let parse_error = || parse_error(text, "a number such as 1.5");
     let plain = text.trim().chars().all(|c| c.is_ascii_digit() || c == '.');
     plain
         .then(|| text.trim().parse().ok())
         .flatten()
-        .ok_or_else(refuse)
+        .ok_or_else(parse_error)
 }
 
 /// Parses a percentage into a fraction.
 fn read_percentage(text: &str) -> Result<f64, String> {
-    let refuse = || refuse(text, "a percentage such as 95%");
-    let number = text.trim().strip_suffix('%').ok_or_else(refuse)?;
-    read_number(number).map_err(|_| refuse())?;
+    let parse_error = || parse_error(text, "a percentage such as 95%");
+    let number = text.trim().strip_suffix('%').ok_or_else(parse_error)?;
+    read_number(number).map_err(|_| parse_error())?;
     // The exponent shifts the decimal point before rounding; dividing by 100 would not always give the nearest number.
     format!("{}e-2", number.trim())
         .parse()
-        .map_err(|_| refuse())
+        .map_err(|_| parse_error())
 }
 
-/// A share in percent, printed by shifting its decimal point: multiplying by 100 would print 7.000000000000001%.
+/// A ratio as a percentage, printed by shifting its decimal point: multiplying by 100 would print 7.000000000000001%.
 struct Percentage(f64);
 
 impl fmt::Display for Percentage {
@@ -219,15 +219,15 @@ fn write_pairs(
 }
 
 /// Formats a parse error, shortening long input.
-pub(super) fn refuse(found: &str, allowed: &str) -> String {
-    format!("expected {allowed}, found \"{}\"", shorten(found.trim()))
+pub(super) fn parse_error(input: &str, allowed: &str) -> String {
+    format!("expected {allowed}, found \"{}\"", shorten(input.trim()))
 }
 
-/// The next deeper level, unless it is too deep.
-pub(super) fn deeper(level: u32) -> Result<u32, String> {
-    if level == DEEPEST {
+/// Increments the nesting depth, or fails beyond [`MAX_DEPTH`].
+pub(super) fn next_depth(level: u32) -> Result<u32, String> {
+    if level == MAX_DEPTH {
         return Err(format!(
-            "expected `mix(...)` distributions nested at most {DEEPEST} levels deep, found deeper nesting"
+            "expected `mix(...)` distributions nested at most {MAX_DEPTH} levels deep, found deeper nesting"
         ));
     }
     Ok(level + 1)

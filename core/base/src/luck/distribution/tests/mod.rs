@@ -1,12 +1,12 @@
-//! Distributions of each kind, shared by the tests of laws and of text.
+//! Fixtures for the sampling and parsing tests.
 
-mod laws;
+mod sampling;
 mod text;
 
 use super::*;
 use crate::luck::{Draw, DrawKey, Entity, Luck, Purpose, Seed};
 
-/// One of each kind, as canonical text.
+/// One distribution of each kind, as canonical text.
 const KINDS: [&str; 11] = [
     "250ms",
     "uniform(5ms, 10ms)",

@@ -1,10 +1,10 @@
-//! Text of distributions: round trips, refusals, limits.
+//! Tests the text form of distributions: round trips, errors and limits.
 
 use super::super::text::FORMS;
 use super::*;
 
 #[test]
-fn canonical_text_reads_back() {
+fn canonical_text_round_trips() {
     for text in KINDS {
         assert_eq!(read(text).to_string(), text);
     }
@@ -18,7 +18,7 @@ fn canonical_text_reads_back() {
 }
 
 #[test]
-fn spaces_do_not_matter() {
+fn parsing_ignores_whitespace() {
     for (loose, canonical) in [
         (" uniform( 5 ms,10ms ) ", "uniform(5ms, 10ms)"),
         (
@@ -34,7 +34,7 @@ fn spaces_do_not_matter() {
 }
 
 #[test]
-fn what_has_no_meaning_is_refused_in_a_sentence() {
+fn invalid_distributions_are_rejected_with_an_explanation() {
     for (text, part) in [
         ("", "250ms"),
         ("5", "time such as"),
@@ -129,9 +129,9 @@ fn size_and_depth_are_limited() {
     assert!(sentence.len() < 300, "{sentence}");
 }
 
-/// The parser never panics, whatever is cut out of a text or doubled in it.
+/// The input is corrupted by deleting or duplicating parts of it.
 #[test]
-fn damaged_text_is_refused_or_read() {
+fn corrupted_text_never_panics_the_parser() {
     for text in KINDS {
         for (index, letter) in text.char_indices() {
             let (before, after) = (&text[..index], &text[index + letter.len_utf8()..]);
@@ -148,9 +148,9 @@ fn damaged_text_is_refused_or_read() {
     }
 }
 
-/// Refusals show one example of every form, and each example can be read.
+/// Error messages show an example of every form, so each example must parse.
 #[test]
-fn examples_read() {
+fn the_examples_in_error_messages_parse() {
     for (_, form) in FORMS {
         read(form);
     }

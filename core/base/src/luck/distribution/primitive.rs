@@ -4,16 +4,16 @@ use crate::luck::{ln, normal};
 
 /// A primitive (non-mixture) distribution, in nanoseconds.
 #[derive(Clone, Debug)]
-pub(super) enum Law {
-    /// Always the same.
+pub(super) enum Primitive {
+    /// A constant duration.
     Constant(f64),
-    /// Evenly spread from `low` over `width`.
+    /// Uniform from `low` to `low + width`.
     Uniform { low: f64, width: f64 },
-    /// Memoryless.
+    /// Exponential with this mean.
     Exponential { mean: f64 },
     /// Normal, clamped at zero.
     Normal { mean: f64, sd: f64 },
-    /// `median` times e to a normal of deviation `sigma`.
+    /// Lognormal: `median * exp(sigma * Z)`, where `Z` is standard normal.
     Lognormal { median: f64, sigma: f64 },
     /// A power-law tail above `minimum`.
     Pareto { minimum: f64, alpha: f64 },
@@ -21,7 +21,7 @@ pub(super) enum Law {
     Quantiles(Box<[(f64, f64)]>),
 }
 
-impl Law {
+impl Primitive {
     /// Quantile at `u`, for `u` strictly inside (0, 1).
     #[inline]
     pub(super) fn at(&self, u: f64) -> f64 {
@@ -49,7 +49,7 @@ impl Law {
             Self::Lognormal { median, sigma } => normal::cdf(libm::log(x / median) / sigma),
             Self::Pareto { minimum, .. } if x < *minimum => 0.0,
             Self::Pareto { minimum, alpha } => 1.0 - libm::pow(minimum / x, *alpha),
-            Self::Quantiles(points) => share_below(points, x),
+            Self::Quantiles(points) => interpolate_cdf(points, x),
         }
     }
 
@@ -76,7 +76,7 @@ impl Law {
     }
 }
 
-/// Length at probability `u`, by linear interpolation.
+/// The duration at cumulative probability `u`, by linear interpolation.
 fn interpolate(points: &[(f64, f64)], u: f64) -> f64 {
     let above = points.partition_point(|(p, _)| *p <= u);
     match (points.get(above.wrapping_sub(1)), points.get(above)) {
@@ -86,8 +86,8 @@ fn interpolate(points: &[(f64, f64)], u: f64) -> f64 {
     }
 }
 
-/// Probability at length `x`, by linear interpolation.
-fn share_below(points: &[(f64, f64)], x: f64) -> f64 {
+/// The cumulative probability of the duration `x`, by linear interpolation.
+fn interpolate_cdf(points: &[(f64, f64)], x: f64) -> f64 {
     let above = points.partition_point(|(_, length)| *length <= x);
     match (points.get(above.wrapping_sub(1)), points.get(above)) {
         (Some((p, low)), Some((next, high))) => p + (next - p) * ((x - low) / (high - low)),

@@ -1,4 +1,4 @@
-//! Samples, means and percentiles against closed forms, and frozen samples.
+//! Tests samples, means and percentiles against closed forms and golden values.
 
 use super::*;
 
@@ -6,7 +6,7 @@ const DRAWS: u64 = 200_000;
 
 /// The mean of samples is within five standard deviations of the computed mean.
 #[test]
-fn samples_have_the_mean() {
+fn sample_means_match_the_computed_mean() {
     for text in KINDS.into_iter().filter(|text| !text.contains("1.5")) {
         let sampler = read(text).sampler();
         let times: Vec<f64> = (0..DRAWS)
@@ -45,9 +45,9 @@ fn means_match_closed_forms() {
     assert_eq!(read("mix(99%: 1ms, 1%: pareto(50ms, 0.9))").mean(), None);
 }
 
-/// The share of samples below a percentile is that percentile, within five standard deviations.
+/// The fraction of samples below the p-quantile is p, within five standard deviations.
 #[test]
-fn samples_have_the_percentiles() {
+fn sample_percentiles_match_the_computed_percentiles() {
     for text in KINDS.into_iter().filter(|text| *text != "250ms") {
         let distribution = read(text);
         let sampler = distribution.sampler();
@@ -55,7 +55,7 @@ fn samples_have_the_percentiles() {
         for p in [0.01, 0.1, 0.5, 0.9, 0.99, 0.999] {
             let limit = distribution.quantile(p);
             let share = spans.iter().filter(|span| **span <= limit).count() as f64 / DRAWS as f64;
-            // Where one length has positive probability (a clamped normal, a constant part) the share is above p.
+            // At a point mass (a clamped normal, a constant component), the CDF exceeds p.
             let expected = distribution.cdf(limit);
             let tolerance = 5.0 * (expected * (1.0 - expected) / DRAWS as f64).sqrt();
             assert!(
@@ -81,17 +81,17 @@ fn percentiles_match_closed_forms() {
         ("75ms + exp(5ms)", 0.5, 78_465_736),
         ("quantiles(0%: 1ms, 50%: 5ms, 100%: 7ms)", 0.25, 3_000_000),
         ("quantiles(0%: 1ms, 50%: 5ms, 100%: 7ms)", 0.75, 6_000_000),
-        // Two equal exponentials are one, so bisection must give the same result as inversion.
+        // A mixture of equal exponentials is that exponential, so bisection must give the same result as inversion.
         ("mix(50%: exp(5ms), 50%: exp(5ms))", 0.99, 23_025_851),
         ("mix(50%: 1ms, 50%: 9ms)", 0.5, 1_000_000),
         ("mix(50%: 1ms, 50%: 9ms)", 0.51, 9_000_000),
     ] {
-        let found = read(text).quantile(p).0;
-        assert!(found.abs_diff(nanos) <= 1, "{text} at {p}: {found}");
+        let actual = read(text).quantile(p).0;
+        assert!(actual.abs_diff(nanos) <= 1, "{text} at {p}: {actual}");
     }
 }
 
-/// A quantile is the first nanosecond that reaches its share, up to rounding.
+/// The p-quantile is the first nanosecond at which the CDF reaches p, up to rounding.
 #[test]
 fn cdf_and_quantile_are_inverse() {
     for text in KINDS {
@@ -114,7 +114,7 @@ fn cdf_and_quantile_are_inverse() {
 }
 
 #[test]
-fn more_luck_never_means_a_shorter_sample() {
+fn samples_are_monotonic_in_the_uniform_draw() {
     for text in KINDS {
         let distribution = read(text);
         let quantiles: Vec<Span> = (0..=2000)
@@ -125,13 +125,13 @@ fn more_luck_never_means_a_shorter_sample() {
 }
 
 #[test]
-fn tails_end_at_an_hour() {
+fn samples_are_capped_at_one_hour() {
     assert_eq!(read("pareto(1s, 0.1)").quantile(1.0), Span(3600 * SECOND));
     assert_eq!(read("1h + exp(1h)").quantile(0.5), Span(3600 * SECOND));
     assert_eq!(read("exp(5ms)").quantile(0.0), Span::ZERO);
 }
 
-/// An enum value built by hand and not checked must not be able to block the page.
+/// A distribution that was constructed without validation must not crash the page.
 #[test]
 fn unchecked_parameters_give_samples_without_panic() {
     for wrong in [
@@ -158,11 +158,11 @@ fn unchecked_parameters_give_samples_without_panic() {
 
 /// Samples are the same nanoseconds natively and in the browser, in this version and in every later one.
 #[test]
-fn samples_are_frozen() {
+fn samples_match_golden_values() {
     for (text, expected) in GOLDEN {
         let sampler = read(text).sampler();
-        let found: [u64; 10] = std::array::from_fn(|n| sampler.sample(draw(n as u64)).0);
-        assert_eq!(found, expected, "{text}");
+        let samples: [u64; 10] = std::array::from_fn(|n| sampler.sample(draw(n as u64)).0);
+        assert_eq!(samples, expected, "{text}");
     }
 }
 
