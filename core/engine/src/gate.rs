@@ -43,7 +43,7 @@ pub struct Ticket(pub u32);
 #[doc(alias = "Slab")]
 #[derive(Clone, Debug)]
 pub struct Notes<T> {
-    notes: Vec<T>,
+    slots: Vec<T>,
     /// Released tickets, for reuse.
     free: Vec<u32>,
 }
@@ -51,7 +51,7 @@ pub struct Notes<T> {
 impl<T> Default for Notes<T> {
     fn default() -> Self {
         Self {
-            notes: Vec::new(),
+            slots: Vec::new(),
             free: Vec::new(),
         }
     }
@@ -61,22 +61,22 @@ impl<T: Copy> Notes<T> {
     /// Stores a value and returns its ticket.
     pub fn keep(&mut self, note: T) -> Ticket {
         if let Some(free) = self.free.pop() {
-            self.notes[free as usize] = note;
+            self.slots[free as usize] = note;
             return Ticket(free);
         }
-        self.notes.push(note);
-        Ticket(self.notes.len() as u32 - 1)
+        self.slots.push(note);
+        Ticket(self.slots.len() as u32 - 1)
     }
 
     /// The value stored under a ticket that has not been freed yet.
     pub fn of(&self, ticket: Ticket) -> T {
-        self.notes[ticket.0 as usize]
+        self.slots[ticket.0 as usize]
     }
 
     /// Returns the value of a ticket and frees the ticket for reuse.
     pub fn take(&mut self, ticket: Ticket) -> T {
         self.free.push(ticket.0);
-        self.notes[ticket.0 as usize]
+        self.slots[ticket.0 as usize]
     }
 }
 

@@ -14,15 +14,15 @@ use std::rc::Rc;
 use slotmap::{SlotMap, new_key_type};
 
 new_key_type! {
-    struct Place;
+    struct MessageKey;
 }
 
 /// A handle to the payload of an in-flight protocol message.
 #[doc(alias = "PayloadHandle")]
 #[derive(Clone, Copy, Debug)]
 pub struct Letter {
-    place: Place,
-    tray: u8,
+    key: MessageKey,
+    table: u8,
 }
 
 /// The payload store for all in-flight protocol messages.
@@ -37,20 +37,20 @@ pub struct Letters {
 
 /// The table of in-flight messages of one type.
 trait MessageTable: Any {
-    fn copy(&mut self, place: Place) -> Option<Place>;
-    fn discard(&mut self, place: Place);
+    fn copy(&mut self, key: MessageKey) -> Option<MessageKey>;
+    fn discard(&mut self, key: MessageKey);
     fn len(&self) -> usize;
     fn as_any(&mut self) -> &mut dyn Any;
 }
 
-impl<M: Clone + 'static> MessageTable for SlotMap<Place, M> {
-    fn copy(&mut self, place: Place) -> Option<Place> {
-        let copy = self.get(place).cloned()?;
+impl<M: Clone + 'static> MessageTable for SlotMap<MessageKey, M> {
+    fn copy(&mut self, key: MessageKey) -> Option<MessageKey> {
+        let copy = self.get(key).cloned()?;
         Some(self.insert(copy))
     }
 
-    fn discard(&mut self, place: Place) {
-        self.remove(place);
+    fn discard(&mut self, key: MessageKey) {
+        self.remove(key);
     }
 
     fn len(&self) -> usize {
@@ -65,39 +65,42 @@ impl<M: Clone + 'static> MessageTable for SlotMap<Place, M> {
 impl Letters {
     /// Stores a message and returns the handle to send.
     pub fn post<M: Clone + 'static>(&mut self, message: M) -> Letter {
-        let own = TypeId::of::<M>();
-        let known = self.tables.iter().position(|(other, _)| *other == own);
-        let tray = known.unwrap_or_else(|| {
-            let tray = SlotMap::<Place, M>::with_key();
-            self.tables.push((own, Box::new(tray)));
+        let message_type = TypeId::of::<M>();
+        let known = self
+            .tables
+            .iter()
+            .position(|(table_type, _)| *table_type == message_type);
+        let table = known.unwrap_or_else(|| {
+            let table = SlotMap::<MessageKey, M>::with_key();
+            self.tables.push((message_type, Box::new(table)));
             self.tables.len() - 1
         });
-        let own = self.tables[tray].1.as_any().downcast_mut();
-        let place = own.map(|own: &mut SlotMap<Place, M>| own.insert(message));
+        let messages = self.tables[table].1.as_any().downcast_mut();
+        let key = messages.map(|messages: &mut SlotMap<MessageKey, M>| messages.insert(message));
         Letter {
-            place: place.unwrap_or_default(),
-            tray: tray as u8,
+            key: key.unwrap_or_default(),
+            table: table as u8,
         }
     }
 
     /// Removes and returns a message; `None` if the handle is stale or the message has another type.
     pub fn open<M: 'static>(&mut self, letter: Letter) -> Option<M> {
-        let (_, tray) = self.tables.get_mut(letter.tray as usize)?;
-        let own: &mut SlotMap<Place, M> = tray.as_any().downcast_mut()?;
-        own.remove(letter.place)
+        let (_, table) = self.tables.get_mut(letter.table as usize)?;
+        let messages: &mut SlotMap<MessageKey, M> = table.as_any().downcast_mut()?;
+        messages.remove(letter.key)
     }
 
     /// Duplicates a message and returns the new handle.
     pub fn copy(&mut self, letter: Letter) -> Option<Letter> {
-        let (_, tray) = self.tables.get_mut(letter.tray as usize)?;
-        let place = tray.copy(letter.place)?;
-        Some(Letter { place, ..letter })
+        let (_, table) = self.tables.get_mut(letter.table as usize)?;
+        let key = table.copy(letter.key)?;
+        Some(Letter { key, ..letter })
     }
 
     /// Drops a message that will not be delivered.
     pub fn discard(&mut self, letter: Letter) {
-        if let Some((_, tray)) = self.tables.get_mut(letter.tray as usize) {
-            tray.discard(letter.place);
+        if let Some((_, table)) = self.tables.get_mut(letter.table as usize) {
+            table.discard(letter.key);
         }
     }
 
@@ -105,14 +108,14 @@ impl Letters {
     /// same `T` for a node.
     #[doc(hidden)]
     pub fn shared<T: Default + 'static>(&mut self, node: u16) -> Rc<T> {
-        let own = self.shared.entry(node);
-        let own = own.or_insert_with(|| Rc::new(T::default()));
-        Rc::clone(own).downcast().unwrap_or_default()
+        let entry = self.shared.entry(node);
+        let storage = entry.or_insert_with(|| Rc::new(T::default()));
+        Rc::clone(storage).downcast().unwrap_or_default()
     }
 
     /// Number of stored messages.
     pub fn count(&self) -> usize {
-        self.tables.iter().map(|(_, tray)| tray.len()).sum()
+        self.tables.iter().map(|(_, table)| table.len()).sum()
     }
 }
 

@@ -133,11 +133,11 @@ pub struct Seen([u8; 3]);
 
 impl Seen {
     /// The highest position that fits.
-    const MOST: u32 = (1 << 24) - 1;
+    const MAX_POSITION: u32 = (1 << 24) - 1;
 
     /// Packs a position, saturating at the 24-bit maximum.
     pub fn new(position: u32) -> Self {
-        let [_, high, middle, low] = position.min(Self::MOST).to_be_bytes();
+        let [_, high, middle, low] = position.min(Self::MAX_POSITION).to_be_bytes();
         Self([high, middle, low])
     }
 
@@ -378,11 +378,11 @@ impl TimeLeft {
         };
         let exponent = (u64::BITS - nanos.leading_zeros()).saturating_sub(Self::BITS);
         // The largest encodable duration exceeds any deadline that a scenario can set.
-        let most = u16::MAX - 1;
-        if exponent > u32::from(most >> Self::BITS) {
-            return Self(most);
+        let max_encoded = u16::MAX - 1;
+        if exponent > u32::from(max_encoded >> Self::BITS) {
+            return Self(max_encoded);
         }
-        Self(((exponent as u16) << Self::BITS | (nanos >> exponent) as u16).min(most))
+        Self(((exponent as u16) << Self::BITS | (nanos >> exponent) as u16).min(max_encoded))
     }
 
     /// The remaining time, if the caller propagates its deadline.
@@ -416,7 +416,7 @@ mod tests {
         let carried = |position| Seen::new(position).position();
         assert_eq!(
             [0, 7, 70_000, 1 << 24].map(carried),
-            [0, 7, 70_000, Seen::MOST]
+            [0, 7, 70_000, Seen::MAX_POSITION]
         );
     }
 
@@ -446,9 +446,9 @@ mod tests {
 
     #[test]
     fn an_oversized_duration_saturates() {
-        let most = TimeLeft::new(Some(Span(u64::MAX)))
+        let max_encoded = TimeLeft::new(Some(Span(u64::MAX)))
             .span()
             .expect("it is said");
-        assert!(most > Span::from_secs(3600.0));
+        assert!(max_encoded > Span::from_secs(3600.0));
     }
 }

@@ -77,7 +77,7 @@ enum Tag {
     Invalidate,
     Session,
     Event,
-    /// With the high byte of the lock token, for which the value has no room.
+    /// A transaction call. Holds the high byte of the fencing token, for which the value has no room.
     Transaction(u8),
     Unlock,
     Heartbeat,
@@ -138,7 +138,7 @@ impl Payload {
     /// The empty payload.
     pub const NONE: Self = Self::Value(0);
 
-    /// The two parts that a packet carries.
+    /// Encodes the payload as the tag and value that a packet carries.
     #[inline]
     pub(crate) fn split(self) -> (PayloadTag, u32) {
         let (tag, value) = match self {
@@ -194,7 +194,9 @@ impl Payload {
             Verb::Read => Self::Session(Token::of(value)),
             Verb::Event => Self::Event(EventId(value)),
             Verb::Write if value == DROP => Self::Invalidate,
-            Verb::Write => callee.map_or(Self::Value(value), |own| own.decode_write(value)),
+            Verb::Write => {
+                callee.map_or(Self::Value(value), |settings| settings.decode_write(value))
+            }
             Verb::CompareAndSet => Self::Value(value),
         }
     }
@@ -271,7 +273,7 @@ impl Request {
         })
     }
 
-    /// The payload that stores its write in a cache.
+    /// The payload that stores this request's write in a cache.
     pub(crate) fn written_payload(&self) -> Payload {
         match self.verb {
             Verb::Write => self.payload(),
@@ -306,7 +308,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_payload_survives_a_packet_with_all_its_bits() {
+    fn every_payload_round_trips_through_a_packet() {
         let order = Order {
             transaction: 255,
             token: u32::MAX,
@@ -333,7 +335,7 @@ mod tests {
     }
 
     #[test]
-    fn an_empty_session_token_is_no_content() {
+    fn an_empty_session_token_encodes_as_an_empty_payload() {
         for token in [Token::Nothing, Token::Write(0), Token::Position(0)] {
             assert_eq!(Payload::Session(token).split(), Payload::NONE.split());
         }

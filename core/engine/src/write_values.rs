@@ -52,7 +52,7 @@ mod tests {
     use crate::vocabulary::DROP;
 
     #[test]
-    fn a_value_gives_back_its_request_and_ordinal() {
+    fn a_value_decodes_to_its_request_and_ordinal() {
         for request in [0, 7, STRIDE - 2] {
             for ordinal in [0, 1, MAX_ORDINAL] {
                 let value = write_value(request, ordinal);

@@ -64,7 +64,7 @@ enum Running<M> {
 
 /// The result of a job.
 pub(super) enum Finished<M> {
-    /// The machine receives this message from that replica.
+    /// A message to deliver to the state machine, with its sender's index.
     Message(u32, M),
     /// The machine may apply more of its log.
     Entries,
@@ -175,7 +175,7 @@ impl<M> Backlog<M> {
         self.unfinished.clear();
     }
 
-    /// Every entry must be applied again.
+    /// Resets the apply progress, because a replica with an empty disk must apply every entry again.
     pub(super) fn lose_disk(&mut self) {
         self.crash();
         self.started = 0;

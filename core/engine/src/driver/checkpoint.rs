@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 #[doc(hidden)]
 pub struct Checkpoint<K, R> {
     records: BTreeMap<K, R>,
-    /// Length of the log that it covers.
+    /// The number of log records that the checkpoint covers.
     covered: usize,
 }
 

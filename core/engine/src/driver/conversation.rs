@@ -52,8 +52,8 @@ impl Conversation {
     ///
     /// Returns the attempt number, which restarts at 1 when `step` or `forward` changes.
     pub fn count_order(&mut self, step: u32, forward: bool) -> u16 {
-        let again = self.last.replace((step, forward)) == Some((step, forward));
-        self.attempt = if again {
+        let is_retry = self.last.replace((step, forward)) == Some((step, forward));
+        self.attempt = if is_retry {
             self.attempt.saturating_add(1)
         } else {
             1

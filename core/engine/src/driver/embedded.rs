@@ -18,8 +18,8 @@ use crate::vocabulary::{MessageKind, Observed, Outcome, ReportName};
 /// Added to the store's timer numbers. The outer driver uses small numbers.
 const TIMER_OFFSET: u32 = 1 << 16;
 
-/// The slot version of the task ids that the outer driver makes up. No run reuses a slot often enough to reach it.
-const INTERNAL: u64 = 0xffff_ffff << 32;
+/// The slot version that marks the task ids of internal requests. No run reuses a slot often enough to reach it.
+const INTERNAL_TASK_VERSION: u64 = 0xffff_ffff << 32;
 
 /// The store's reply to a request.
 #[derive(Clone, Copy, Debug)]
@@ -70,7 +70,7 @@ impl EmbeddedStore {
     /// Allocates a task id and a sequence number for an internal request: one that the enclosing driver, not a remote caller, sends to the store.
     pub fn internal_task(&mut self) -> (TaskId, u32) {
         self.requests += 1;
-        let data = KeyData::from_ffi(INTERNAL | u64::from(self.requests));
+        let data = KeyData::from_ffi(INTERNAL_TASK_VERSION | u64::from(self.requests));
         (data.into(), self.requests)
     }
 
@@ -110,7 +110,7 @@ impl EmbeddedStore {
 }
 
 fn is_internal(task: TaskId) -> bool {
-    task.data().as_ffi() & INTERNAL == INTERNAL
+    task.data().as_ffi() & INTERNAL_TASK_VERSION == INTERNAL_TASK_VERSION
 }
 
 fn outer_key(key: TimerKey) -> TimerKey {
@@ -174,11 +174,11 @@ impl Runtime for InnerRuntime<'_> {
         self.run.wake_after(span, outer_key(key));
     }
 
-    fn observe(&mut self, mut what: Observed) {
-        if let Observed::Appended { key, value, .. } = &mut what {
+    fn observe(&mut self, mut observation: Observed) {
+        if let Observed::Appended { key, value, .. } = &mut observation {
             (*key, *value) = (self.label)(*key, *value);
         }
-        self.run.observe(what);
+        self.run.observe(observation);
     }
 
     /// Omits the key count, because the embedded store's keys are internal.

@@ -117,8 +117,8 @@ pub struct Errand {
 /// The simulation passes it requests, messages, timers and crashes, and it acts through a [`Runtime`]. See the [module
 /// documentation](self).
 pub trait Driver {
-    /// Restores the driver from its disk when the process starts or restarts. `life` is the number of crashes so far.
-    fn recover(&mut self, life: u32, run: &mut dyn Runtime);
+    /// Restores the driver from its disk when the process starts or restarts. `incarnation` is the number of crashes so far.
+    fn recover(&mut self, incarnation: u32, run: &mut dyn Runtime);
 
     /// Called when the process serves requests again after a restart: right after [`Driver::recover`], or once its startup probe has passed.
     fn ready(&mut self, _: &mut dyn Runtime) {}
@@ -383,7 +383,7 @@ pub trait Runtime {
     fn sync(&mut self);
 
     /// Records a protocol event for correctness checks and views. Trace sampling does not apply to these events.
-    fn observe(&mut self, what: Observed);
+    fn observe(&mut self, observation: Observed);
 
     /// Records named state values, such as the current term, for display in the UI's inspector panel.
     fn report(&mut self, parts: &[(ReportName, u64)]);

@@ -10,7 +10,7 @@ use crate::packet::{CallId, Request};
 use crate::vocabulary::Outcome;
 
 /// The number of events that a batching relay has in flight at most (`max.batch.size` in Debezium).
-const BATCH: u32 = 2048;
+const MAX_BATCH: u32 = 2048;
 
 /// An event that is to be published.
 #[derive(Clone, Copy, Debug)]
@@ -28,14 +28,14 @@ pub struct Outgoing {
 pub struct Relay {
     /// True if only the events of one key keep their order, and different keys travel at once.
     is_batching: bool,
-    /// The lanes that have events. Without batching there is one.
+    /// The non-empty lanes (ordered event queues). Without batching, all events share one lane.
     lanes: SortedMap<u32, Lane>,
-    /// By number: the events from the oldest unacknowledged one on.
+    /// The events by id, starting at the oldest unacknowledged event.
     events: SortedMap<u32, Pending>,
     unacknowledged: u64,
     /// The lanes that wait for the next poll.
     sleeping: Vec<u32>,
-    /// The events that their lanes want to publish now.
+    /// The ids of the events that can be published now.
     ready: SortedSet<u32>,
     /// True from a failed attempt until the next acknowledgement.
     is_failing: bool,
@@ -58,10 +58,10 @@ struct Lane {
     outbox: Outbox,
     /// The event in flight.
     publishing: Option<u32>,
-    /// True unless that event is the first of its batch.
+    /// True unless the event in flight is the first of its batch.
     has_previous: bool,
-    /// The number of events after it in its batch.
-    following: usize,
+    /// The number of events in the batch after the event in flight.
+    remaining_in_batch: usize,
 }
 
 impl Relay {
@@ -102,8 +102,8 @@ impl Relay {
 
     fn published_by(&self, request: &Request) -> Option<u32> {
         let number = self.lanes.get(&self.lane_of(request.key))?.publishing?;
-        let own = self.events.get(&number)?;
-        ((own.event.request.fortune, own.attempts) == (request.fortune, request.attempt))
+        let pending = self.events.get(&number)?;
+        ((pending.event.request.fortune, pending.attempts) == (request.fortune, request.attempt))
             .then_some(number)
     }
 
@@ -161,7 +161,9 @@ impl Relay {
     #[doc(hidden)]
     pub fn batch_neighbours(&self, key: u32) -> (bool, bool) {
         let lane = self.lanes.get(&self.lane_of(key));
-        lane.map_or((false, false), |own| (own.has_previous, own.following > 0))
+        lane.map_or((false, false), |lane| {
+            (lane.has_previous, lane.remaining_in_batch > 0)
+        })
     }
 
     /// Discards the relay's volatile state and invalidates its timer.
@@ -174,7 +176,7 @@ impl Relay {
     }
 
     fn lane_of(&self, key: u32) -> u32 {
-        if self.is_batching { key % BATCH } else { 0 }
+        if self.is_batching { key % MAX_BATCH } else { 0 }
     }
 
     fn step(&mut self, index: u32, input: OutboxInput) {
@@ -182,7 +184,7 @@ impl Relay {
         lane.outbox.step(input, &mut outputs);
         if let OutboxInput::Published { confirmed } = input {
             lane.publishing = None;
-            lane.following *= usize::from(confirmed);
+            lane.remaining_in_batch *= usize::from(confirmed);
         }
         if lane.outbox.waiting() == 0 {
             self.lanes.remove(&index);
@@ -200,14 +202,14 @@ impl Relay {
 
     fn acknowledge(&mut self, number: u32) {
         self.unacknowledged -= 1;
-        if let Some(own) = self.events.get_mut(&number) {
-            own.is_acknowledged = true;
+        if let Some(pending) = self.events.get_mut(&number) {
+            pending.is_acknowledged = true;
         }
         while self
             .events
             .values()
             .next()
-            .is_some_and(|own| own.is_acknowledged)
+            .is_some_and(|oldest| oldest.is_acknowledged)
         {
             self.events.pop_first();
         }
@@ -237,19 +239,19 @@ impl Relay {
     }
 
     fn publish(&mut self, number: u32, run: &mut dyn Runtime) {
-        let Some(own) = self.events.get_mut(&number) else {
+        let Some(pending) = self.events.get_mut(&number) else {
             return;
         };
-        own.attempts = own.attempts.saturating_add(1);
-        let (event, attempt) = (own.event, own.attempts);
+        pending.attempts = pending.attempts.saturating_add(1);
+        let (event, attempt) = (pending.event, pending.attempts);
         let lane = self
             .lanes
             .entry(self.lane_of(event.request.key))
             .or_default();
-        (lane.publishing, lane.has_previous) = (Some(number), lane.following > 0);
-        lane.following = match lane.following {
-            0 => lane.outbox.waiting().min(BATCH as usize) - 1,
-            following => following - 1,
+        (lane.publishing, lane.has_previous) = (Some(number), lane.remaining_in_batch > 0);
+        lane.remaining_in_batch = match lane.remaining_in_batch {
+            0 => lane.outbox.waiting().min(MAX_BATCH as usize) - 1,
+            remaining_in_batch => remaining_in_batch - 1,
         };
         let request = Request {
             call: CallId::default(),

@@ -38,11 +38,11 @@ pub trait Protocol: Sized {
     /// True if the state machine only measures durations, and so gets the monotonic clock instead of the wall clock.
     const USES_MONOTONIC_CLOCK: bool = false;
 
-    /// Restores the state machine from the durable records in `log`, and appends its outputs to `doing`. `life` is the number of crashes so far.
-    fn recover(&mut self, life: u32, log: &[Self::Record], doing: &mut Vec<Effect<Self>>);
+    /// Restores the state machine from the durable records in `log`, and appends its outputs to `outputs`. `incarnation` is the number of crashes so far.
+    fn recover(&mut self, incarnation: u32, log: &[Self::Record], outputs: &mut Vec<Effect<Self>>);
 
-    /// Handles an input at local time `now`, and appends the outputs to `doing`.
-    fn step(&mut self, now: Instant, input: Self::Input, doing: &mut Vec<Effect<Self>>);
+    /// Handles an input at local time `now`, and appends the outputs to `outputs`.
+    fn step(&mut self, now: Instant, input: Self::Input, outputs: &mut Vec<Effect<Self>>);
 
     /// Handles a crash. `log` holds the records that survive it.
     fn stop(&mut self, log: &[Self::Record], run: &mut dyn Runtime);
@@ -144,18 +144,18 @@ pub trait Protocol: Sized {
 pub struct Replica<P: Protocol> {
     #[doc(hidden)]
     pub protocol: P,
-    /// Its disk, and the effects that wait until the records before them are durable.
+    /// The disk, and the effects that wait until the records before them are durable.
     pub(crate) disk: Disk<P::Record, Vec<Effect<P>>>,
-    /// Its number among the processes of its node.
+    /// The replica's index among the processes of its node.
     number: u32,
     /// Number of records reported to the state machine as durable since the last restart.
-    told: u64,
+    reported_durable: u64,
     /// Messages sent so far.
     sent: u32,
     /// Output buffer, reused between steps.
-    room: Vec<Effect<P>>,
-    /// Messages to itself, delivered after the outputs that precede them.
-    to_itself: VecDeque<P::Message>,
+    output_buffer: Vec<Effect<P>>,
+    /// Messages from the replica to itself, delivered after the outputs that precede them.
+    loopback: VecDeque<P::Message>,
     backlog: Backlog<P::Message>,
 }
 
@@ -166,18 +166,18 @@ impl<P: Protocol> Replica<P> {
             protocol,
             disk: Disk::default(),
             number,
-            told: 0,
+            reported_durable: 0,
             sent: 0,
-            room: Vec::new(),
-            to_itself: VecDeque::new(),
+            output_buffer: Vec::new(),
+            loopback: VecDeque::new(),
             backlog: Backlog::default(),
         }
     }
 
     fn wait_for_disk(&mut self, waiting: Vec<Effect<P>>) {
         if !waiting.is_empty() {
-            // No output is ready yet: the record that they wait for has just been issued.
-            self.disk.wait(waiting);
+            let ready = self.disk.wait(waiting);
+            debug_assert!(ready.is_none(), "a record is durable before its sync");
         }
     }
 
@@ -191,13 +191,13 @@ impl<P: Protocol> Replica<P> {
         };
         let mut next = Some(input);
         while let Some(input) = next {
-            let mut doing = std::mem::take(&mut self.room);
-            self.protocol.step(now, input, &mut doing);
-            self.perform(&mut doing, run);
-            self.room = doing;
+            let mut outputs = std::mem::take(&mut self.output_buffer);
+            self.protocol.step(now, input, &mut outputs);
+            self.execute_outputs(&mut outputs, run);
+            self.output_buffer = outputs;
             next = None;
             while next.is_none()
-                && let Some(message) = self.to_itself.pop_front()
+                && let Some(message) = self.loopback.pop_front()
             {
                 next = self.admit(self.number, message, run);
             }
@@ -216,23 +216,24 @@ impl<P: Protocol> Replica<P> {
 
     /// Applies the log entries whose work is done, and starts work on the next ones.
     fn apply(&mut self, run: &mut dyn Runtime) {
-        let mut doing = std::mem::take(&mut self.room);
+        let mut outputs = std::mem::take(&mut self.output_buffer);
         self.protocol
-            .limit_apply(self.backlog.apply_limit(), &mut doing);
-        self.perform(&mut doing, run);
-        self.room = doing;
+            .limit_apply(self.backlog.apply_limit(), &mut outputs);
+        self.execute_outputs(&mut outputs, run);
+        self.output_buffer = outputs;
         if self.backlog.start_entries(self.protocol.unapplied(), run) {
             self.apply(run);
         }
     }
 
     /// Executes the state machine's outputs. Those after a `Persist` wait for the disk.
-    fn perform(&mut self, doing: &mut Vec<Effect<P>>, run: &mut dyn Runtime) {
+    fn execute_outputs(&mut self, outputs: &mut Vec<Effect<P>>, run: &mut dyn Runtime) {
         self.protocol.observe_step(run);
         let mut waiting: Option<Vec<Effect<P>>> = None;
-        for effect in doing.drain(..) {
+        for effect in outputs.drain(..) {
             match effect {
                 Output::Persist(record) => {
+                    // Queued before the append, so that earlier outputs do not also wait for this record.
                     let before = waiting.replace(Vec::new());
                     self.wait_for_disk(before.unwrap_or_default());
                     self.protocol.observe_record(&record, run);
@@ -243,11 +244,14 @@ impl<P: Protocol> Replica<P> {
                     run.set_timer(key, min, max);
                 }
                 Output::CancelTimer(timer) => {
+                    // The expiry stays in the event queue; a new generation makes it stale.
                     self.protocol.setting(timer);
                 }
+                // A vote or acknowledgement must not leave before its record is durable. After a crash, the replica could otherwise
+                // vote twice in a term, or lack a write that a quorum has counted.
                 Output::Send { .. } | Output::Reply { .. } => match &mut waiting {
                     Some(waiting) => waiting.push(effect),
-                    None => self.say(effect, run),
+                    None => self.send_output(effect, run),
                 },
             }
         }
@@ -257,9 +261,10 @@ impl<P: Protocol> Replica<P> {
     }
 
     /// Executes a send or a reply whose records are durable.
-    fn say(&mut self, effect: Effect<P>, run: &mut dyn Runtime) {
+    fn send_output(&mut self, effect: Effect<P>, run: &mut dyn Runtime) {
+        debug_assert!(matches!(effect, Output::Send { .. } | Output::Reply { .. }));
         match effect {
-            Output::Send { to, message } if to == self.number => self.to_itself.push_back(message),
+            Output::Send { to, message } if to == self.number => self.loopback.push_back(message),
             Output::Send { to, message } => {
                 self.sent += 1;
                 let kind = P::kind(&message);
@@ -269,6 +274,7 @@ impl<P: Protocol> Replica<P> {
             Output::Reply { request, answer } => {
                 let (outcome, value) = P::outcome(&answer);
                 let (seen, shown) = (self.protocol.seen(&answer), self.protocol.shown(&answer));
+                // The session state is attached first, because the reply ends the task.
                 if seen > 0 {
                     run.note_seen(request, seen);
                 }
@@ -283,18 +289,20 @@ impl<P: Protocol> Replica<P> {
 }
 
 impl<P: Protocol> Driver for Replica<P> {
-    fn recover(&mut self, life: u32, run: &mut dyn Runtime) {
-        let mut doing = Vec::new();
-        self.protocol.recover(life, self.disk.durable(), &mut doing);
+    fn recover(&mut self, incarnation: u32, run: &mut dyn Runtime) {
+        let mut outputs = Vec::new();
+        // Only synced records survive. Recovering from more would hide a missing `Persist` in the protocol.
         self.protocol
-            .limit_apply(self.backlog.apply_limit(), &mut doing);
-        self.perform(&mut doing, run);
+            .recover(incarnation, self.disk.durable(), &mut outputs);
+        self.protocol
+            .limit_apply(self.backlog.apply_limit(), &mut outputs);
+        self.execute_outputs(&mut outputs, run);
     }
 
     fn deregister(&mut self, run: &mut dyn Runtime) {
         let mut outputs = Vec::new();
         self.protocol.hand_over(&mut outputs);
-        self.perform(&mut outputs, run);
+        self.execute_outputs(&mut outputs, run);
     }
 
     fn must_hand_over(&self) -> Option<bool> {
@@ -336,20 +344,22 @@ impl<P: Protocol> Driver for Replica<P> {
     /// Releases the outputs that waited for the sync, and notifies the state machine.
     fn synced(&mut self, run: &mut dyn Runtime) {
         let records = self.disk.end_sync();
-        let told = std::mem::replace(&mut self.told, records);
-        let synced = self.protocol.synced(records, records - told);
+        let reported_durable = std::mem::replace(&mut self.reported_durable, records);
+        let synced = self.protocol.synced(records, records - reported_durable);
+        // The checks must see a record become durable before any reply that depends on it.
         self.protocol.observe_durable(self.disk.durable(), run);
         while let Some(ready) = self.disk.next_ready() {
             for effect in ready {
-                self.say(effect, run);
+                self.send_output(effect, run);
             }
         }
         self.step(synced, run);
     }
 
     fn crash(&mut self, run: &mut dyn Runtime) {
+        // Held outputs are dropped with their unsynced records, so a lost record is never acknowledged.
         self.disk.crash();
-        self.told = 0;
+        self.reported_durable = 0;
         self.backlog.crash();
         self.protocol.stop(self.disk.durable(), run);
     }

@@ -63,9 +63,9 @@ pub enum Turn<C> {
 }
 
 impl<C: Clone + 'static, W> ReplicatedLog<C, W> {
-    pub fn new(number: u32, copies: u32) -> Self {
+    pub fn new(number: u32, replicas: u32) -> Self {
         Self {
-            replica: Replica::new(number, Member::new(number, copies)),
+            replica: Replica::new(number, Member::new(number, replicas)),
             waiting: VecDeque::new(),
             serves: None,
         }
@@ -127,43 +127,50 @@ impl<C: Clone + 'static, W> ReplicatedLog<C, W> {
     pub fn turn_from(&mut self, cursor: &mut Cursor) -> Option<Turn<C>> {
         let raft = self.raft();
         let (term, committed) = (raft.term(), raft.commit_index());
-        let knows_all = raft
+        // A new leader's commit index may lag until it commits an entry of its term (Raft, section 8). If it served earlier,
+        // it could miss a decision of its predecessor and decide differently.
+        let has_committed_in_term = raft
             .log()
             .get(committed)
             .is_some_and(|last| last.term == term);
-        let serves = (raft.role() == Role::Leader && knows_all).then_some(term);
+        let serves = (raft.role() == Role::Leader && has_committed_in_term).then_some(term);
         if serves == self.serves {
             return None;
         }
         // A new term starts a new leadership, even on the same process: the previous one must end first.
         let turn = match serves {
-            Some(term) if self.serves.is_none() => Turn::Serves(term, self.decided(cursor, term)),
+            Some(term) if self.serves.is_none() => {
+                Turn::Serves(term, self.committed_commands(cursor, term))
+            }
             Some(_) | None => Turn::Deposed,
         };
         self.serves = serves.filter(|_| matches!(turn, Turn::Serves(..)));
         if self.serves.is_none() {
+            // The next leader may commit different entries at these indices, which must not release the effects.
             self.waiting.clear();
         }
         Some(turn)
     }
 
     /// The committed commands after the cursor. The last committed entry is from `term`.
-    fn decided(&self, cursor: &mut Cursor, term: u64) -> Vec<C> {
+    fn committed_commands(&self, cursor: &mut Cursor, term: u64) -> Vec<C> {
         let (log, index) = (self.raft().log(), self.raft().commit_index());
+        // By log matching, an equal index and term imply that the prefix already read is unchanged.
         let is_rewound = log
             .get(cursor.index)
-            .is_none_or(|own| own.term != cursor.term);
+            .is_none_or(|entry| entry.term != cursor.term);
         let first = if is_rewound { 1 } else { cursor.index + 1 };
         *cursor = Cursor {
             index,
             term,
             is_rewound,
         };
-        let decided = (first..=index).filter_map(|index| match &log.get(index)?.content {
-            Content::Payload(Payload::Command { command, .. }) => Some(command.clone()),
-            Content::Payload(Payload::Noop) | Content::Configuration(_) => None,
-        });
-        decided.collect()
+        let committed_commands =
+            (first..=index).filter_map(|index| match &log.get(index)?.content {
+                Content::Payload(Payload::Command { command, .. }) => Some(command.clone()),
+                Content::Payload(Payload::Noop) | Content::Configuration(_) => None,
+            });
+        committed_commands.collect()
     }
 }
 
@@ -189,15 +196,15 @@ pub struct Member<C> {
     raft: Raft<C, Nothing, TaskId>,
     timers: Timers<3>,
     /// The last observed role and term.
-    noted: Option<(ReplicaRole, u32)>,
+    observed_role: Option<(ReplicaRole, u32)>,
 }
 
 impl<C: Clone + 'static> Member<C> {
-    fn new(number: u32, copies: u32) -> Self {
+    fn new(number: u32, replicas: u32) -> Self {
         Self {
-            raft: start(number, copies),
+            raft: start(number, replicas),
             timers: Timers::default(),
-            noted: None,
+            observed_role: None,
         }
     }
 
@@ -206,14 +213,14 @@ impl<C: Clone + 'static> Member<C> {
     }
 }
 
-fn start<C: Clone + 'static>(number: u32, copies: u32) -> Raft<C, Nothing, TaskId> {
+fn start<C: Clone + 'static>(number: u32, replicas: u32) -> Raft<C, Nothing, TaskId> {
     let parameters = Parameters {
         election_min: Span::from_millis(300),
         election_max: Span::from_millis(600),
         heartbeat: Span::from_millis(75),
         ..Parameters::default()
     };
-    let (members, durable) = (Members::first(copies), Durable::default());
+    let (members, durable) = (Members::first(replicas), Durable::default());
     Raft::recover(number, members, parameters, durable, &mut Vec::new())
 }
 
@@ -226,17 +233,17 @@ impl<C: Clone + 'static> Protocol for Member<C> {
 
     const USES_MONOTONIC_CLOCK: bool = true;
 
-    fn recover(&mut self, _: u32, log: &[Self::Record], doing: &mut Vec<Effect<Self>>) {
-        self.raft = self.raft.restart(log, doing);
+    fn recover(&mut self, _: u32, log: &[Self::Record], outputs: &mut Vec<Effect<Self>>) {
+        self.raft = self.raft.restart(log, outputs);
     }
 
-    fn step(&mut self, now: Instant, input: Self::Input, doing: &mut Vec<Effect<Self>>) {
-        self.raft.step(now, input, doing);
+    fn step(&mut self, now: Instant, input: Self::Input, outputs: &mut Vec<Effect<Self>>) {
+        self.raft.step(now, input, outputs);
     }
 
     fn stop(&mut self, _: &[Self::Record], _: &mut dyn Runtime) {
         self.timers.stop();
-        self.noted = None;
+        self.observed_role = None;
     }
 
     /// Requests go to the owner of the log.
@@ -283,7 +290,7 @@ impl<C: Clone + 'static> Protocol for Member<C> {
 
     fn observe_step(&mut self, run: &mut dyn Runtime) {
         let (role, term) = (self.role(), self.raft.term() as u32);
-        if self.noted.replace((role, term)) != Some((role, term)) {
+        if self.observed_role.replace((role, term)) != Some((role, term)) {
             run.observe(Observed::Became { role, term });
         }
     }

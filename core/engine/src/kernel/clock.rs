@@ -56,7 +56,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_clock_jumps_and_drifts() {
+    fn a_clock_steps_and_drifts() {
         let mut clock = Clock::default();
         assert_eq!(clock.shows(Instant(100)), Instant(100));
         clock.adjust(Instant(100), 50, 2.0);

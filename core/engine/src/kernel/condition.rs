@@ -226,12 +226,14 @@ impl ActiveEffects {
 impl Effects {
     // Keeps the effects sorted by fault number, not by start time, because floating-point products depend on the order of their factors.
     fn begin(&mut self, fault: u32, effect: Effect) {
-        let place = self.0.partition_point(|(other, _)| *other <= fault);
-        self.0.insert(place, (fault, effect));
+        let index = self
+            .0
+            .partition_point(|(active_fault, _)| *active_fault <= fault);
+        self.0.insert(index, (fault, effect));
     }
 
     fn end(&mut self, fault: u32) {
-        self.0.retain(|(other, _)| *other != fault);
+        self.0.retain(|(active_fault, _)| *active_fault != fault);
     }
 }
 
@@ -308,7 +310,10 @@ mod tests {
         on_processes.into_iter().chain(on_links).collect()
     }
 
-    fn afresh(faults: &[(Effect, Vec<u32>, Vec<u32>)], active: &[bool]) -> Conditions {
+    fn recomputed_conditions(
+        faults: &[(Effect, Vec<u32>, Vec<u32>)],
+        active: &[bool],
+    ) -> Conditions {
         let mut conditions = Conditions::usual(PROCESSES, LINKS);
         for ((effect, processes, links), _) in
             faults.iter().zip(active).filter(|(_, active)| **active)
@@ -345,7 +350,7 @@ mod tests {
                 effects.begin(fault as u32, *effect, processes, links);
             }
             active[fault] = !active[fault];
-            assert_eq!(all(&effects), afresh(&faults, &active));
+            assert_eq!(all(&effects), recomputed_conditions(&faults, &active));
         }
     }
 }

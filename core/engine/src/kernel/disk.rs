@@ -50,6 +50,7 @@ impl<R, W> Disk<R, W> {
     pub fn begin_sync(&mut self) -> bool {
         let begins = self.syncing.is_none() && self.durable < self.log.len();
         if begins {
+            // Records appended from now on need the next sync, as with a real fsync.
             self.syncing = Some(self.log.len());
         }
         begins
@@ -58,6 +59,10 @@ impl<R, W> Disk<R, W> {
     /// Completes the sync in progress. Returns the number of records synced since the last crash.
     pub fn end_sync(&mut self) -> u64 {
         let end = self.syncing.take().unwrap_or(self.durable);
+        debug_assert!(
+            (self.durable..=self.log.len()).contains(&end),
+            "a sync ends outside the unsynced records"
+        );
         self.synced += end - self.durable;
         self.durable = end;
         self.synced as u64
@@ -87,16 +92,16 @@ impl<R, W> Disk<R, W> {
     /// Drops the durable records for which `is_needed` returns false. Compaction takes no simulated time.
     pub fn compact(&mut self, is_needed: impl Fn(&R) -> bool) {
         let (before, durable) = (self.log.len(), self.durable);
-        let mut place = 0;
+        let mut position = 0;
         self.log.retain(|record| {
-            place += 1;
-            place > durable || is_needed(record)
+            position += 1;
+            position > durable || is_needed(record)
         });
-        let gone = before - self.log.len();
-        self.durable -= gone;
+        let dropped = before - self.log.len();
+        self.durable -= dropped;
         let lengths = self.waiting.iter_mut().map(|(length, _)| length);
         for length in lengths.chain(&mut self.syncing) {
-            *length -= gone;
+            *length -= dropped;
         }
     }
 
@@ -128,7 +133,7 @@ mod tests {
         assert!(disk.begin_sync());
         disk.append('b');
         assert!(disk.wait(2).is_none());
-        assert!(!disk.begin_sync(), "one runs already");
+        assert!(!disk.begin_sync(), "a sync is in progress");
         assert_eq!(disk.end_sync(), 1);
         assert_eq!((disk.next_ready(), disk.next_ready()), (Some(1), None));
         assert!(disk.begin_sync());
@@ -160,7 +165,7 @@ mod tests {
     }
 
     #[test]
-    fn a_crash_keeps_what_was_synced() {
+    fn a_crash_keeps_only_synced_records() {
         let mut disk = Disk::<_, ()>::default();
         disk.append('a');
         disk.begin_sync();

@@ -14,7 +14,7 @@ mod wheel;
 pub use clock::Clock;
 pub use condition::{ActiveEffects, Conditions, Effect, LinkCondition, ProcessCondition};
 pub use disk::Disk;
-pub(crate) use network::GIVE_UP;
+pub(crate) use network::RETRANSMISSION_LIMIT;
 pub use network::{LinkProfile, MessageLuck, Network, Transit};
 pub(crate) use queue::Sequence;
 pub use queue::{Class, Queue};

@@ -58,7 +58,7 @@ pub struct MessageLuck {
 }
 
 /// The time after which a stream stops retransmitting a message and reports an error (`tcp_retries2` in Linux).
-pub(crate) const GIVE_UP: Span = Span::from_millis(924_600);
+pub(crate) const RETRANSMISSION_LIMIT: Span = Span::from_millis(924_600);
 
 /// The limit of a retransmission timeout's exponential backoff (`TCP_RTO_MAX` in Linux).
 const MAX_TIMEOUT: Span = Span::from_millis(120_000);
@@ -78,21 +78,21 @@ const MAX_TRIES: u32 = 48;
 /// keeps its messages and retransmits until the link heals or the stream gives up. The timeout doubles as in TCP (RFC 6298, section 5.5).
 #[derive(Clone, Debug)]
 pub struct Network<M> {
-    links: Vec<Line>,
+    links: Vec<LinkState>,
     /// Sending process of each link.
     senders: Vec<u32>,
     /// Messages held at partitioned links, by sender and link, oldest first. A heal or a crash visits only its own entries.
     held: SortedMap<(u32, u32), Vec<Held<M>>>,
     /// Number of messages that were ever held.
-    ever_held: u64,
+    total_held: u64,
     /// Number of messages that are held.
-    now_held: usize,
+    currently_held: usize,
 }
 
 /// The state of one link.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-struct Line {
-    /// Departure of the last byte so far.
+struct LinkState {
+    /// The time at which the link finishes transmitting its queued bytes.
     free_at: Instant,
 }
 
@@ -121,11 +121,11 @@ impl<M> Network<M> {
     /// Creates a network of idle links. `senders` holds the index of each link's sending process.
     pub fn new(senders: Vec<u32>) -> Self {
         Self {
-            links: vec![Line::default(); senders.len()],
+            links: vec![LinkState::default(); senders.len()],
             senders,
             held: SortedMap::new(),
-            ever_held: 0,
-            now_held: 0,
+            total_held: 0,
+            currently_held: 0,
         }
     }
 
@@ -198,14 +198,14 @@ impl<M> Network<M> {
     /// Buffers a stream message on a partitioned link until the partition heals.
     pub fn hold(&mut self, link: u32, sent: Instant, message: M) {
         let held = Held {
-            number: self.ever_held,
+            number: self.total_held,
             sent,
             message,
         };
-        let place = (self.senders[link as usize], link);
-        self.held.entry(place).or_default().push(held);
-        self.ever_held += 1;
-        self.now_held += 1;
+        let held_key = (self.senders[link as usize], link);
+        self.held.entry(held_key).or_default().push(held);
+        self.total_held += 1;
+        self.currently_held += 1;
     }
 
     /// Removes and returns the messages that were buffered on partitioned links that have now healed, oldest first.
@@ -219,37 +219,39 @@ impl<M> Network<M> {
     ) -> Vec<(Option<Instant>, M)> {
         let mut released = Vec::new();
         for (link, wait) in healed {
-            let place = (self.senders[link as usize], link);
-            let held = self.held.remove(&place).unwrap_or_default();
+            let held_key = (self.senders[link as usize], link);
+            let held = self.held.remove(&held_key).unwrap_or_default();
             released.extend(held.into_iter().map(|held| (wait, held)));
         }
-        self.now_held -= released.len();
+        self.currently_held -= released.len();
         sort::by_key(&mut released, |(_, held)| held.number);
         released
             .into_iter()
-            .map(|(wait, held)| (next_try(wait, held.sent, now), held.message))
+            .map(|(wait, held)| (next_retransmission(wait, held.sent, now), held.message))
             .collect()
     }
 
     /// Removes and returns the messages that a crashed process has buffered on partitioned links, oldest first. `sender` is its process index.
     pub fn forget(&mut self, sender: u32) -> impl Iterator<Item = M> {
-        let its_own = self.held.range((sender, 0)..=(sender, u32::MAX));
-        let places: Vec<_> = its_own.map(|(place, _)| *place).collect();
-        let forgotten = places.iter().filter_map(|place| self.held.remove(place));
+        let held_by_sender = self.held.range((sender, 0)..=(sender, u32::MAX));
+        let held_keys: Vec<_> = held_by_sender.map(|(held_key, _)| *held_key).collect();
+        let forgotten = held_keys
+            .iter()
+            .filter_map(|held_key| self.held.remove(held_key));
         let mut forgotten: Vec<_> = forgotten.flatten().collect();
-        self.now_held -= forgotten.len();
+        self.currently_held -= forgotten.len();
         sort::by_key(&mut forgotten, |held| held.number);
         forgotten.into_iter().map(|held| held.message)
     }
 
     /// Number of messages held at partitioned links.
     pub fn held(&self) -> usize {
-        self.now_held
+        self.currently_held
     }
 }
 
-impl Line {
-    /// Departure of the last byte of a message.
+impl LinkState {
+    /// The time at which a message's last byte leaves the sender.
     fn departure(
         &mut self,
         now: Instant,
@@ -284,8 +286,8 @@ fn is_lost(
     } else {
         profile.loss
     };
-    let either = loss + profile.added_loss - loss * profile.added_loss;
-    luck.draw(Purpose::Loss, try_number).chance(either)
+    let combined_loss = loss + profile.added_loss - loss * profile.added_loss;
+    luck.draw(Purpose::Loss, try_number).chance(combined_loss)
 }
 
 /// The time that losses delay a message; `None` if it never gets through.
@@ -297,8 +299,8 @@ fn loss_delay(
     luck: MessageLuck,
 ) -> Option<Span> {
     let tries = if profile.stream { MAX_TRIES } else { 1 };
-    let mut all = (0..tries).zip(transmissions(profile.retransmit));
-    let (_, delay) = all.find(|(try_number, delay)| {
+    let mut schedule = (0..tries).zip(transmissions(profile.retransmit));
+    let (_, delay) = schedule.find(|(try_number, delay)| {
         !is_lost(departs + *delay, profile, condition, luck, *try_number)
     })?;
     Some(delay)
@@ -314,12 +316,12 @@ pub(super) fn transmissions(first: Span) -> impl Iterator<Item = Span> {
     (0..MAX_TRIES).scan(Span::ZERO, move |next, timeouts| {
         let delay = *next;
         *next = delay + backed_off(first, timeouts);
-        (delay < GIVE_UP).then_some(delay)
+        (delay < RETRANSMISSION_LIMIT).then_some(delay)
     })
 }
 
 /// The next retransmission of a message first sent at `sent`; `None` if the stream has given up.
-fn next_try(first: Span, sent: Instant, now: Instant) -> Option<Instant> {
+fn next_retransmission(first: Span, sent: Instant, now: Instant) -> Option<Instant> {
     let mut retransmissions = transmissions(first).skip(1).map(|delay| sent + delay);
     retransmissions.find(|next| *next >= now)
 }
@@ -331,9 +333,10 @@ fn datagram(arrives: Instant, profile: &LinkProfile, luck: MessageLuck) -> Trans
     } else {
         arrives
     };
-    let twice =
+    let is_duplicated =
         profile.duplicate > 0.0 && luck.draw(Purpose::Duplicate, 0).chance(profile.duplicate);
-    let second = twice.then(|| arrives + profile.latency.sample(luck.draw(Purpose::Latency, 1)));
+    let second =
+        is_duplicated.then(|| arrives + profile.latency.sample(luck.draw(Purpose::Latency, 1)));
     Transit::Arrives(arrives, second)
 }
 
@@ -371,14 +374,14 @@ mod tests {
 
     fn arrivals(profile: &LinkProfile, count: u32) -> Vec<Transit> {
         let mut network = Network::<()>::new(vec![0]);
-        let usual = LinkCondition::default();
+        let healthy = LinkCondition::default();
         (0..count)
             .map(|key| {
                 network.send(
                     Instant(u64::from(key)),
                     0,
                     profile,
-                    usual,
+                    healthy,
                     || 1000,
                     luck(key),
                 )
@@ -409,7 +412,7 @@ mod tests {
     }
 
     #[test]
-    fn datagrams_are_lost_doubled_and_overtaken_as_often_as_said() {
+    fn datagrams_are_lost_duplicated_and_reordered_at_the_configured_rates() {
         let raw = LinkProfile {
             loss: 0.2,
             duplicate: 0.1,
@@ -424,16 +427,16 @@ mod tests {
             .filter(|transit| **transit == Transit::Lost)
             .count();
         assert!((share(lost) - 0.2).abs() < 0.01);
-        let twice = sent
+        let duplicated = sent
             .iter()
             .filter(|transit| matches!(transit, Transit::Arrives(_, Some(_))))
             .count();
-        assert!((share(twice) - 0.08).abs() < 0.01);
+        assert!((share(duplicated) - 0.08).abs() < 0.01);
         assert!(!sent.iter().filter_map(first).is_sorted());
     }
 
     #[test]
-    fn bandwidth_makes_messages_wait_for_the_line() {
+    fn a_bandwidth_limit_queues_messages() {
         let slow = LinkProfile {
             bandwidth: Some(1_000_000),
             ..profile("5ms")
@@ -443,7 +446,7 @@ mod tests {
     }
 
     #[test]
-    fn a_cut_holds_streams_and_swallows_datagrams() {
+    fn a_partition_buffers_streams_and_drops_datagrams() {
         let mut network = Network::<&str>::new(vec![0]);
         let cut = LinkCondition {
             cut: true,
@@ -480,7 +483,7 @@ mod tests {
     }
 
     #[test]
-    fn links_that_heal_together_let_go_in_the_order_of_holding() {
+    fn healed_links_release_messages_oldest_first() {
         let mut network = with_held_messages();
         let wait = Span::from_millis(200);
         let released = network.release(Instant(1), [(0, wait), (1, wait), (3, wait)]);
@@ -490,7 +493,7 @@ mod tests {
     }
 
     #[test]
-    fn a_process_that_is_gone_leaves_the_messages_of_others() {
+    fn a_crash_drops_only_the_buffered_messages_of_its_process() {
         let mut network = with_held_messages();
         let forgotten: Vec<_> = network.forget(7).collect();
         assert_eq!(forgotten, [1, 3, 5, 7]);
@@ -499,9 +502,10 @@ mod tests {
     }
 
     #[test]
-    fn a_stream_gives_up_in_the_end() {
+    fn a_stream_stops_at_its_retransmission_limit() {
         let after = |millis| Instant::ZERO + Span::from_millis(millis);
-        let next = |millis| next_try(Span::from_millis(200), Instant::ZERO, after(millis));
+        let next =
+            |millis| next_retransmission(Span::from_millis(200), Instant::ZERO, after(millis));
         assert_eq!(next(110_000), Some(after(204_600)));
         assert_eq!(next(700_000), Some(after(804_600)));
         assert_eq!(next(805_000), None);
@@ -513,7 +517,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_sent_again_after_a_loss_has_ended_gets_through() {
+    fn a_retransmission_arrives_once_packet_loss_has_ended() {
         let mut network = Network::<()>::new(vec![0]);
         let lossy = LinkCondition {
             loss: 1.0,
@@ -522,7 +526,7 @@ mod tests {
         };
         let profile = profile("1ms");
         let sent = network.send(Instant::ZERO, 0, &profile, lossy, || 0, luck(1));
-        let again = Instant::from_secs(0.201);
-        assert_eq!(sent, Transit::Arrives(again, None));
+        let retransmitted = Instant::from_secs(0.201);
+        assert_eq!(sent, Transit::Arrives(retransmitted, None));
     }
 }

@@ -51,7 +51,7 @@ pub struct Queue<E> {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Sequence(u64);
 
-/// The sort key of an event, with its slab index (`place`).
+/// The sort key of an event, with its slab index (`slot`).
 ///
 /// From the highest bit down: time, class, scheduling order, slab index. The first three are unique, so the index never affects the order.
 /// One integer compares without a branch.
@@ -59,10 +59,10 @@ pub(crate) struct Sequence(u64);
 pub(super) struct Key(u128);
 
 /// Bits of the slab index: room for 134 million pending events.
-const PLACE_BITS: u32 = 27;
+const SLOT_BITS: u32 = 27;
 
 /// Bits of the order of scheduling: room for 68 billion events in a run, hours of computing.
-const SCHEDULED_BITS: u32 = 63 - PLACE_BITS;
+const SCHEDULED_BITS: u32 = 63 - SLOT_BITS;
 
 /// Maximum number of sorted keys. With twice as many, insertions cost more than a heap would.
 const MAX_SORTED: usize = 256;
@@ -81,9 +81,9 @@ const TOLERATED_WASTE: usize = 8192;
 
 impl Key {
     #[inline]
-    fn new(at: Instant, class: Class, scheduled: u64, place: u32) -> Self {
-        assert!(place >> PLACE_BITS == 0 && scheduled >> SCHEDULED_BITS == 0);
-        let order = (class as u64) << 63 | scheduled << PLACE_BITS | u64::from(place);
+    fn new(at: Instant, class: Class, scheduled: u64, slot: u32) -> Self {
+        assert!(slot >> SLOT_BITS == 0 && scheduled >> SCHEDULED_BITS == 0);
+        let order = (class as u64) << 63 | scheduled << SLOT_BITS | u64::from(slot);
         Self(u128::from(at.0) << 64 | u128::from(order))
     }
 
@@ -93,8 +93,8 @@ impl Key {
     }
 
     #[inline]
-    pub(super) fn place(self) -> u32 {
-        (self.0 & ((1 << PLACE_BITS) - 1)) as u32
+    pub(super) fn slot(self) -> u32 {
+        (self.0 & ((1 << SLOT_BITS) - 1)) as u32
     }
 }
 
@@ -126,8 +126,8 @@ impl<E: Copy> Queue<E> {
         if at == Instant::NEVER {
             return;
         }
-        let place = self.keep(event);
-        let key = Key::new(at, class, self.scheduled, place);
+        let slot = self.store_event(event);
+        let key = Key::new(at, class, self.scheduled, slot);
         self.scheduled += 1;
         self.insert(key);
     }
@@ -141,8 +141,8 @@ impl<E: Copy> Queue<E> {
 
     /// Schedules a normal event as if that had been done when its position was reserved.
     pub(crate) fn schedule_reserved(&mut self, at: Instant, sequence: Sequence, event: E) {
-        let place = self.keep(event);
-        self.insert(Key::new(at, Class::Normal, sequence.0, place));
+        let slot = self.store_event(event);
+        self.insert(Key::new(at, Class::Normal, sequence.0, slot));
     }
 
     /// Time of the next event.
@@ -154,8 +154,8 @@ impl<E: Copy> Queue<E> {
     /// The next event, with its position in the order of scheduling.
     pub(crate) fn peek(&self) -> Option<(u64, E)> {
         let key = self.soon.last()?;
-        let sequence = (key.0 as u64 >> PLACE_BITS) & ((1 << SCHEDULED_BITS) - 1);
-        Some((sequence, self.events[key.place() as usize]))
+        let sequence = (key.0 as u64 >> SLOT_BITS) & ((1 << SCHEDULED_BITS) - 1);
+        Some((sequence, self.events[key.slot() as usize]))
     }
 
     /// The number of positions that have been assigned.
@@ -170,8 +170,12 @@ impl<E: Copy> Queue<E> {
         if self.soon.is_empty() && self.later.len() + self.wheel.len() > 0 {
             self.refill();
         }
-        self.free.push(key.place());
-        Some((key.at(), self.events[key.place() as usize]))
+        debug_assert!(
+            self.soon.last().is_none_or(|next| *next > key),
+            "events leave the queue out of order"
+        );
+        self.free.push(key.slot());
+        Some((key.at(), self.events[key.slot() as usize]))
     }
 
     /// Number of pending events.
@@ -186,10 +190,10 @@ impl<E: Copy> Queue<E> {
 
     /// Stores an event in the slab and returns its index.
     #[inline]
-    fn keep(&mut self, event: E) -> u32 {
-        if let Some(place) = self.free.pop() {
-            self.events[place as usize] = event;
-            return place;
+    fn store_event(&mut self, event: E) -> u32 {
+        if let Some(slot) = self.free.pop() {
+            self.events[slot as usize] = event;
+            return slot;
         }
         self.events.push(event);
         (self.events.len() - 1) as u32
@@ -201,12 +205,12 @@ impl<E: Copy> Queue<E> {
         {
             self.insert_in_order(key);
         } else {
-            self.insert_among_many(key);
+            self.insert_into_large_queue(key);
         }
     }
 
     #[inline(never)]
-    fn insert_among_many(&mut self, key: Key) {
+    fn insert_into_large_queue(&mut self, key: Key) {
         if key.at() >= self.wheel.earliest() {
             if !self.wheel.insert(key) {
                 self.later.push(Reverse(key));
@@ -239,9 +243,9 @@ impl<E: Copy> Queue<E> {
             neighbours[1].set(sooner);
         }
         let reached = self.soon.len().saturating_sub(LINEAR_SCAN + 1);
-        let place = self.soon[..reached].partition_point(|other| *other > key);
-        self.soon.copy_within(place..reached, place + 1);
-        self.soon[place] = key;
+        let slot = self.soon[..reached].partition_point(|other| *other > key);
+        self.soon.copy_within(slot..reached, slot + 1);
+        self.soon[slot] = key;
     }
 
     /// Moves the later half of the sorted keys to the heap.
@@ -281,7 +285,7 @@ impl<E: Copy> Queue<E> {
 
     /// Sorts the next bucket of the wheel, or leaves it to the heap. Stops a wheel whose bucket width no longer fits.
     fn take_bucket(&mut self) {
-        self.wheel.turn(|key| self.soon.push(key));
+        self.wheel.drain_next_bucket(|key| self.soon.push(key));
         while self.soon.len() <= MAX_SORTED / 2 && self.is_heap_due() {
             self.soon.extend(self.later.pop().map(|Reverse(key)| key));
         }
@@ -326,7 +330,7 @@ mod tests {
     }
 
     #[test]
-    fn many_events_leave_sorted() {
+    fn a_large_queue_pops_in_order() {
         let mut queue = Queue::new();
         let mut state = 1_u64;
         for name in 0..10_000_u64 {
@@ -363,7 +367,7 @@ mod tests {
         assert_eq!(queue.len(), 0);
         assert!(
             queue.events.len() < 30_000,
-            "places of past events are used again"
+            "slots of past events are reused"
         );
     }
 

@@ -35,7 +35,7 @@ pub(crate) struct SegmentId {
 }
 
 impl SegmentId {
-    /// Stands for the messages of a stream whose receiver's host is down. They are in no backlog, and their timer ends the connection.
+    /// A placeholder id for the messages of a stream whose receiver's host is down. They are in no backlog, and their timer ends the connection.
     pub(crate) fn none(stream: StreamId) -> Self {
         Self {
             stream,
@@ -152,7 +152,7 @@ impl<M: Copy> Streams<M> {
         SegmentId { stream, sequence }
     }
 
-    /// A transmission is lost. Returns the time at which its retransmission timer expires.
+    /// Marks a transmission as lost. Returns the time at which its retransmission timer expires.
     pub(crate) fn lose(&mut self, id: SegmentId, now: Instant, timeout: Span) -> Option<Instant> {
         let backlog = self.backlogs.get_mut(&id.stream)?;
         let segment = backlog.segments.get_mut(&id.sequence)?;
@@ -166,7 +166,7 @@ impl<M: Copy> Streams<M> {
         Some(expires)
     }
 
-    /// A transmission will arrive. Returns the lost segments whose timers now expire when it is acknowledged.
+    /// Sets a transmission's arrival time. Returns the lost segments whose timers now expire when it is acknowledged.
     pub(crate) fn arrive(
         &mut self,
         id: SegmentId,
@@ -191,7 +191,7 @@ impl<M: Copy> Streams<M> {
         detected
     }
 
-    /// A retransmission timer expires. Returns `None` if another timer has replaced it.
+    /// Handles an expired retransmission timer. Returns `None` if another timer has replaced it.
     pub(crate) fn expire(&mut self, id: SegmentId, now: Instant) -> Option<Expiry<M>> {
         let backlog = self.backlogs.get_mut(&id.stream)?;
         let segment = backlog.segments.get_mut(&id.sequence)?;
@@ -243,7 +243,12 @@ impl<M: Copy> Streams<M> {
         while let Some((&stream, _)) = self.backlogs.range(first(sender)..first(sender + 1)).next()
             && let Some(backlog) = self.backlogs.remove(&stream)
         {
-            messages.extend(backlog.segments.into_values().map(|own| own.message));
+            messages.extend(
+                backlog
+                    .segments
+                    .into_values()
+                    .map(|segment| segment.message),
+            );
         }
         self.len -= messages.len();
         messages

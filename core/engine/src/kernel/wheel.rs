@@ -42,13 +42,13 @@ impl Wheel {
     pub(super) fn start(&mut self, after: Instant, width: Span) {
         self.shift = width.0.max(1).ilog2();
         self.heads.resize(BUCKETS as usize, END);
-        self.turn_past(after);
+        self.advance_past(after);
     }
 
     /// Stops the wheel, and passes each of its keys to `take`.
     pub(super) fn stop(&mut self, mut take: impl FnMut(Key)) {
         while self.len > 0 {
-            self.turn(&mut take);
+            self.drain_next_bucket(&mut take);
         }
         self.from = Instant::NEVER;
     }
@@ -73,34 +73,34 @@ impl Wheel {
         if (key.at() - self.from).0 >> self.shift >= BUCKETS {
             return false;
         }
-        let place = key.place();
-        if self.links.len() <= place as usize {
-            self.links.resize(place as usize + 1, (key, END));
+        let slot = key.slot();
+        if self.links.len() <= slot as usize {
+            self.links.resize(slot as usize + 1, (key, END));
         }
         let bucket = self.bucket(key.at());
-        self.links[place as usize] = (key, std::mem::replace(&mut self.heads[bucket], place));
+        self.links[slot as usize] = (key, std::mem::replace(&mut self.heads[bucket], slot));
         self.len += 1;
         true
     }
 
     /// Passes the keys of the next bucket to `take`, in no particular order.
     #[inline]
-    pub(super) fn turn(&mut self, mut take: impl FnMut(Key)) {
+    pub(super) fn drain_next_bucket(&mut self, mut take: impl FnMut(Key)) {
         let bucket = self.bucket(self.from);
-        let mut place = std::mem::replace(&mut self.heads[bucket], END);
-        while let Some(&(key, next)) = self.links.get(place as usize) {
+        let mut slot = std::mem::replace(&mut self.heads[bucket], END);
+        while let Some(&(key, next)) = self.links.get(slot as usize) {
             take(key);
             self.len -= 1;
-            place = next;
+            slot = next;
         }
-        self.turn_past(self.from);
+        self.advance_past(self.from);
     }
 
     fn bucket(&self, at: Instant) -> usize {
         ((at.0 >> self.shift) % BUCKETS) as usize
     }
 
-    fn turn_past(&mut self, at: Instant) {
+    fn advance_past(&mut self, at: Instant) {
         self.from = Instant((at.0 >> self.shift << self.shift).saturating_add(1 << self.shift));
     }
 }

@@ -54,18 +54,18 @@ impl<'a> Facts<'a> {
         let known = self.known::<T>();
         known.unwrap_or_else(|| {
             // Computed outside the borrow, because it may request other derived values.
-            let made = Rc::new(T::of(self));
-            let kept: Rc<dyn Any> = made.clone();
+            let computed = Rc::new(T::of(self));
+            let kept: Rc<dyn Any> = computed.clone();
             self.derived.borrow_mut().push((TypeId::of::<T>(), kept));
-            made
+            computed
         })
     }
 
     fn known<T: Derived>(&self) -> Option<Rc<T>> {
         let derived = self.derived.borrow();
-        let mut all = derived.iter();
-        let (_, found) = all.find(|(id, _)| *id == TypeId::of::<T>())?;
-        Rc::clone(found).downcast().ok()
+        let mut entries = derived.iter();
+        let (_, cached) = entries.find(|(id, _)| *id == TypeId::of::<T>())?;
+        Rc::clone(cached).downcast().ok()
     }
 
     /// The start and end of the measurement window, clamped to the end of the run.
@@ -100,10 +100,11 @@ impl<'a> Facts<'a> {
     /// The protocol events that a node's processes recorded, in time order.
     pub fn observations_of(&self, node: &NodeShape) -> impl Iterator<Item = &'a Observation> {
         let recording = self.recording;
-        let places = self.get::<ByNode>();
+        let indices = self.get::<ByNode>();
         let index = self.plan.shape.processes[node.first as usize].node as usize;
-        (0..places.observations[index].len())
-            .map(move |place| &recording.observations[places.observations[index][place] as usize])
+        (0..indices.observations[index].len()).map(move |position| {
+            &recording.observations[indices.observations[index][position] as usize]
+        })
     }
 
     /// Builds one chart line per node, by summing a gauge over the node's processes.
@@ -134,9 +135,9 @@ impl<'a> Facts<'a> {
 
     /// The calls to a store, in the order in which they began.
     pub fn calls_of(&self, store: usize) -> Vec<&'a StoreCall> {
-        let places = self.get::<ByNode>();
-        let call = |place: &u32| &self.recording.store_calls[*place as usize];
-        places.store_calls[store].iter().map(call).collect()
+        let indices = self.get::<ByNode>();
+        let call = |position: &u32| &self.recording.store_calls[*position as usize];
+        indices.store_calls[store].iter().map(call).collect()
     }
 }
 
@@ -172,12 +173,12 @@ impl Derived for ByNode {
             observations: vec![Vec::new(); shape.traits.len()],
             store_calls: vec![Vec::new(); shape.traits.len()],
         };
-        for (place, observation) in facts.recording.observations.iter().enumerate() {
+        for (position, observation) in facts.recording.observations.iter().enumerate() {
             let node = shape.processes[observation.process as usize].node;
-            by.observations[node as usize].push(place as u32);
+            by.observations[node as usize].push(position as u32);
         }
-        for (place, call) in facts.recording.store_calls.iter().enumerate() {
-            by.store_calls[call.store as usize].push(place as u32);
+        for (position, call) in facts.recording.store_calls.iter().enumerate() {
+            by.store_calls[call.store as usize].push(position as u32);
         }
         by
     }

@@ -287,8 +287,8 @@ impl ExpectationDefinition {
     /// Adds the predicted line to `curve`, if the prediction applies to that curve and run.
     pub fn add_to(&self, curve: &mut Curve, facts: &Facts<'_>) {
         if curve.id == self.curve && (self.applies)(facts.plan) {
-            let places: Vec<f64> = curve.points.iter().map(|(place, _)| *place).collect();
-            let values = (self.values)(facts, &places);
+            let x_values: Vec<f64> = curve.points.iter().map(|(x_value, _)| *x_value).collect();
+            let values = (self.values)(facts, &x_values);
             curve.expected = (!values.is_empty()).then(|| Expected {
                 name: self.name.to_owned(),
                 says: self.says.to_owned(),

@@ -151,7 +151,7 @@ impl State {
                 request,
                 kind,
                 attempt,
-            } => self.land((link, request, kind, attempt)),
+            } => self.remove_in_flight((link, request, kind, attempt)),
             What::Load {
                 process,
                 busy,
@@ -178,7 +178,7 @@ impl State {
         }
     }
 
-    fn land(&mut self, message: (u32, u32, MessageKind, u16)) {
+    fn remove_in_flight(&mut self, message: (u32, u32, MessageKind, u16)) {
         let landed = |flight: &FlightState| {
             (flight.link, flight.request, flight.kind, flight.attempt) == message
         };

@@ -10,13 +10,13 @@ use netsplit_base::time::Span;
 pub fn quantiles<const N: usize>(values: &mut [Span], shares: [f64; N]) -> [Option<Span>; N] {
     let count = values.len();
     // The values before this index are already partitioned: none exceeds a later value.
-    let mut parted = 0;
+    let mut partitioned = 0;
     shares.map(|share| {
         let rank = nearest_rank(share, count as u64) as usize;
-        let place = rank.min(count).checked_sub(1)?;
-        let (_, found, _) = values[parted..].select_nth_unstable(place - parted);
-        parted = place;
-        Some(*found)
+        let index = rank.min(count).checked_sub(1)?;
+        let (_, quantile, _) = values[partitioned..].select_nth_unstable(index - partitioned);
+        partitioned = index;
+        Some(*quantile)
     })
 }
 
@@ -33,7 +33,7 @@ pub fn mean(values: &[Span]) -> Option<f64> {
 }
 
 /// Bins of a histogram for each factor of ten.
-const PER_DECADE: f64 = 20.0;
+const BINS_PER_DECADE: f64 = 20.0;
 
 /// Lower limit of latencies in the histogram, in seconds: bins of equal ratio never reach zero.
 const MIN_LATENCY: f64 = 1e-9;
@@ -44,19 +44,20 @@ pub fn histogram(latencies: &[Span]) -> Histogram {
 }
 
 /// Like [`histogram`], for latencies that each come with a count.
-pub(crate) fn weighted_histogram(all: impl Iterator<Item = (Span, u64)> + Clone) -> Histogram {
-    let ranges = all.clone().map(|(latency, _)| (latency, latency));
-    let range = ranges.reduce(|one, other| (one.0.min(other.0), one.1.max(other.1)));
+pub(crate) fn weighted_histogram(samples: impl Iterator<Item = (Span, u64)> + Clone) -> Histogram {
+    let ranges = samples.clone().map(|(latency, _)| (latency, latency));
+    let range = ranges.reduce(|(min, max), (low, high)| (min.min(low), max.max(high)));
     let Some((first, last)) = range else {
         return Histogram::default();
     };
-    let place =
-        |span: Span| (libm::log10(span.as_secs().max(MIN_LATENCY)) * PER_DECADE).floor() as i32;
-    let bound = |place: i32| libm::pow(10.0, f64::from(place) / PER_DECADE);
-    let bounds: Vec<f64> = (place(first)..=place(last) + 1).map(bound).collect();
+    let bin_of = |span: Span| {
+        (libm::log10(span.as_secs().max(MIN_LATENCY)) * BINS_PER_DECADE).floor() as i32
+    };
+    let bound = |bin: i32| libm::pow(10.0, f64::from(bin) / BINS_PER_DECADE);
+    let bounds: Vec<f64> = (bin_of(first)..=bin_of(last) + 1).map(bound).collect();
     let mut counts = vec![0; bounds.len() - 1];
     let inner = &bounds[1..bounds.len() - 1];
-    for (latency, count) in all {
+    for (latency, count) in samples {
         let seconds = latency.as_secs();
         counts[inner.partition_point(|bound| *bound <= seconds)] += count;
     }
@@ -71,9 +72,9 @@ mod tests {
     fn quantiles_are_nearest_ranks() {
         // 101 is a prime, so these are 1 to 100 in another order.
         let mut values: Vec<_> = (1..=100).map(|step| Span(step * 37 % 101)).collect();
-        let found = quantiles(&mut values, [0.0, 0.005, 0.5, 0.99, 0.999, 1.0]);
+        let actual = quantiles(&mut values, [0.0, 0.005, 0.5, 0.99, 0.999, 1.0]);
         assert_eq!(
-            found,
+            actual,
             [1, 1, 50, 99, 100, 100].map(|nanos| Some(Span(nanos)))
         );
         assert_eq!(quantiles(&mut [], [0.5, 0.9]), [None, None]);

@@ -26,7 +26,7 @@ pub struct Course {
     /// Number of bins in the run.
     bins: usize,
     /// Number of bins in a window.
-    wide: usize,
+    window_bins: usize,
 }
 
 impl Course {
@@ -37,13 +37,13 @@ impl Course {
             bin,
             end: recording.end,
             bins: (recording.end.0.div_ceil(bin.0) as usize).max(1),
-            wide: (SECOND / bin.0).clamp(1, MAX_WINDOW_BINS) as usize,
+            window_bins: (SECOND / bin.0).clamp(1, MAX_WINDOW_BINS) as usize,
         }
     }
 
     /// The length of the sliding window: one second, clamped to between one and five time bins.
     pub fn window(&self) -> Span {
-        Span(self.bin.0 * self.wide as u64)
+        Span(self.bin.0 * self.window_bins as u64)
     }
 
     /// Number of time bins in the run; at least one, even if the run was truncated at time zero.
@@ -73,7 +73,7 @@ impl Course {
 
     /// The indices of the time bins in the sliding window that ends at sample point `moment`. Near the start of the run the window has fewer bins.
     pub fn bins_before(&self, moment: usize) -> Range<usize> {
-        moment.saturating_sub(self.wide)..moment
+        moment.saturating_sub(self.window_bins)..moment
     }
 
     /// The length of the window that ends at a sample point, in nanoseconds; 0 at the start of the run.
@@ -86,7 +86,7 @@ impl Course {
     #[doc(hidden)]
     pub fn range_before(&self, moment: usize) -> (Instant, Instant) {
         let until = (moment as u64 * self.bin.0).min(self.end.0);
-        let from = moment.saturating_sub(self.wide) as u64 * self.bin.0;
+        let from = moment.saturating_sub(self.window_bins) as u64 * self.bin.0;
         (Instant(from), Instant(until))
     }
 
@@ -120,9 +120,9 @@ impl Course {
     }
 
     /// Counts the event times that fall into each bin.
-    pub fn count(&self, happened: impl Iterator<Item = Instant>) -> Vec<u64> {
+    pub fn count(&self, times: impl Iterator<Item = Instant>) -> Vec<u64> {
         let mut counts = vec![0; self.bins()];
-        for at in happened {
+        for at in times {
             counts[self.bin_of(at)] += 1;
         }
         counts
@@ -148,7 +148,7 @@ mod tests {
     use super::*;
 
     /// A run of 3.1 s in bins of 200 ms.
-    fn course() -> Course {
+    fn time_axis() -> Course {
         Course::of(&Recording {
             bin: Span::from_millis(200),
             end: Instant(3_100_000_000),
@@ -161,10 +161,10 @@ mod tests {
     }
 
     #[test]
-    fn a_window_is_a_second_of_bins_that_have_ended() {
-        let course = course();
-        assert_eq!((course.window(), course.bins()), (Span(SECOND), 16));
-        assert_eq!(course.moments(), 0..17);
+    fn a_window_covers_one_second_of_completed_bins() {
+        let time_axis = time_axis();
+        assert_eq!((time_axis.window(), time_axis.bins()), (Span(SECOND), 16));
+        assert_eq!(time_axis.moments(), 0..17);
         for (millis, moment) in [
             (0, 0),
             (199, 0),
@@ -173,31 +173,34 @@ mod tests {
             (3099, 15),
             (3100, 16),
         ] {
-            assert_eq!(course.before(at(millis)), moment, "{millis} ms");
+            assert_eq!(time_axis.before(at(millis)), moment, "{millis} ms");
         }
-        assert_eq!((course.bins_before(2), course.bins_before(7)), (0..2, 2..7));
         assert_eq!(
-            [0, 1, 5, 6].map(|moment| course.time_before(moment)),
+            (time_axis.bins_before(2), time_axis.bins_before(7)),
+            (0..2, 2..7)
+        );
+        assert_eq!(
+            [0, 1, 5, 6].map(|moment| time_axis.time_before(moment)),
             [0.0, 0.2e9, 1e9, 1e9]
         );
         // The last bin is half as long.
-        assert!((course.time_before(16) - 0.9e9).abs() < 1.0);
+        assert!((time_axis.time_before(16) - 0.9e9).abs() < 1.0);
     }
 
     #[test]
     fn an_event_counts_only_once_its_bin_has_ended() {
-        let course = course();
+        let time_axis = time_axis();
         assert_eq!(
-            [0, 1, 200, 201, 5000].map(|millis| course.bin_of(at(millis))),
+            [0, 1, 200, 201, 5000].map(|millis| time_axis.bin_of(at(millis))),
             [0, 0, 1, 1, 15]
         );
-        let rates = course.rates(&course.count([at(200), at(201)].into_iter()));
+        let rates = time_axis.rates(&time_axis.count([at(200), at(201)].into_iter()));
         assert!(rates[0].is_nan());
         assert_eq!(rates[1..8], [0.0, 5.0, 10.0 / 3.0, 2.5, 2.0, 2.0, 0.0]);
     }
 
     #[test]
-    fn windows_are_short_in_short_runs_and_a_bin_at_least() {
+    fn a_window_spans_one_to_five_bins() {
         let window = |bin| {
             let recording = Recording {
                 bin,

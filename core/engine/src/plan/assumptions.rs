@@ -26,18 +26,18 @@ impl Assumptions {
     pub fn of(plan: &Plan) -> &Self {
         let settings = plan.settings.first();
         &settings
-            .map_or(&NONE, |own| PlanOptions::of(own))
+            .map_or(&NONE, |settings| PlanOptions::of(settings))
             .assumptions
     }
 
     /// True if the SLO with the text `want` was chosen by the importer rather than by the user.
     pub fn is_assumed_slo(&self, want: &str) -> bool {
-        self.assumed_slos.iter().any(|own| own == want)
+        self.assumed_slos.iter().any(|slo| slo == want)
     }
 
     /// The warnings to show with any SLO result. For a cost result, also show [`Self::prices`].
     pub fn caveats(&self) -> Vec<String> {
-        let all = [&self.fit, &self.capacity, &self.slos];
-        all.into_iter().flatten().cloned().collect()
+        let warnings = [&self.fit, &self.capacity, &self.slos];
+        warnings.into_iter().flatten().cloned().collect()
     }
 }

@@ -1,4 +1,4 @@
-//! The nodes with data that a request may reach.
+//! Finds the caches and stores that a request can reach.
 
 use netsplit_base::internal::SortedSet;
 
@@ -52,7 +52,7 @@ impl DataPath {
         path
     }
 
-    /// The routes that instructions take. For a read, only those whose answers it may return.
+    /// The routes that the instructions call. For a read, only those whose responses the handler may return.
     pub(crate) fn routes<'a>(
         ops: impl IntoIterator<Item = &'a Op>,
         verb: Verb,

@@ -63,21 +63,24 @@ impl Release {
 
 impl Plan {
     pub(crate) fn deployment_of(&self, node: u16) -> Option<&DeploymentPlan> {
-        self.deployments.iter().find(|own| own.node == node)
+        self.deployments
+            .iter()
+            .find(|deployment| deployment.node == node)
     }
 
     /// The processes of a node that exist at the start of the run.
     pub fn initial_processes(&self, node: u16) -> Range<u32> {
         let shape = &self.shape.topology.nodes[node as usize];
         let deployment = self.deployment_of(node);
-        shape.first..shape.first + deployment.map_or(shape.replicas, |own| own.replicas)
+        shape.first
+            ..shape.first + deployment.map_or(shape.replicas, |deployment| deployment.replicas)
     }
 
     /// The processes that do not exist at the start of the run.
     pub fn absent_processes(&self) -> impl Iterator<Item = u32> {
-        self.deployments.iter().flat_map(|own| {
-            let shape = &self.shape.topology.nodes[own.node as usize];
-            shape.processes().skip(own.replicas as usize)
+        self.deployments.iter().flat_map(|deployment| {
+            let shape = &self.shape.topology.nodes[deployment.node as usize];
+            shape.processes().skip(deployment.replicas as usize)
         })
     }
 }

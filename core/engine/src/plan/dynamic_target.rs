@@ -71,28 +71,28 @@ impl DynamicTarget {
         leader: impl Fn(u16) -> Option<u32>,
     ) -> ResolvedTarget {
         let processes = |target: &LeaderTarget| target.processes(shape, leader(target.store));
-        let found: Vec<_> = self.leaders.iter().map(processes).collect();
-        let nobody = found.iter().all(Vec::is_empty);
+        let selected: Vec<_> = self.leaders.iter().map(processes).collect();
+        let has_no_leader = selected.iter().all(Vec::is_empty);
         let (processes, links) = match &self.hits {
-            Hits::Processes => (found.concat(), Vec::new()),
-            Hits::Links(_) if nobody => (Vec::new(), Vec::new()),
+            Hits::Processes => (selected.concat(), Vec::new()),
+            Hits::Links(_) if has_no_leader => (Vec::new(), Vec::new()),
             Hits::Links(sides) => (
                 Vec::new(),
-                links_between(shape, &self.joined(sides, &found)),
+                links_between(shape, &self.sides_with_leaders(sides, &selected)),
             ),
         };
         ResolvedTarget {
             fault,
-            found,
+            found: selected,
             processes,
             links,
         }
     }
 
     /// Adds the resolved leader targets to their sides.
-    fn joined(&self, sides: &Sides, found: &[Vec<u32>]) -> Sides {
+    fn sides_with_leaders(&self, sides: &Sides, selected: &[Vec<u32>]) -> Sides {
         let mut sides = sides.clone();
-        for (target, processes) in self.leaders.iter().zip(found) {
+        for (target, processes) in self.leaders.iter().zip(selected) {
             let side = if target.second {
                 &mut sides.to
             } else {
@@ -111,12 +111,12 @@ impl DynamicTarget {
 impl LeaderTarget {
     fn processes(&self, shape: &Shape, leader: Option<u32>) -> Vec<u32> {
         let node = &shape.topology.nodes[self.store as usize];
-        let beside = |leader: u32| {
+        let with_followers = |leader: u32| {
             let count = self.beside.saturating_add(1).min(node.replicas);
-            let place = leader - node.first;
-            (0..count).map(move |step| node.first + (place + step) % node.replicas)
+            let leader_index = leader - node.first;
+            (0..count).map(move |step| node.first + (leader_index + step) % node.replicas)
         };
-        leader.into_iter().flat_map(beside).collect()
+        leader.into_iter().flat_map(with_followers).collect()
     }
 }
 
@@ -128,12 +128,12 @@ pub fn links_between(shape: &Shape, sides: &Sides) -> Vec<u32> {
         |group: Option<&Vec<bool>>, process: u32| group.map(|group| group[process as usize]);
     let (from, to) = match (&sides.from, &sides.to) {
         // Without a source group: all links, or the links between the target group and the rest.
-        (None, other) => (other.as_ref(), None),
-        (one, other) => (one.as_ref(), other.as_ref()),
+        (None, targets) => (targets.as_ref(), None),
+        (sources, targets) => (sources.as_ref(), targets.as_ref()),
     };
-    let crosses = |one: u32, other: u32| match (within(from, one), within(to, other)) {
+    let crosses = |sender: u32, receiver: u32| match (within(from, sender), within(to, receiver)) {
         (None, _) => true,
-        (Some(inside), None) => inside && within(from, other) == Some(false),
+        (Some(inside), None) => inside && within(from, receiver) == Some(false),
         (Some(inside), Some(reached)) => inside && reached,
     };
     let links = shape.topology.links.iter().enumerate();
@@ -160,12 +160,12 @@ impl ResolvedTarget {
             .iter()
             .flat_map(|target| &target.leaders);
         let mut label = fault.label.clone();
-        for (target, found) in targets.zip(&self.found) {
+        for (target, selected) in targets.zip(&self.found) {
             let name = |process: &u32| plan.process_label(*process).to_owned();
-            let names: Vec<_> = found.iter().map(name).collect();
+            let names: Vec<_> = selected.iter().map(name).collect();
             let names = match names.split_first() {
                 Some((leader, [])) => format!("{leader} (leader)"),
-                Some((leader, beside)) => format!("{leader} (leader), {}", beside.join(", ")),
+                Some((leader, followers)) => format!("{leader} (leader), {}", followers.join(", ")),
                 None => "the leader (none elected)".to_owned(),
             };
             label = label.replacen(&target.text, &names, 1);
@@ -182,7 +182,7 @@ impl ResolvedTarget {
             .flat_map(|target| &target.leaders);
         let missing = targets
             .zip(&self.found)
-            .filter(|(_, found)| found.is_empty());
+            .filter(|(_, selected)| selected.is_empty());
         missing
             .map(|(target, _)| {
                 format!(

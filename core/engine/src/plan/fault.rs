@@ -73,8 +73,8 @@ impl PlannedFault {
         let Some(effect) = self.effect else {
             return self.from != Instant::NEVER;
         };
-        let is_aimed = !self.processes.is_empty() || !self.links.is_empty();
-        effect.has_magnitude() && (is_aimed || self.dynamic_target.is_some())
+        let has_target = !self.processes.is_empty() || !self.links.is_empty();
+        effect.has_magnitude() && (has_target || self.dynamic_target.is_some())
     }
 }
 

@@ -2,7 +2,7 @@
 //!
 //! Metrics and verdicts depend on the plan, so the parser receives their names as a [`Catalogue`].
 
-use netsplit_base::internal::{COMPARISON_SIGNS, result_id, result_names};
+use netsplit_base::internal::{COMPARISON_SIGNS, NameSource, result_id, result_names};
 use netsplit_base::params::{Money, Rate, Share, shorten, unknown};
 use netsplit_base::summary::Holds;
 use netsplit_base::time::Span;
@@ -115,12 +115,12 @@ impl Goal {
                 unknown_result("metric", name, catalogue.metrics.iter().map(|(id, _)| *id))
             })?;
         let bound = magnitude(written, unit).ok_or_else(|| {
-            let (name, example, found) = (shorten(name), example(unit), shorten(written));
-            format!("expected a threshold for {name} such as {example}, found \"{found}\"")
+            let (name, example, input) = (shorten(name), example(unit), shorten(written));
+            format!("expected a threshold for {name} such as {example}, found \"{input}\"")
         })?;
         let (comparison, is_strict) = comparison(sign, bound, unit).ok_or_else(|| {
-            let found = shorten(text.trim());
-            format!("expected a comparison with <, <=, > or >=, such as \"p99 <= 250ms\", found \"{found}\"")
+            let input = shorten(text.trim());
+            format!("expected a comparison with <, <=, > or >=, such as \"p99 <= 250ms\", found \"{input}\"")
         })?;
         let (comparison, bound) = match (failures, comparison) {
             (None, _) => (comparison, bound),
@@ -164,7 +164,7 @@ fn unknown_result<'a>(noun: &str, name: &str, ids: impl Iterator<Item = &'a str>
             known.push(alias);
         }
     }
-    unknown(noun, name, known)
+    NameSource::Metrics.unknown(noun, name, known)
 }
 
 /// A threshold as it is written for a metric of this unit.

@@ -42,16 +42,18 @@ impl Default for LifecycleSettings {
 impl Settings {
     /// The lifecycle settings of a node.
     pub fn lifecycle(&self, node: u16) -> LifecycleSettings {
-        let own = PlanOptions::of(self).lifecycles.get(usize::from(node));
-        own.copied().unwrap_or_default()
+        let lifecycle = PlanOptions::of(self).lifecycles.get(usize::from(node));
+        lifecycle.copied().unwrap_or_default()
     }
 
     /// Changes the lifecycle settings of a node.
     pub fn edit_lifecycle(&mut self, node: u16, edit: impl FnOnce(&mut LifecycleSettings)) {
         let nodes = self.nodes.len();
-        PlanOptions::edit(self, |own| {
-            own.lifecycles.resize(nodes, LifecycleSettings::default());
-            edit(&mut own.lifecycles[usize::from(node)]);
+        PlanOptions::edit(self, |options| {
+            options
+                .lifecycles
+                .resize(nodes, LifecycleSettings::default());
+            edit(&mut options.lifecycles[usize::from(node)]);
         });
     }
 
@@ -62,8 +64,9 @@ impl Settings {
                 .monitor
                 != Some(*process)
         };
-        let all = target.iter().copied();
-        all.filter(|process| target.len() == 1 || is_replica(process))
+        let processes = target.iter().copied();
+        processes
+            .filter(|process| target.len() == 1 || is_replica(process))
             .collect()
     }
 }

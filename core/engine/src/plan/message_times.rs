@@ -24,7 +24,9 @@ impl MessageTimes {
     /// The extra delay of a message kind, if it has one.
     #[inline]
     pub fn of(&self, kind: MessageKind) -> Option<&Sampler> {
-        let mut all = self.times.iter();
-        all.find(|(own, _)| *own == kind).map(|(_, time)| time)
+        let mut delays = self.times.iter();
+        delays
+            .find(|(delayed_kind, _)| *delayed_kind == kind)
+            .map(|(_, time)| time)
     }
 }

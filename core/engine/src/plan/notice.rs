@@ -9,11 +9,12 @@ use serde::Serialize;
 
 use super::{Catalogue, Comparison, Goal};
 
-/// The end of the problem of [`Notice::vanished`].
-const VANISHED: &str = ", but the node has no such instance, so the fault has no effect";
+/// The end of the message of [`Notice::vanished`].
+const MISSING_INSTANCE_SUFFIX: &str =
+    ", but the node has no such instance, so the fault has no effect";
 
-/// The end of the problem of [`Notice::empty_area`].
-const EMPTY_AREA: &str = ", but no instance is there, so the fault has no effect";
+/// The end of the message of [`Notice::empty_area`].
+const EMPTY_AREA_SUFFIX: &str = ", but no instance is there, so the fault has no effect";
 
 /// A warning about a valid scenario, such as a setting that has no effect.
 #[doc(alias = "Warning")]
@@ -62,7 +63,7 @@ impl Notice {
     #[doc(hidden)]
     pub fn vanished(path: &Path, target: &str) -> Self {
         let target = shorten(target);
-        let problem = format!("the fault targets {target}{VANISHED}");
+        let problem = format!("the fault targets {target}{MISSING_INSTANCE_SUFFIX}");
         Self::new(
             path,
             problem,
@@ -73,7 +74,7 @@ impl Notice {
     /// Warns that a fault targets a zone or region with no instance, because the node has too few replicas to place one there.
     #[doc(hidden)]
     pub fn empty_area(path: &Path, target: &str) -> Self {
-        let problem = format!("the fault targets {}{EMPTY_AREA}", shorten(target));
+        let problem = format!("the fault targets {}{EMPTY_AREA_SUFFIX}", shorten(target));
         Self::new(
             path,
             problem,
@@ -86,7 +87,7 @@ impl Notice {
     /// Kept for compatibility only, because it depends on the wording. Use `planner::missing_target`.
     #[doc(hidden)]
     pub fn is_vanished(&self) -> bool {
-        self.problem.ends_with(VANISHED) || self.problem.ends_with(EMPTY_AREA)
+        self.problem.ends_with(MISSING_INSTANCE_SUFFIX) || self.problem.ends_with(EMPTY_AREA_SUFFIX)
     }
 
     /// Warns that a rolling update cannot replace any process, because its minimum number of serving processes leaves none to spare.

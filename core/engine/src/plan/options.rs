@@ -21,7 +21,7 @@ pub struct PlanOptions {
     pub serial_rollouts: Vec<u32>,
     /// The guesses that the results depend on.
     pub assumptions: Assumptions,
-    /// The document of a scenario that is no lab. It tells written values from defaults.
+    /// The source document, unless the scenario is a lab. It distinguishes explicit values from defaults.
     pub document: Option<Arc<dyn Any + Send + Sync>>,
     /// True if the scenario is a lab.
     pub is_lab: bool,
@@ -45,7 +45,7 @@ pub struct RouteOptions {
     pub shuts_down_sessions: bool,
 }
 
-/// The options of a plan that a program has built by hand.
+/// The default options, for a plan that was built without the planner.
 pub(super) static NONE: PlanOptions = PlanOptions {
     lifecycles: Vec::new(),
     routes: Vec::new(),
@@ -75,8 +75,8 @@ impl PlanOptions {
     /// The options of a route.
     #[inline]
     pub fn route(settings: &Settings, route: usize) -> RouteOptions {
-        let own = Self::of(settings).routes.get(route).copied();
-        crate::deprecated::extensions::with_markers(own.unwrap_or_default(), settings, route)
+        let options = Self::of(settings).routes.get(route).copied();
+        crate::deprecated::extensions::with_markers(options.unwrap_or_default(), settings, route)
     }
 
     /// Makes these the options of `settings`.
@@ -89,9 +89,9 @@ impl PlanOptions {
 
     /// Changes the options of `settings`.
     pub fn edit(settings: &mut Settings, edit: impl FnOnce(&mut Self)) {
-        let mut own = Self::of(settings).clone();
-        edit(&mut own);
-        own.store(settings);
+        let mut options = Self::of(settings).clone();
+        edit(&mut options);
+        options.store(settings);
     }
 
     /// Sets the assumptions, and the texts of the SLOs that an importer chose.

@@ -255,7 +255,7 @@ pub struct Program {
     handlers: Vec<Option<u16>>,
     /// The `try` blocks whose alternative gives a degraded response.
     tried: Vec<Range<u16>>,
-    /// By instruction; empty if all have the default.
+    /// The execution counts of each instruction; empty if all have the default.
     usage: Vec<Usage>,
 }
 
@@ -302,32 +302,32 @@ impl Program {
         }
     }
 
-    /// Makes the instruction at index `place` jump to `alternative` if it fails.
+    /// Makes the instruction at index `index` jump to `alternative` if it fails.
     #[must_use]
-    pub fn with_alternative(mut self, place: u16, alternative: u16) -> Self {
-        self.handlers[place as usize] = Some(alternative);
+    pub fn with_alternative(mut self, index: u16, alternative: u16) -> Self {
+        self.handlers[index as usize] = Some(alternative);
         self
     }
 
-    /// The instruction at index `place`, if any.
+    /// The instruction at index `index`, if any.
     #[inline]
-    pub fn op(&self, place: u16) -> Option<&Op> {
-        self.ops.get(place as usize)
+    pub fn op(&self, index: u16) -> Option<&Op> {
+        self.ops.get(index as usize)
     }
 
-    /// The fallback path of the instruction at index `place`, if it has one.
-    pub fn on_failure(&self, place: u16) -> Option<Alternative> {
-        let next = self.handlers.get(place as usize).copied().flatten()?;
+    /// The fallback path of the instruction at index `index`, if it has one.
+    pub fn on_failure(&self, index: u16) -> Option<Alternative> {
+        let next = self.handlers.get(index as usize).copied().flatten()?;
         let mut tried = self.tried.iter();
         // A `try` block's fallback starts after the block and the jump that skips the fallback.
-        let is_partial = tried.any(|tried| tried.contains(&place) && tried.end + 1 == next);
+        let is_partial = tried.any(|tried| tried.contains(&index) && tried.end + 1 == next);
         Some(Alternative { next, is_partial })
     }
 
-    /// The alternative if a call at that place ends with `outcome`. A cache miss is not an error, so it skips an [`Op::Raise`] at the
+    /// The fallback path if the call at `index` ends with `outcome`. A cache miss is not an error, so it skips an [`Op::Raise`] at the
     /// start of the alternative.
-    pub(crate) fn on_outcome(&self, place: u16, outcome: Outcome) -> Option<Alternative> {
-        let mut alternative = self.on_failure(place)?;
+    pub(crate) fn on_outcome(&self, index: u16, outcome: Outcome) -> Option<Alternative> {
+        let mut alternative = self.on_failure(index)?;
         if outcome == Outcome::Miss && matches!(self.op(alternative.next), Some(Op::Raise)) {
             alternative.next += 1;
         }
@@ -365,17 +365,17 @@ impl Program {
         Self { usage, ..self }
     }
 
-    /// How often a request executes the instruction at index `place`.
+    /// How often a request executes the instruction at index `index`.
     #[doc(hidden)]
-    pub fn usage(&self, place: usize) -> Usage {
-        self.usage.get(place).copied().unwrap_or_default()
+    pub fn usage(&self, index: usize) -> Usage {
+        self.usage.get(index).copied().unwrap_or_default()
     }
 
     /// Iterates over the instructions, each with how often one request executes it.
     #[doc(hidden)]
     pub fn used_ops(&self) -> impl Iterator<Item = (&Op, Usage)> {
         let ops = self.ops.iter().enumerate();
-        ops.map(|(place, op)| (op, self.usage(place)))
+        ops.map(|(index, op)| (op, self.usage(index)))
     }
 }
 
@@ -387,7 +387,7 @@ pub struct Handlers {
     pub background: Vec<Program>,
     /// The programs of the request types that have their own handler.
     types: BTreeMap<RequestKind, Program>,
-    /// By number of the endpoint: its programs for reads and for writes.
+    /// The read and write handlers of each endpoint, by id.
     endpoints: BTreeMap<u16, [Program; 2]>,
     /// Request types that run their own program at every endpoint, because the node rejects them.
     rejected: Vec<RequestKind>,
@@ -463,8 +463,8 @@ impl Handlers {
     /// The handler that each named API endpoint runs for the operation `verb`.
     #[doc(hidden)]
     pub fn endpoints(&self, verb: Verb) -> impl Iterator<Item = &Program> {
-        let all = self.endpoints.values();
-        all.map(move |programs| &programs[usize::from(verb.mutates())])
+        let handlers = self.endpoints.values();
+        handlers.map(move |programs| &programs[usize::from(verb.mutates())])
     }
 
     /// Makes `program` the default handler of every operation (read, write and so on).
@@ -487,12 +487,12 @@ impl Handlers {
     /// The handler for a request: the one specific to its type `kind`, or else the default handler for `verb`.
     #[inline]
     pub fn of(&self, verb: Verb, kind: RequestKind) -> &Program {
-        let own = if self.types.is_empty() {
+        let type_handler = if self.types.is_empty() {
             None
         } else {
             self.types.get(&kind)
         };
-        own.unwrap_or(&self.verbs[verb as usize])
+        type_handler.unwrap_or(&self.verbs[verb as usize])
     }
 
     /// True if any handler has a poison-message instruction, which can crash the process.
@@ -503,8 +503,9 @@ impl Handlers {
 
     /// Iterates over all handlers, including background and endpoint handlers.
     pub fn all(&self) -> impl Iterator<Item = &Program> {
-        let own = self.verbs.iter().chain(self.types.values());
-        own.chain(&self.background)
+        let request_handlers = self.verbs.iter().chain(self.types.values());
+        request_handlers
+            .chain(&self.background)
             .chain(self.endpoints.values().flatten())
     }
 }

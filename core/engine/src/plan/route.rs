@@ -164,7 +164,7 @@ impl Outcomes {
 impl FromIterator<Outcome> for Outcomes {
     fn from_iter<I: IntoIterator<Item = Outcome>>(outcomes: I) -> Self {
         let bits = outcomes.into_iter().map(|outcome| 1 << outcome as u32);
-        Self(bits.fold(0, |all, bit| all | bit))
+        Self(bits.fold(0, |mask, bit| mask | bit))
     }
 }
 
@@ -217,7 +217,7 @@ impl RouteSettings {
     /// The settings of the call's admission control policy (gate) whose settings type is `G`, if there is one.
     pub fn gate_as<G: 'static>(&self) -> Option<&G> {
         let gates = self.gates.iter().flatten();
-        let mut found = gates.filter_map(|gate| gate.as_any().downcast_ref());
-        found.next()
+        let mut matching = gates.filter_map(|gate| gate.as_any().downcast_ref());
+        matching.next()
     }
 }

@@ -245,8 +245,8 @@ impl NodeSettings {
     /// The node's driver settings, or those of its embedded store, if they have type `M`.
     pub fn machine_as<M: 'static>(&self) -> Option<&M> {
         let machine = self.machine.as_ref()?;
-        let own = machine.as_any().downcast_ref();
-        own.or_else(|| machine.embedded()?.as_any().downcast_ref())
+        let outer = machine.as_any().downcast_ref();
+        outer.or_else(|| machine.embedded()?.as_any().downcast_ref())
     }
 
     /// Creates handlers that run `program` for every operation (read, write and so on).
@@ -266,8 +266,9 @@ impl WorkloadSettings {
                 requests,
                 ..
             } => {
-                let each = end.as_secs() / (think_mean + 0.001);
-                f64::from(*users) * requests.map_or(each, |requests| each.min(f64::from(requests)))
+                let per_user = end.as_secs() / (think_mean + 0.001);
+                f64::from(*users)
+                    * requests.map_or(per_user, |requests| per_user.min(f64::from(requests)))
             }
         }
     }

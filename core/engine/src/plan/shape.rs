@@ -167,11 +167,11 @@ impl Shape {
     ///
     /// A process has one load balancer for each outgoing route (call-graph edge).
     pub fn load_balancers(&self) -> impl Iterator<Item = Range<u32>> {
-        let each = |route: &RoutePlan| {
+        let balancers_of = |route: &RoutePlan| {
             let endpoints = route.endpoints.0..route.endpoints.1;
             std::iter::repeat_n(endpoints, self.replicas(route.from) as usize)
         };
-        self.routes.iter().flat_map(each)
+        self.routes.iter().flat_map(balancers_of)
     }
 
     /// The distance from the instance with index `caller` to each target instance of the call-graph edge `route`: 0 for the same zone, 1
@@ -207,22 +207,22 @@ impl Shape {
 
     /// Looks up the 1-based id of a named API endpoint; `None` if no call uses that name.
     pub fn endpoint(&self, name: &str) -> Option<u16> {
-        let place = self
+        let position = self
             .endpoints
-            .binary_search_by(|own| own.as_str().cmp(name));
-        u16::try_from(place.ok()? + 1).ok()
+            .binary_search_by(|endpoint| endpoint.as_str().cmp(name));
+        u16::try_from(position.ok()? + 1).ok()
     }
 
     /// Looks up a topic's id by its name. An unknown name gives the id after that of the last topic.
     pub fn topic(&self, name: &str) -> RequestKind {
-        let place = self.topics.iter().take_while(|known| *known != name);
-        RequestKind(self.request_types + 1 + place.count() as u8)
+        let position = self.topics.iter().take_while(|known| *known != name);
+        RequestKind(self.request_types + 1 + position.count() as u8)
     }
 
     /// Looks up a topic's name by its id; empty if the id is unknown.
     pub fn topic_name(&self, topic: RequestKind) -> &str {
-        let place = topic.0.checked_sub(self.request_types + 1);
-        let name = place.and_then(|place| self.topics.get(place as usize));
+        let position = topic.0.checked_sub(self.request_types + 1);
+        let name = position.and_then(|position| self.topics.get(position as usize));
         name.map_or("", String::as_str)
     }
 

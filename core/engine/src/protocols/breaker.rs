@@ -16,7 +16,7 @@ impl GateSettings for BreakerSettings {
     fn gate(&self, local: Instant) -> Box<dyn Gate> {
         Box::new(BreakerGate {
             breaker: CircuitBreaker::new(*self, local),
-            passed: Notes::default(),
+            admitted: Notes::default(),
         })
     }
 
@@ -39,20 +39,24 @@ impl Plan {
 struct BreakerGate {
     breaker: CircuitBreaker,
     /// The admitted attempts that are still in flight.
-    passed: Notes<Passed>,
+    admitted: Notes<AdmittedAttempt>,
 }
 
 /// An attempt that the breaker admitted.
 #[derive(Clone, Copy)]
-struct Passed {
+struct AdmittedAttempt {
     permit: Permit,
-    /// Index of its record in the recording's breaker calls.
+    /// Index of the attempt's record in the recording's breaker calls.
     number: u32,
 }
 
 impl BreakerGate {
-    fn observe(&mut self, run: &mut dyn Caller) {
+    fn record_transitions(&mut self, run: &mut dyn Caller) {
         for Transition { at, from, to } in self.breaker.take_transitions() {
+            debug_assert!(
+                !matches!((from, to), (State::Closed, State::HalfOpen)),
+                "a closed breaker starts probing"
+            );
             let cause = match from {
                 State::Open => Cause::Time,
                 State::Closed | State::HalfOpen => Cause::Calls,
@@ -70,39 +74,42 @@ impl Gate for BreakerGate {
     }
 
     fn admit(&mut self, _: CallId, run: &mut dyn Caller) -> Admission {
-        let answer = self.breaker.allow(run.local_now());
-        self.observe(run);
-        let number = run.asked(answer.is_ok());
-        match answer {
-            Ok(permit) => Admission::Passes(self.passed.keep(Passed { permit, number })),
+        let decision = self.breaker.allow(run.local_now());
+        // `allow` may have ended the open period. That transition must be recorded before the probe that it admits.
+        self.record_transitions(run);
+        let number = run.asked(decision.is_ok());
+        match decision {
+            Ok(permit) => Admission::Passes(self.admitted.keep(AdmittedAttempt { permit, number })),
             Err(Rejected { .. }) => Admission::Refused(Outcome::BreakerOpen),
         }
     }
 
     fn ended(&mut self, ticket: Ticket, outcome: Outcome, run: &mut dyn Caller) {
-        let passed = self.passed.take(ticket);
+        let admitted = self.admitted.take(ticket);
         let local = run.local_now();
         if outcome == Outcome::Cancelled {
             // The outcome is unknown, so the attempt counts as neither a success nor a failure.
-            self.breaker.release(local, passed.permit);
-            run.told(passed.number, Feedback::Nothing);
-            return self.observe(run);
+            // The permit is still returned, or a half-open breaker would run out of probes.
+            self.breaker.release(local, admitted.permit);
+            run.told(admitted.number, Feedback::Nothing);
+            return self.record_transitions(run);
         }
+        // A redirect comes from a healthy follower, so it must not open the breaker.
         let success = outcome.is_sound() || outcome == Outcome::NotLeader;
         if success {
-            self.breaker.success(local, passed.permit);
+            self.breaker.success(local, admitted.permit);
         } else {
-            self.breaker.failure(local, passed.permit);
+            self.breaker.failure(local, admitted.permit);
         }
         run.told(
-            passed.number,
+            admitted.number,
             if success {
                 Feedback::Success
             } else {
                 Feedback::Failure
             },
         );
-        self.observe(run);
+        self.record_transitions(run);
     }
 
     fn crash(&mut self, run: &mut dyn Caller) {

@@ -12,7 +12,7 @@ use netsplit_machines::replication::leader_follower::{
 use crate::driver::{Driver, Leadership, ReadPromise};
 use crate::driver::{Effect, MachineSettings, Protocol, Runtime, TaskId, TimerKey, Timers};
 use crate::packet::Request;
-use crate::protocols::log_observer::{LogEntry, Noted};
+use crate::protocols::log_observer::{LogEntry, LogObserver};
 use crate::vocabulary::{MessageKind, Outcome, ReplicaRole, ReportName, Verb};
 
 /// A replica or the monitor, and its timers.
@@ -22,7 +22,7 @@ pub(super) struct LeaderFollowerProcess {
     settings: LeaderFollowerSettings,
     min_in_sync: u32,
     timers: Timers<4>,
-    noted: Noted,
+    observer: LogObserver,
 }
 
 impl LeaderFollowerProcess {
@@ -33,7 +33,7 @@ impl LeaderFollowerProcess {
             settings,
             min_in_sync,
             timers: Timers::default(),
-            noted: Noted::default(),
+            observer: LogObserver::default(),
         }
     }
 }
@@ -47,17 +47,17 @@ impl Protocol for LeaderFollowerProcess {
 
     const USES_MONOTONIC_CLOCK: bool = true;
 
-    fn recover(&mut self, _: u32, log: &[Record], doing: &mut Vec<Effect<Self>>) {
+    fn recover(&mut self, _: u32, log: &[Record], outputs: &mut Vec<Effect<Self>>) {
         if let LeaderFollower::Replica(replica) = &mut self.machine {
             replica.restart(log);
         } else {
-            self.machine = LeaderFollower::recover(self.settings, self.me, log, doing);
+            self.machine = LeaderFollower::recover(self.settings, self.me, log, outputs);
         }
         self.machine.set_min_in_sync(self.min_in_sync);
     }
 
-    fn step(&mut self, now: Instant, input: Self::Input, doing: &mut Vec<Effect<Self>>) {
-        self.machine.step(now, input, doing);
+    fn step(&mut self, now: Instant, input: Self::Input, outputs: &mut Vec<Effect<Self>>) {
+        self.machine.step(now, input, outputs);
     }
 
     fn stop(&mut self, log: &[Record], run: &mut dyn Runtime) {
@@ -65,21 +65,21 @@ impl Protocol for LeaderFollowerProcess {
         if let LeaderFollower::Replica(replica) = &mut self.machine {
             let same = replica.restart(log) as u32;
             let rest = replica.entries()[same as usize..].iter().map(log_entry);
-            self.noted.crashed(same, rest, run);
+            self.observer.crashed(same, rest, run);
         }
     }
 
-    fn requested(request: TaskId, asked: &Request, _: u64) -> Result<Self::Input, Outcome> {
-        let (key, value) = (asked.key, asked.written());
-        let what = match asked.verb {
+    fn requested(request: TaskId, incoming: &Request, _: u64) -> Result<Self::Input, Outcome> {
+        let (key, value) = (incoming.key, incoming.written());
+        let what = match incoming.verb {
             Verb::Read => machine::Request::Read {
                 key,
-                seen: asked.payload().session().position(),
+                seen: incoming.payload().session().position(),
             },
             Verb::Write | Verb::Event => machine::Request::Write { key, value },
             Verb::CompareAndSet => machine::Request::CompareAndSet {
                 key,
-                expected: asked.expected(),
+                expected: incoming.expected(),
                 value,
             },
         };
@@ -97,9 +97,9 @@ impl Protocol for LeaderFollowerProcess {
         }
     }
 
-    fn limit_apply(&mut self, entries: u64, doing: &mut Vec<Effect<Self>>) {
+    fn limit_apply(&mut self, entries: u64, outputs: &mut Vec<Effect<Self>>) {
         if let LeaderFollower::Replica(replica) = &mut self.machine {
-            replica.limit_apply(entries, doing);
+            replica.limit_apply(entries, outputs);
         }
     }
 
@@ -167,7 +167,8 @@ impl Protocol for LeaderFollowerProcess {
 
     fn observe_step(&mut self, run: &mut dyn Runtime) {
         if let LeaderFollower::Replica(replica) = &self.machine {
-            self.noted.role(role(replica), replica.term() as u32, run);
+            self.observer
+                .role(role(replica), replica.term() as u32, run);
         }
     }
 
@@ -177,8 +178,8 @@ impl Protocol for LeaderFollowerProcess {
         }
         match record {
             Record::Appointed { .. } => {}
-            Record::Appended(entry) => self.noted.appended(log_entry(entry), run),
-            Record::Truncated(after) => self.noted.ends(*after as u32, run),
+            Record::Appended(entry) => self.observer.appended(log_entry(entry), run),
+            Record::Truncated(after) => self.observer.truncated(*after as u32, run),
         }
     }
 
@@ -186,7 +187,7 @@ impl Protocol for LeaderFollowerProcess {
         let LeaderFollower::Replica(replica) = &self.machine else {
             return;
         };
-        self.noted.applied(replica.applied() as u32, run);
+        self.observer.applied(replica.applied() as u32, run);
         run.report(&[
             (ReportName::Role, role(replica) as u64),
             (ReportName::Term, replica.term()),

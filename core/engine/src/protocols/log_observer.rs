@@ -35,18 +35,18 @@ impl LogEntry {
     }
 }
 
-/// The last observations of a replica, so that only changes are noted.
+/// The last observed state of a replica, so that only changes are recorded.
 #[derive(Default)]
-pub(super) struct Noted {
-    /// Its role and term; `None` while it is down.
+pub(super) struct LogObserver {
+    /// The replica's role and term; `None` while it is down.
     role: Option<(ReplicaRole, u32)>,
-    /// The last index of its log.
+    /// The last index of the replica's log.
     length: u32,
     /// The last applied index.
     applied: u32,
 }
 
-impl Noted {
+impl LogObserver {
     /// Observes the role and term if they have changed.
     pub(super) fn role(&mut self, role: ReplicaRole, term: u32, run: &mut dyn Runtime) {
         if self.role.replace((role, term)) != Some((role, term)) {
@@ -55,7 +55,7 @@ impl Noted {
     }
 
     /// Truncates the observed log after an index.
-    pub(super) fn ends(&mut self, after: u32, run: &mut dyn Runtime) {
+    pub(super) fn truncated(&mut self, after: u32, run: &mut dyn Runtime) {
         if std::mem::replace(&mut self.length, after) > after {
             run.observe(Observed::Truncated { after });
         }
@@ -68,7 +68,7 @@ impl Noted {
     }
 
     /// Observes a snapshot installation if the snapshot extends past the log.
-    pub(super) fn has_state(&mut self, index: u32, term: u32, run: &mut dyn Runtime) {
+    pub(super) fn installed_snapshot(&mut self, index: u32, term: u32, run: &mut dyn Runtime) {
         if self.length < index {
             self.length = index;
             run.observe(Observed::Installed { index, term });
@@ -104,10 +104,10 @@ impl Noted {
 
 /// The length of the common prefix of two logs.
 pub(super) fn shared<E: PartialEq>(
-    one: impl Iterator<Item = E>,
-    other: impl Iterator<Item = E>,
+    left: impl Iterator<Item = E>,
+    right: impl Iterator<Item = E>,
 ) -> u32 {
-    one.zip(other)
-        .take_while(|(own, theirs)| own == theirs)
+    left.zip(right)
+        .take_while(|(left_entry, right_entry)| left_entry == right_entry)
         .count() as u32
 }

@@ -19,18 +19,18 @@ pub(super) struct MultiLeaderReplica {
     me: u32,
     settings: MultiLeaderSettings,
     /// Number of crashes so far. Send timers from before a crash are ignored; anti-entropy delivers those writes.
-    life: u32,
+    incarnation: u32,
     /// The generation of the anti-entropy timer.
-    exchanges: u32,
-    /// Writes that it has applied or queued. Anti-entropy sends queued writes again, and they must not be applied twice.
+    anti_entropy_generation: u32,
+    /// Writes that the replica has applied or queued. Anti-entropy sends queued writes again, and they must not be applied twice.
     received: SortedSet<Dot>,
 }
 
 /// The anti-entropy timer. Timers of delayed writes are numbered by the process's incarnation.
-const EXCHANGE: u32 = 0;
+const ANTI_ENTROPY_TIMER: u32 = 0;
 
 /// The timer that rejects waiting reads.
-const REFUSE: u32 = u32::MAX;
+const READ_TIMEOUT_TIMER: u32 = u32::MAX;
 
 impl MultiLeaderReplica {
     pub(super) fn new(me: u32, settings: MultiLeaderSettings) -> Self {
@@ -38,8 +38,8 @@ impl MultiLeaderReplica {
             machine: MultiLeader::recover(settings, me, &[], &mut Vec::new()),
             me,
             settings,
-            life: 0,
-            exchanges: 0,
+            incarnation: 0,
+            anti_entropy_generation: 0,
             received: SortedSet::new(),
         }
     }
@@ -53,19 +53,19 @@ impl Protocol for MultiLeaderReplica {
     type Input = Input<TaskId>;
 
     /// Replays the log without observing its writes again.
-    fn recover(&mut self, life: u32, log: &[Write], doing: &mut Vec<Effect<Self>>) {
-        self.life = life;
+    fn recover(&mut self, incarnation: u32, log: &[Write], outputs: &mut Vec<Effect<Self>>) {
+        self.incarnation = incarnation;
         self.received = log.iter().map(|write| write.dot).collect();
-        self.machine = MultiLeader::recover(self.settings, self.me, log, doing);
+        self.machine = MultiLeader::recover(self.settings, self.me, log, outputs);
         self.machine.changes().for_each(drop);
     }
 
-    fn step(&mut self, now: Instant, input: Self::Input, doing: &mut Vec<Effect<Self>>) {
-        self.machine.step(now, input, doing);
+    fn step(&mut self, now: Instant, input: Self::Input, outputs: &mut Vec<Effect<Self>>) {
+        self.machine.step(now, input, outputs);
     }
 
     fn stop(&mut self, _: &[Write], _: &mut dyn Runtime) {
-        self.exchanges += 1;
+        self.anti_entropy_generation += 1;
     }
 
     fn requested(task: TaskId, request: &Request, seen: u64) -> Result<Self::Input, Outcome> {
@@ -94,8 +94,10 @@ impl Protocol for MultiLeaderReplica {
     fn incoming(&mut self, message: Message, run: &dyn Runtime) -> Incoming<Message> {
         match message {
             Message::Writes(writes) if run.job_threads(Job::Apply) > 0 => {
-                let new = writes.iter().filter(|one| self.received.insert(one.dot));
-                Incoming::Writes(new.map(|one| Message::Writes([*one].into())).collect())
+                let new = writes
+                    .iter()
+                    .filter(|write| self.received.insert(write.dot));
+                Incoming::Writes(new.map(|write| Message::Writes([*write].into())).collect())
             }
             Message::Writes(_) | Message::Digest(_) => Incoming::Free(message),
         }
@@ -113,28 +115,31 @@ impl Protocol for MultiLeaderReplica {
     fn setting(&mut self, timer: Timer) -> TimerKey {
         match timer {
             Timer::Exchange => {
-                self.exchanges += 1;
+                self.anti_entropy_generation += 1;
                 TimerKey {
-                    timer: EXCHANGE,
-                    setting: self.exchanges,
+                    timer: ANTI_ENTROPY_TIMER,
+                    setting: self.anti_entropy_generation,
                 }
             }
             Timer::Release(number) => TimerKey {
-                timer: self.life + 1,
+                timer: self.incarnation + 1,
                 setting: number,
             },
             Timer::Refuse => TimerKey {
-                timer: REFUSE,
-                setting: self.life,
+                timer: READ_TIMEOUT_TIMER,
+                setting: self.incarnation,
             },
         }
     }
 
     fn expired(&mut self, key: TimerKey) -> Option<Self::Input> {
         let (is_valid, timer) = match key.timer {
-            EXCHANGE => (key.setting == self.exchanges, Timer::Exchange),
-            REFUSE => (key.setting == self.life, Timer::Refuse),
-            life => (life == self.life + 1, Timer::Release(key.setting)),
+            ANTI_ENTROPY_TIMER => (key.setting == self.anti_entropy_generation, Timer::Exchange),
+            READ_TIMEOUT_TIMER => (key.setting == self.incarnation, Timer::Refuse),
+            incarnation => (
+                incarnation == self.incarnation + 1,
+                Timer::Release(key.setting),
+            ),
         };
         is_valid.then_some(Input::Timer(timer))
     }

@@ -15,7 +15,7 @@ use crate::driver::{Driver, Leadership, MachineSettings, ReadPromise, Replica};
 use crate::driver::{Effect, Protocol, Runtime, TaskId, TimerKey, Timers};
 use crate::packet::Request;
 use crate::protocols::commands::{command_of, outcome_of, written_by};
-use crate::protocols::log_observer::{LogEntry, Noted, shared};
+use crate::protocols::log_observer::{LogEntry, LogObserver, shared};
 use crate::vocabulary::{MessageKind, Outcome, ReplicaRole, ReportName};
 
 /// A replica of the group, and its timers.
@@ -23,7 +23,7 @@ pub(super) struct MultiPaxosReplica {
     replica: MultiPaxos<Command, KeyValue, TaskId>,
     parameters: Parameters,
     timers: Timers<2>,
-    noted: Noted,
+    observer: LogObserver,
     /// The log as last observed.
     log: Vec<LogEntry>,
 }
@@ -34,7 +34,7 @@ impl MultiPaxosReplica {
             replica: MultiPaxos::recover(me, parameters, &[], &mut Vec::new()),
             parameters,
             timers: Timers::default(),
-            noted: Noted::default(),
+            observer: LogObserver::default(),
             log: Vec::new(),
         }
     }
@@ -61,13 +61,13 @@ impl MultiPaxosReplica {
         }
     }
 
-    fn note_role(&mut self, run: &mut dyn Runtime) {
+    fn observe_role(&mut self, run: &mut dyn Runtime) {
         let (role, term) = (self.observed_role(), self.term(self.replica.promised()));
-        self.noted.role(role, term, run);
+        self.observer.role(role, term, run);
     }
 
     /// Observes rewritten entries. Unchanged ones are skipped; the log is observed again from the first difference.
-    fn note_entries(&mut self, after: usize, count: usize, run: &mut dyn Runtime) {
+    fn observe_entries(&mut self, after: usize, count: usize, run: &mut dyn Runtime) {
         let end = after + count;
         let written = self.replica.log()[..end].iter().skip(after);
         let written: Vec<_> = written.map(|slot| self.entry(slot)).collect();
@@ -76,9 +76,9 @@ impl MultiPaxosReplica {
         if same < end {
             let replaced = after..end.min(self.log.len());
             self.log.splice(replaced, written);
-            self.noted.ends(same as u32, run);
+            self.observer.truncated(same as u32, run);
             for entry in &self.log[same..] {
-                self.noted.appended(*entry, run);
+                self.observer.appended(*entry, run);
             }
         }
     }
@@ -91,12 +91,12 @@ impl Protocol for MultiPaxosReplica {
     type Reply = ClientReply<CommandResult>;
     type Input = Input<Command, u32, TaskId>;
 
-    fn recover(&mut self, _: u32, log: &[Self::Record], doing: &mut Vec<Effect<Self>>) {
-        self.replica.restart(log, doing);
+    fn recover(&mut self, _: u32, log: &[Self::Record], outputs: &mut Vec<Effect<Self>>) {
+        self.replica.restart(log, outputs);
     }
 
-    fn step(&mut self, _: Instant, input: Self::Input, doing: &mut Vec<Effect<Self>>) {
-        self.replica.step(input, doing);
+    fn step(&mut self, _: Instant, input: Self::Input, outputs: &mut Vec<Effect<Self>>) {
+        self.replica.step(input, outputs);
     }
 
     fn stop(&mut self, log: &[Self::Record], run: &mut dyn Runtime) {
@@ -106,7 +106,7 @@ impl Protocol for MultiPaxosReplica {
         let kept: Vec<_> = kept.map(|slot| self.entry(slot)).collect();
         let same = shared(self.log[unchanged..].iter(), kept.iter());
         let rest = kept.iter().skip(same as usize).copied();
-        self.noted.crashed(unchanged as u32 + same, rest, run);
+        self.observer.crashed(unchanged as u32 + same, rest, run);
         self.log.truncate(unchanged);
         self.log.extend(kept);
     }
@@ -138,9 +138,9 @@ impl Protocol for MultiPaxosReplica {
     }
 
     /// Applying takes time on followers only if a read can observe it.
-    fn limit_apply(&mut self, entries: u64, doing: &mut Vec<Effect<Self>>) {
+    fn limit_apply(&mut self, entries: u64, outputs: &mut Vec<Effect<Self>>) {
         if self.parameters.follower_reads {
-            self.replica.limit_apply(entries, doing);
+            self.replica.limit_apply(entries, outputs);
         }
     }
 
@@ -192,19 +192,19 @@ impl Protocol for MultiPaxosReplica {
     /// A new leader is observed later, with its first record, which holds the entries that it adopts.
     fn observe_step(&mut self, run: &mut dyn Runtime) {
         if self.replica.role() != Role::Leader {
-            self.note_role(run);
+            self.observe_role(run);
         }
     }
 
     fn observe_record(&mut self, record: &Self::Record, run: &mut dyn Runtime) {
         if let Record::Accepted { after, entries, .. } = record {
-            self.note_entries(*after as usize, entries.len(), run);
+            self.observe_entries(*after as usize, entries.len(), run);
         }
-        self.note_role(run);
+        self.observe_role(run);
     }
 
     fn report(&mut self, run: &mut dyn Runtime) {
-        self.noted.applied(self.replica.chosen() as u32, run);
+        self.observer.applied(self.replica.chosen() as u32, run);
         run.report(&[
             (ReportName::Role, self.observed_role() as u64),
             (ReportName::Term, self.term(self.replica.promised()).into()),

@@ -49,13 +49,19 @@ impl Protocol for PaxosProcess {
     type Input = Option<Input<Command, u32, TaskId>>;
 
     fn recover(&mut self, _: u32, log: &[Self::Record], _: &mut Vec<Effect<Self>>) {
+        // An acceptor that forgot a promise or an accepted value could let a second value be chosen.
         self.paxos = Paxos::recover(self.me, self.parameters, log);
         self.observed = log.len();
     }
 
-    fn step(&mut self, _: Instant, input: Self::Input, doing: &mut Vec<Effect<Self>>) {
+    fn step(&mut self, _: Instant, input: Self::Input, outputs: &mut Vec<Effect<Self>>) {
         if let Some(input) = input {
-            self.paxos.step(input, doing);
+            let undecided = self.paxos.next();
+            self.paxos.step(input, outputs);
+            debug_assert!(
+                self.paxos.next() >= undecided,
+                "a chosen value was forgotten"
+            );
         }
     }
 
@@ -119,6 +125,7 @@ impl Protocol for PaxosProcess {
     }
 
     fn observe_durable(&mut self, log: &[Self::Record], run: &mut dyn Runtime) {
+        // Only durable records are observed: an acceptance that a crash can undo must not count towards a chosen value.
         for record in &log[self.observed..] {
             run.observe(observed(self.me, record));
         }
@@ -134,7 +141,7 @@ impl Protocol for PaxosProcess {
     }
 }
 
-/// The observation that follows from a record of a process.
+/// Converts a process's log record to an observation.
 fn observed(me: u32, record: &Record<Command>) -> Observed {
     let (decree, ballot, change) = match record {
         Record::Promised { decree, ballot } if ballot.proposer == me => {

@@ -21,7 +21,7 @@ use crate::plan::Plan;
 use crate::vocabulary::{MessageKind, Observed, Outcome, ReportName, Verb};
 
 /// Number of timer kinds. A timer's number is `incarnation * KINDS + kind`.
-const KINDS: u32 = 4;
+const TIMER_KINDS: u32 = 4;
 
 /// A replica, a spare or a pure coordinator. Spares and pure coordinators are numbered after the replicas.
 pub(super) struct QuorumReplica {
@@ -53,6 +53,7 @@ fn apply(records: &mut BTreeMap<Slot, Record>, record: Record) {
         None => {
             records.remove(&slot);
         }
+        // Writes may arrive out of order, so the version decides, not the position in the log.
         new if records.get(&slot).and_then(version) < new => {
             records.insert(slot, record);
         }
@@ -81,16 +82,17 @@ impl Protocol for QuorumReplica {
     type Reply = QuorumReply;
     type Input = Input<TaskId>;
 
-    fn recover(&mut self, life: u32, log: &[Record], doing: &mut Vec<Effect<Self>>) {
+    fn recover(&mut self, life: u32, log: &[Record], outputs: &mut Vec<Effect<Self>>) {
         self.life = life;
         let log = self.checkpoint.compact(log, apply);
+        // Round ids include the incarnation, so a late response from before the crash cannot count towards a new quorum.
         self.quorum =
             Quorum::recover(self.settings, self.me, life, &log).with_variants(self.variants);
-        self.quorum.start(doing);
+        self.quorum.start(outputs);
     }
 
-    fn step(&mut self, now: Instant, input: Self::Input, doing: &mut Vec<Effect<Self>>) {
-        self.quorum.step(now, input, doing);
+    fn step(&mut self, now: Instant, input: Self::Input, outputs: &mut Vec<Effect<Self>>) {
+        self.quorum.step(now, input, outputs);
     }
 
     fn stop(&mut self, _: &[Record], _: &mut dyn Runtime) {}
@@ -131,6 +133,7 @@ impl Protocol for QuorumReplica {
         }
     }
 
+    /// Coordinators that kept their threads could starve the replica jobs that their quorums wait for.
     fn frees_thread(&self, _: &Request) -> bool {
         true
     }
@@ -153,8 +156,12 @@ impl Protocol for QuorumReplica {
                 (3, round)
             }
         };
+        debug_assert_eq!(
+            round.incarnation, self.life,
+            "a timer is set for a stale round"
+        );
         TimerKey {
-            timer: round.incarnation * KINDS + kind,
+            timer: round.incarnation * TIMER_KINDS + kind,
             setting: round.number,
         }
     }
@@ -162,10 +169,10 @@ impl Protocol for QuorumReplica {
     /// Background timers from before a crash are dropped. The coordinator itself ignores timers of finished operations.
     fn expired(&mut self, key: TimerKey) -> Option<Self::Input> {
         let round = Round {
-            incarnation: key.timer / KINDS,
+            incarnation: key.timer / TIMER_KINDS,
             number: key.setting,
         };
-        let timer = match key.timer % KINDS {
+        let timer = match key.timer % TIMER_KINDS {
             0 => Timer::GiveUp(round),
             1 => Timer::Silence {
                 round,
@@ -208,7 +215,7 @@ impl Protocol for QuorumReplica {
 
     fn outcome(reply: &QuorumReply) -> (Outcome, u32) {
         match reply {
-            QuorumReply::Value(found) => (Outcome::Success, found.map_or(0, |copy| copy.value)),
+            QuorumReply::Value(stored) => (Outcome::Success, stored.map_or(0, |copy| copy.value)),
             QuorumReply::Written(_) => (Outcome::Success, 0),
             QuorumReply::Unavailable { .. } => (Outcome::Unavailable, 0),
         }
@@ -216,7 +223,7 @@ impl Protocol for QuorumReplica {
 
     fn shown(&self, reply: &QuorumReply) -> u64 {
         let version = match reply {
-            QuorumReply::Value(found) => found.map(|copy| copy.version),
+            QuorumReply::Value(stored) => stored.map(|copy| copy.version),
             QuorumReply::Written(version) => Some(*version),
             QuorumReply::Unavailable { .. } => None,
         };
@@ -320,7 +327,7 @@ impl QuorumStore {
         nodes.filter_map(|(index, node)| Some((node, Self::of(plan, index)?)))
     }
 
-    /// The placement of its keys.
+    /// The hash ring that assigns the store's keys to replicas.
     pub fn ring(&self) -> Ring {
         self.variants.ring(&self.settings)
     }

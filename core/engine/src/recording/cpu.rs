@@ -2,7 +2,7 @@
 
 use netsplit_base::time::{Instant, Span};
 
-use super::recorder::{Recorder, time_in};
+use super::recorder::{Recorder, overlap_nanos};
 
 /// The CPU usage of all processes of a node.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -29,7 +29,7 @@ pub struct CpuUsage {
 }
 
 impl Recorder {
-    /// A process of `node` kept `busy` cores busy in a time range, and could have sustained `capacity` cores.
+    /// Records that a process of `node` kept `busy` cores busy in a time range, and could have sustained `capacity` cores.
     pub(crate) fn cpu_used(
         &mut self,
         node: u16,
@@ -42,13 +42,16 @@ impl Recorder {
             usage.available = usage.available + time.scaled(capacity);
         };
         let series = self.recording.cpus.entry(node).or_default();
-        add(&mut series.window, Span(time_in(self.window, from, to)));
+        add(
+            &mut series.window,
+            Span(overlap_nanos(self.window, from, to)),
+        );
         for (index, from, to) in self.bins.parts(from, to) {
             add(series.bin(index), to - from);
         }
     }
 
-    /// The current quota period of a process of `node` has become active, throttled, or both.
+    /// Records that the current quota period of a process of `node` has become active, throttled, or both.
     pub(crate) fn cpu_period(
         &mut self,
         node: u16,

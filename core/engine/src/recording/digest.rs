@@ -106,7 +106,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_digest_tells_values_and_their_order_apart() {
+    fn a_digest_depends_on_values_and_their_order() {
         let digest = |values: &[u64]| {
             let mut digest = Digest::default();
             for value in values {

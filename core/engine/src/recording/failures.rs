@@ -20,9 +20,9 @@ pub struct TracedFailure {
     pub at: Instant,
     /// The id of the client request.
     pub request: u32,
-    /// Its origin.
+    /// The callee or call policy that failed the attempt.
     pub source: FailureSource,
-    /// Its outcome.
+    /// The attempt's outcome.
     pub outcome: Outcome,
 }
 
@@ -49,7 +49,7 @@ impl Recorder {
 
 /// The traced failures from `from` up to and including `to`, in time order.
 pub fn traced_failures(recording: &Recording, from: Instant, to: Instant) -> &[TracedFailure] {
-    let all = &recording.unfinished.failures;
-    let later = &all[all.partition_point(|failure| failure.at < from)..];
+    let failures = &recording.unfinished.failures;
+    let later = &failures[failures.partition_point(|failure| failure.at < from)..];
     &later[..later.partition_point(|failure| failure.at <= to)]
 }

@@ -52,13 +52,13 @@ impl LatencySet {
 
     /// The latencies of several sets of the same run.
     pub fn merged(sets: &[Self]) -> Self {
-        let mut all = Self::default();
-        let count = sets.iter().map(|own| own.values.len()).sum();
-        all.values.reserve(count);
-        for own in sets {
-            all.merge(own);
+        let mut merged = Self::default();
+        let count = sets.iter().map(|set| set.values.len()).sum();
+        merged.values.reserve(count);
+        for set in sets {
+            merged.merge(set);
         }
-        all
+        merged
     }
 
     /// Adds the latencies of another set of the same run.
@@ -82,14 +82,14 @@ impl LatencySet {
 
     /// The number of latencies.
     pub fn count(&self) -> u64 {
-        self.values.len() as u64 + self.buckets.iter().map(|own| own.1).sum::<u64>()
+        self.values.len() as u64 + self.buckets.iter().map(|(_, count)| count).sum::<u64>()
     }
 
     /// The number of latencies above `limit`, and their sum in seconds.
     pub fn above(&self, limit: Span) -> (u64, f64) {
         let slow = self.weighted().filter(|(latency, _)| *latency > limit);
-        slow.fold((0, 0.0), |(all, sum), (latency, count)| {
-            (all + count, sum + latency.as_secs() * count as f64)
+        slow.fold((0, 0.0), |(total, sum), (latency, count)| {
+            (total + count, sum + latency.as_secs() * count as f64)
         })
     }
 
@@ -127,7 +127,7 @@ impl LatencySet {
 mod tests {
     use super::*;
 
-    fn both(values: &[u64]) -> [LatencySet; 2] {
+    fn exact_and_histogram(values: &[u64]) -> [LatencySet; 2] {
         [false, true].map(|is_histogram| {
             let mut set = LatencySet::new(is_histogram);
             for value in values {
@@ -140,12 +140,15 @@ mod tests {
     #[test]
     fn a_histogram_never_understates_a_quantile_and_is_within_two_percent() {
         let cubes: Vec<_> = (0..20_000_u64).map(|index| index.pow(3)).collect();
-        let [mut exact, mut histogram] = both(&cubes);
+        let [mut exact, mut histogram] = exact_and_histogram(&cubes);
         let shares = [0.0, 0.001, 0.5, 0.9, 0.99, 0.999, 1.0];
         let pairs = exact.quantiles(shares).into_iter();
-        for (exact, found) in pairs.zip(histogram.quantiles(shares)) {
-            let (exact, found) = (exact.unwrap().0, found.unwrap().0);
-            assert!((exact..=exact + exact / 64).contains(&found), "{found}");
+        for (exact, estimate) in pairs.zip(histogram.quantiles(shares)) {
+            let (exact, estimate) = (exact.unwrap().0, estimate.unwrap().0);
+            assert!(
+                (exact..=exact + exact / 64).contains(&estimate),
+                "{estimate}"
+            );
         }
         assert_eq!(exact.mean(), histogram.mean());
         assert_eq!(exact.count(), histogram.count());
@@ -153,12 +156,12 @@ mod tests {
 
     #[test]
     fn a_constant_latency_stays_exact_through_a_merge() {
-        let [_, part] = both(&[10_000_001; 50]);
-        let mut all = LatencySet::default();
-        all.merge(&part);
-        all.merge(&part);
-        assert_eq!(all.quantiles([0.99]), [Some(Span(10_000_001))]);
-        assert_eq!(all.above(Span(10_000_000)).0, 100);
-        assert_eq!(all.above(Span(10_000_001)).0, 0);
+        let [_, part] = exact_and_histogram(&[10_000_001; 50]);
+        let mut merged = LatencySet::default();
+        merged.merge(&part);
+        merged.merge(&part);
+        assert_eq!(merged.quantiles([0.99]), [Some(Span(10_000_001))]);
+        assert_eq!(merged.above(Span(10_000_000)).0, 100);
+        assert_eq!(merged.above(Span(10_000_001)).0, 0);
     }
 }

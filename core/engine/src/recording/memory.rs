@@ -3,20 +3,20 @@
 use super::Recording;
 
 /// The assumed size of each kind of record, in bytes.
-pub(super) const ENTRY: u64 = 32;
-pub(super) const OPERATION: u64 = 40;
-const STORE_CALL: u64 = 40;
-const OBSERVATION: u64 = 40;
-const GUARDED: u64 = 64;
+pub(super) const ENTRY_BYTES: u64 = 32;
+pub(super) const OPERATION_BYTES: u64 = 40;
+const STORE_CALL_BYTES: u64 = 40;
+const OBSERVATION_BYTES: u64 = 40;
+const BREAKER_CALL_BYTES: u64 = 64;
 
 impl Recording {
     /// The estimated memory use of the recording, in bytes. Time series are excluded, because their size is fixed.
     pub fn memory(&self) -> u64 {
-        self.entries.len() as u64 * ENTRY
-            + self.operations.len() as u64 * OPERATION
-            + self.store_calls.len() as u64 * STORE_CALL
-            + self.observations.len() as u64 * OBSERVATION
-            + self.guarded.len() as u64 * GUARDED
+        self.entries.len() as u64 * ENTRY_BYTES
+            + self.operations.len() as u64 * OPERATION_BYTES
+            + self.store_calls.len() as u64 * STORE_CALL_BYTES
+            + self.observations.len() as u64 * OBSERVATION_BYTES
+            + self.guarded.len() as u64 * BREAKER_CALL_BYTES
     }
 }
 
@@ -26,15 +26,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn records_are_small() {
-        for (counted, real) in [
-            (ENTRY, size_of::<Entry>()),
-            (OPERATION, size_of::<ClientRequest>()),
-            (STORE_CALL, size_of::<StoreCall>()),
-            (OBSERVATION, size_of::<Observation>()),
-            (GUARDED, size_of::<Guarded>()),
+    fn memory_estimates_cover_the_record_sizes() {
+        for (counted, actual) in [
+            (ENTRY_BYTES, size_of::<Entry>()),
+            (OPERATION_BYTES, size_of::<ClientRequest>()),
+            (STORE_CALL_BYTES, size_of::<StoreCall>()),
+            (OBSERVATION_BYTES, size_of::<Observation>()),
+            (BREAKER_CALL_BYTES, size_of::<Guarded>()),
         ] {
-            assert!(real as u64 <= counted, "{real}, counted as {counted}");
+            assert!(actual as u64 <= counted, "{actual}, counted as {counted}");
         }
     }
 }

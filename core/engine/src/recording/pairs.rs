@@ -15,13 +15,13 @@ pub fn with_second_keys<'a>(
         _ => None,
     });
     let seconds: SortedMap<_, _> = seconds.collect();
-    let mut all = Vec::new();
+    let mut expanded = Vec::new();
     for &&call in calls {
         let second = seconds
             .get(&(call.request, call.key))
             .filter(|_| call.kind.mutates());
-        all.push(call);
-        all.extend(second.map(|&key| StoreCall { key, ..call }));
+        expanded.push(call);
+        expanded.extend(second.map(|&key| StoreCall { key, ..call }));
     }
-    all
+    expanded
 }

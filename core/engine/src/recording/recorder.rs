@@ -3,7 +3,7 @@
 use netsplit_base::time::{Instant, Span};
 
 use super::entry::{Entry, What};
-use super::memory::{ENTRY, OPERATION};
+use super::memory::{ENTRY_BYTES, OPERATION_BYTES};
 use super::series::{Bins, NodeTotals, NodeWindow, ProcessSeries, RouteSeries};
 use super::unsampled::Sampled;
 use super::{
@@ -29,7 +29,7 @@ pub struct Recorder {
     untraced: u64,
     /// Number of requests sent.
     sent: u32,
-    /// Set in a sampled run.
+    /// The request tracker of a sampled run; `None` otherwise.
     pub(super) sampled: Option<Box<Sampled>>,
     /// The measured window.
     pub(super) window: (Instant, Instant),
@@ -67,7 +67,7 @@ struct Load {
     /// Number of busy requests that hold a thread.
     slots: u32,
     /// When the load was last written to the trace.
-    noted: Option<Instant>,
+    last_traced: Option<Instant>,
 }
 
 impl Recorder {
@@ -80,15 +80,15 @@ impl Recorder {
         };
         let sampled = match level {
             Level::Full | Level::Totals => 0,
-            Level::Sample(of) => of.max(1),
+            Level::Sample(factor) => factor.max(1),
         };
         let requests = plan.expected.requests / f64::from(sampled.max(1));
         Self {
             recording: Recording {
                 bin: plan.bin,
                 sampled,
-                operations: Vec::with_capacity(room(requests, OPERATION)),
-                entries: Vec::with_capacity(room(entries, ENTRY)),
+                operations: Vec::with_capacity(initial_capacity(requests, OPERATION_BYTES)),
+                entries: Vec::with_capacity(initial_capacity(entries, ENTRY_BYTES)),
                 processes: vec![ProcessSeries::new(bins); shape.processes.len()],
                 nodes: vec![NodeTotals::default(); shape.traits.len()],
                 windows: vec![NodeWindow::default(); shape.traits.len()],
@@ -117,12 +117,12 @@ impl Recorder {
         self.recording.sampled == 0
     }
 
-    /// Records the arrival of a client request of type `of`. Returns the request's id.
+    /// Records the arrival of a client request. Returns the request's id.
     pub fn invoke(
         &mut self,
         now: Instant,
         (client, user): (u16, u32),
-        of: RequestKind,
+        request_type: RequestKind,
         kind: Verb,
         key: u32,
     ) -> u32 {
@@ -144,10 +144,10 @@ impl Recorder {
             endings: 0,
         };
         if let Some(sampled) = &mut self.sampled {
-            sampled.add(request, operation, of);
+            sampled.add(request, operation, request_type);
         }
         if self.keeps_all() || request.is_multiple_of(self.recording.sampled) {
-            self.note_kind(self.recording.operations.len(), of);
+            self.record_kind(self.recording.operations.len(), request_type);
             self.recording.operations.push(operation);
         }
         request
@@ -163,11 +163,11 @@ impl Recorder {
     }
 
     /// Records the type of a retained request, if the scenario has request types.
-    fn note_kind(&mut self, place: usize, kind: RequestKind) {
+    fn record_kind(&mut self, position: usize, kind: RequestKind) {
         if kind != RequestKind::default() {
             let kinds = &mut self.recording.kinds;
             // Requests of clients without types get the default type.
-            kinds.resize(place, RequestKind::default());
+            kinds.resize(position, RequestKind::default());
             kinds.push(kind);
         }
     }
@@ -282,14 +282,14 @@ impl Recorder {
     }
 
     /// Records a circuit breaker's admission decision. Returns the index for [`Self::told`].
-    pub fn asked(&mut self, asked: Asked) -> u32 {
+    pub fn asked(&mut self, decision: Asked) -> u32 {
         let number = self.recording.guarded.len() as u32;
         let turn = self.next_turn();
         if !self.keeps_all() {
             return number;
         }
         self.recording.guarded.push(Guarded {
-            asked,
+            asked: decision,
             turn,
             told: None,
         });
@@ -326,7 +326,7 @@ impl Recorder {
         let gap = self.load_gap;
         for (name, value) in parts.iter().copied() {
             let last = &mut self.reports[process as usize][name as usize];
-            if last.is_some_and(|(noted, known)| known == value || now - noted < gap) {
+            if last.is_some_and(|(last_traced, known)| known == value || now - last_traced < gap) {
                 continue;
             }
             *last = Some((now, value));
@@ -363,14 +363,14 @@ impl Recorder {
         if !changed && before.slots == slots {
             return;
         }
-        let is_due = |noted| now - noted >= self.load_gap;
-        let due = changed && before.noted.is_none_or(is_due);
+        let is_due = |last_traced| now - last_traced >= self.load_gap;
+        let due = changed && before.last_traced.is_none_or(is_due);
         *load = Load {
             since: now,
             busy,
             queued,
             slots,
-            noted: if due { Some(now) } else { before.noted },
+            last_traced: if due { Some(now) } else { before.last_traced },
         };
         self.integrate(now, process, before);
         if before.queued != queued {
@@ -402,7 +402,7 @@ impl Recorder {
             return;
         }
         let index = self.bins.at(now);
-        if self.bins.need_no_parts_since(load.since) {
+        if self.bins.fits_current_bin(load.since) {
             let series = &mut self.recording.processes[process as usize];
             series.add(index, now - load.since, load.busy, load.queued, load.slots);
         } else {
@@ -419,7 +419,7 @@ impl Recorder {
         for (index, from, to) in self.bins.parts(load.since, now) {
             series.add(index, to - from, load.busy, load.queued, load.slots);
             if !self.bins.measured().contains(&index) {
-                let time = u128::from(time_in(self.window, from, to));
+                let time = u128::from(overlap_nanos(self.window, from, to));
                 window.busy_area += time * u128::from(load.busy);
                 window.slot_area += time * u128::from(load.slots);
                 window.queue_area += time * u128::from(load.queued);
@@ -435,7 +435,7 @@ impl Recorder {
     fn queue(&mut self, now: Instant, process: u32, before: u32, after: u32) {
         let node = self.nodes[process as usize] as usize;
         let Queue { since, length } = self.queues[node];
-        if time_in(self.window, since, now) > 0 {
+        if overlap_nanos(self.window, since, now) > 0 {
             let window = &mut self.recording.windows[node];
             window.queue_max = window.queue_max.max(length);
         }
@@ -454,29 +454,29 @@ impl Recorder {
     /// Counts the departure of a request that was admitted at `arrived`.
     #[inline(always)]
     pub fn left(&mut self, now: Instant, process: u32, arrived: Instant) {
-        let (leaves, came) = (self.is_in_window(now), self.is_in_window(arrived));
+        let (leaves, arrived_in_window) = (self.is_in_window(now), self.is_in_window(arrived));
         let index = self.nodes[process as usize] as usize;
         let node = &mut self.recording.nodes[index];
         node.left += 1;
         node.time_inside += u128::from((now - arrived).0);
         let window = &mut self.recording.windows[index];
         window.left += u64::from(leaves);
-        if came {
+        if arrived_in_window {
             window.leave(now - arrived);
         }
     }
 
     /// Accounts for a request that was admitted at `arrived` and is still in the process when the run ends.
     pub fn still_inside(&mut self, end: Instant, process: u32, arrived: Instant) {
-        let came = self.is_in_window(arrived);
+        let arrived_in_window = self.is_in_window(arrived);
         let index = self.nodes[process as usize] as usize;
         self.recording.nodes[index].time_inside += u128::from((end - arrived).0);
-        if came {
-            self.recording.windows[index].remain(end - arrived);
+        if arrived_in_window {
+            self.recording.windows[index].count_unfinished(end - arrived);
         }
     }
 
-    /// A probe leaves a process, or is inside at the end. It is taken out of the node's request totals.
+    /// Removes a probe from the node's request totals, when the probe finishes or the run ends.
     #[cold]
     pub(crate) fn discount_probe(&mut self, now: Instant, process: u32, arrived: Instant) {
         self.recording.nodes[self.nodes[process as usize] as usize].arrived -= 1;
@@ -532,8 +532,11 @@ impl Recorder {
     /// The estimated bytes recorded so far. Omitted trace entries count too, so that a run is truncated at the same event with or without
     /// its trace.
     pub fn memory(&self) -> u64 {
-        let tracked = self.sampled.as_ref().map_or(0, |own| own.count() as u64);
-        self.recording.memory() + self.untraced * ENTRY + tracked * OPERATION
+        let tracked = self
+            .sampled
+            .as_ref()
+            .map_or(0, |sampled| sampled.count() as u64);
+        self.recording.memory() + self.untraced * ENTRY_BYTES + tracked * OPERATION_BYTES
     }
 
     /// Closes the time series at `end` and returns the finished recording.
@@ -565,19 +568,19 @@ impl Recorder {
             in_flight,
             ..self.recording
         };
-        recording.unfinished.totals = self.sampled.map(|own| own.close(&recording));
+        recording.unfinished.totals = self.sampled.map(|sampled| sampled.close(&recording));
         recording
     }
 }
 
 /// The overlap of a time range with a window, in nanoseconds.
-pub(super) fn time_in(window: (Instant, Instant), from: Instant, to: Instant) -> u64 {
+pub(super) fn overlap_nanos(window: (Instant, Instant), from: Instant, to: Instant) -> u64 {
     let (from, to) = (from.max(window.0), to.min(window.1));
     to.0.saturating_sub(from.0)
 }
 
 /// The capacity to preallocate for about `expected` items, to avoid reallocation.
-fn room(expected: f64, size: u64) -> usize {
+fn initial_capacity(expected: f64, size: u64) -> usize {
     const MARGIN: f64 = 1.05;
     ((expected * MARGIN) as u64).min(MAX_PREALLOCATION / size) as usize
 }

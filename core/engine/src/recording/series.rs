@@ -50,7 +50,7 @@ pub struct RouteSeries {
 }
 
 /// Outcomes that every digest covers.
-const FIRST_OUTCOMES: usize = 12;
+const ALWAYS_HASHED_OUTCOMES: usize = 12;
 
 /// The counts of attempts that started on a route (caller-to-callee edge) in the measurement window.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -92,15 +92,18 @@ impl NodeWindow {
         (count > 0).then(|| time as f64 / count as f64 / 1e9)
     }
 
-    pub(super) fn leave(&mut self, stayed: Span) {
-        self.stays = (self.stays.0 + 1, self.stays.1 + u128::from(stayed.0));
+    pub(super) fn leave(&mut self, residence_time: Span) {
+        self.stays = (
+            self.stays.0 + 1,
+            self.stays.1 + u128::from(residence_time.0),
+        );
     }
 
     /// Counts a request that is still in the process when the run ends.
-    pub(super) fn remain(&mut self, stayed: Span) {
-        let stayed = u128::from(stayed.0);
-        if stayed * u128::from(self.stays.0) > self.stays.1 {
-            self.longer = (self.longer.0 + 1, self.longer.1 + stayed);
+    pub(super) fn count_unfinished(&mut self, residence_time: Span) {
+        let residence_time = u128::from(residence_time.0);
+        if residence_time * u128::from(self.stays.0) > self.stays.1 {
+            self.longer = (self.longer.0 + 1, self.longer.1 + residence_time);
         }
     }
 }
@@ -153,7 +156,7 @@ impl Bins {
             from: Instant::ZERO,
             until: Instant::ZERO,
         };
-        bins.go_to(Instant::ZERO);
+        bins.advance_to(Instant::ZERO);
         bins
     }
 
@@ -161,14 +164,14 @@ impl Bins {
     #[inline]
     pub(super) fn at(&mut self, now: Instant) -> usize {
         if now >= self.until {
-            self.go_to(now);
+            self.advance_to(now);
         }
         self.index
     }
 
     /// True if `from` is in the current bin, and that bin does not straddle an edge of the window.
     #[inline]
-    pub(super) fn need_no_parts_since(&self, from: Instant) -> bool {
+    pub(super) fn fits_current_bin(&self, from: Instant) -> bool {
         from >= self.from
     }
 
@@ -178,8 +181,8 @@ impl Bins {
     }
 
     #[cold]
-    fn go_to(&mut self, now: Instant) {
-        (self.index, self.until) = self.around(now);
+    fn advance_to(&mut self, now: Instant) {
+        (self.index, self.until) = self.bin_containing(now);
         let from = Instant(self.index as u64 * self.width.0);
         let is_outside = self.until <= self.window.0 || self.window.1 <= from;
         self.from = if is_outside || self.measured.contains(&self.index) {
@@ -197,14 +200,14 @@ impl Bins {
     ) -> impl Iterator<Item = (usize, Instant, Instant)> {
         std::iter::from_fn(move || {
             let start = from;
-            let (index, until) = self.around(start);
+            let (index, until) = self.bin_containing(start);
             from = until.min(to);
             (start < to).then_some((index, start, from))
         })
     }
 
     /// The bin that contains `moment`, and its end. The last bin is open-ended.
-    fn around(&self, moment: Instant) -> (usize, Instant) {
+    fn bin_containing(&self, moment: Instant) -> (usize, Instant) {
         let index = moment.0 / self.width.0;
         if index >= self.last as u64 {
             (self.last, Instant::NEVER)
@@ -271,11 +274,11 @@ impl RouteSeries {
         digest.add_all(self.attempts.iter().take(whole));
         digest.add_all(self.failures.iter().take(whole));
         if whole == usize::MAX {
-            let (first, later) = self.outcomes.split_at(FIRST_OUTCOMES);
+            let (first, later) = self.outcomes.split_at(ALWAYS_HASHED_OUTCOMES);
             digest.add(&(self.originals, first));
             // Newer outcomes are hashed only where they occurred, so that recordings without them keep their digests.
-            let happened = later.iter().enumerate().filter(|(_, count)| **count > 0);
-            digest.add_all(happened);
+            let occurred = later.iter().enumerate().filter(|(_, count)| **count > 0);
+            digest.add_all(occurred);
         }
     }
 
@@ -304,7 +307,7 @@ mod tests {
     }
 
     #[test]
-    fn a_bin_is_measured_if_all_of_it_is() {
+    fn only_bins_entirely_in_the_window_are_measured() {
         let measured = |from, to| Bins::new(Span(10), 6, (Instant(from), Instant(to))).measured();
         assert_eq!(measured(0, 60), 0..5, "the last bin has no end");
         assert_eq!(measured(10, 40), 1..4);

@@ -109,7 +109,7 @@ impl Recorder {
     #[inline]
     pub fn step(&mut self, at: Instant, request: u32, what: Stepped) {
         if self.follows(request) {
-            self.note_step(Step { at, request, what });
+            self.record_step(Step { at, request, what });
         }
     }
 
@@ -119,7 +119,7 @@ impl Recorder {
     }
 
     #[cold]
-    fn note_step(&mut self, step: Step) {
+    fn record_step(&mut self, step: Step) {
         self.recording.steps.push(step);
     }
 }

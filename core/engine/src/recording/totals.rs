@@ -28,22 +28,22 @@ pub struct TypeTotals {
 /// The measured requests that completed before the first fault. Up to there, the run is identical to the fault-free run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct BeforeFaults {
-    /// Their number.
+    /// The number of requests.
     pub requests: u64,
-    /// The number that failed.
+    /// The number of failed requests.
     pub failures: u64,
     /// The highest latency of a success.
     pub slowest: Span,
 }
 
-/// The measured requests that arrived within a second of the first of them.
+/// The request counts of a one-second interval, which starts at its first measured arrival.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Second {
     /// The end of the interval.
     pub end: Instant,
-    /// Their number.
+    /// The number of requests.
     pub requests: u64,
-    /// The number that succeeded.
+    /// The number of successful requests.
     pub successes: u64,
 }
 
@@ -55,7 +55,7 @@ pub struct RequestTotals {
     first_fault: Instant,
     /// By node: true for a closed-loop client.
     is_closed: Vec<bool>,
-    /// By [`RequestKind`].
+    /// The totals of each request type, indexed by [`RequestKind`].
     pub types: Vec<TypeTotals>,
     /// The number of arrivals in each bin.
     pub offered: Vec<u64>,
@@ -63,7 +63,7 @@ pub struct RequestTotals {
     pub latencies: Vec<LatencySet>,
     /// The measurement window, second by second.
     pub seconds: Vec<Second>,
-    /// Stands in for the fault-free run.
+    /// The totals before the first fault, which serve as a fault-free baseline.
     pub before_faults: BeforeFaults,
     /// How long closed-loop users waited for each request, after the warm-up and until the end of the run at most.
     pub closed_loop: LatencySet,
@@ -161,12 +161,12 @@ impl RequestTotals {
             self.bin_of(request.completed),
             self.is_measured(request.arrived),
         );
-        let (own, client) = (
+        let (type_totals, client) = (
             &mut self.types[usize::from(kind.0)],
             usize::from(request.client),
         );
-        own.ended[bin].0 += 1;
-        own.ended[bin].1 += u64::from(is_success);
+        type_totals.ended[bin].0 += 1;
+        type_totals.ended[bin].1 += u64::from(is_success);
         self.latencies[bin].push(latency);
         self.last_completion[client] = self.last_completion[client].max(request.completed);
         if self.is_closed[client] && request.arrived < self.window.1 {
@@ -177,15 +177,16 @@ impl RequestTotals {
             return;
         }
         if is_success {
-            own.successes.push(latency);
-            own.fallbacks += u64::from(request.outcome == Some(Outcome::Fallback));
-            let is_own = |second: &&mut Second| second.end.0 - SECOND <= request.arrived.0;
-            match self.seconds.last_mut().filter(is_own) {
+            type_totals.successes.push(latency);
+            type_totals.fallbacks += u64::from(request.outcome == Some(Outcome::Fallback));
+            let contains_arrival =
+                |second: &&mut Second| second.end.0 - SECOND <= request.arrived.0;
+            match self.seconds.last_mut().filter(contains_arrival) {
                 Some(second) => second.successes += 1,
                 None => second_of(&mut self.seconds, request.arrived).successes += 1,
             }
         } else {
-            own.failures.push(latency);
+            type_totals.failures.push(latency);
         }
         if request.completed < self.first_fault {
             let before = &mut self.before_faults;
@@ -210,8 +211,8 @@ impl RequestTotals {
     pub(super) fn truncate(&mut self, bins: usize) {
         self.offered.truncate(bins);
         self.latencies.truncate(bins);
-        for own in &mut self.types {
-            own.ended.truncate(bins);
+        for type_totals in &mut self.types {
+            type_totals.ended.truncate(bins);
         }
     }
 }

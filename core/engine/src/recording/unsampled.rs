@@ -111,9 +111,11 @@ impl Sampled {
     /// Returns the totals at the end of the run.
     pub(super) fn close(self, recording: &Recording) -> RequestTotals {
         let stragglers = self.stragglers.iter().map(|(id, request)| (*id, request));
-        let all = stragglers.chain((self.first..).zip(&self.recent));
-        let open = all.filter(|(_, request)| request.endings == 0);
-        let open: Vec<_> = open.map(|(id, own)| (*own, self.kind_of(id))).collect();
+        let tracked = stragglers.chain((self.first..).zip(&self.recent));
+        let open = tracked.filter(|(_, request)| request.endings == 0);
+        let open: Vec<_> = open
+            .map(|(id, request)| (*request, self.kind_of(id)))
+            .collect();
         let mut totals = self.totals;
         for (request, kind) in open {
             totals.abandon(&request, kind, recording.end);
@@ -127,17 +129,17 @@ impl Recorder {
     /// True if a sampled run should call [`Self::forget_kinds`].
     pub(crate) fn has_old_kinds(&self) -> bool {
         let sampled = self.sampled.as_ref();
-        sampled.is_some_and(|own| own.kinds.len() >= own.max_kinds)
+        sampled.is_some_and(|sampled| sampled.kinds.len() >= sampled.max_kinds)
     }
 
     /// Forgets the types of old requests, up to the oldest that still has work.
     pub(crate) fn forget_kinds(&mut self, oldest: u32) {
-        if let Some(own) = &mut self.sampled {
-            let unused = oldest.saturating_sub(own.first_kind) as usize;
-            let count = unused.min(own.kinds.len().saturating_sub(MIN_KINDS));
-            own.kinds.drain(..count);
-            own.first_kind += count as u32;
-            own.max_kinds = own.kinds.len() + MIN_KINDS;
+        if let Some(sampled) = &mut self.sampled {
+            let unused = oldest.saturating_sub(sampled.first_kind) as usize;
+            let count = unused.min(sampled.kinds.len().saturating_sub(MIN_KINDS));
+            sampled.kinds.drain(..count);
+            sampled.first_kind += count as u32;
+            sampled.max_kinds = sampled.kinds.len() + MIN_KINDS;
         }
     }
 }

@@ -12,25 +12,25 @@ use crate::recording::Budget;
 const MEMORY_CHECK_INTERVAL: u64 = 256;
 
 /// Bytes per task, including its queue entry.
-const TASK: u64 = 144;
+const TASK_BYTES: u64 = 144;
 /// Bytes per call in flight.
-const CALL: u64 = 224;
-/// The lineage of an ended call, with its share of a B-tree node.
-const LINEAGE: u64 = 32;
+const CALL_BYTES: u64 = 224;
+/// Bytes per lineage (retry identity) of an ended call, including map overhead.
+const LINEAGE_BYTES: u64 = 32;
 /// Bytes per event that is scheduled, or held at a paused process.
-const EVENT: u64 = 72;
-/// A message that a stream keeps for retransmission.
-const HELD: u64 = 88;
+const EVENT_BYTES: u64 = 72;
+/// Bytes per message that a stream keeps for retransmission.
+const HELD_PACKET_BYTES: u64 = 88;
 /// Bytes per protocol message. Most are far smaller, but some carry many log entries.
-const MESSAGE: u64 = 1000;
-/// A call of a saga step, with the history of that step.
-const STEP_CALL: u64 = 300;
+const MESSAGE_BYTES: u64 = 1000;
+/// Bytes per call of a saga step, with the history of that step.
+const STEP_CALL_BYTES: u64 = 300;
 /// Bytes per disk record, including the state that it causes.
-const RECORD: u64 = 200;
-/// A session's version vector, with its index entry.
-const VERSION_VECTOR: u64 = 320;
-/// A payload that carries a version vector, with its index entry.
-const VERSIONED_PAYLOAD: u64 = 40;
+const RECORD_BYTES: u64 = 200;
+/// Bytes per session version vector, with its index entry.
+const VERSION_VECTOR_BYTES: u64 = 320;
+/// Bytes per payload that carries a version vector, with its index entry.
+const VERSIONED_PAYLOAD_BYTES: u64 = 40;
 
 impl Simulation {
     /// Number of protocol messages that are in flight or held at a link.
@@ -74,18 +74,18 @@ impl Simulation {
     pub fn memory(&self) -> u64 {
         let (vectors, payloads) = self.clients.versions.counts();
         self.recorder.memory()
-            + vectors * VERSION_VECTOR
-            + payloads * VERSIONED_PAYLOAD
-            + self.tasks.len() as u64 * TASK
-            + self.calls.len() as u64 * CALL
+            + vectors * VERSION_VECTOR_BYTES
+            + payloads * VERSIONED_PAYLOAD_BYTES
+            + self.tasks.len() as u64 * TASK_BYTES
+            + self.calls.len() as u64 * CALL_BYTES
             + self.calls.writes.memory()
-            + self.saga_steps.len() * STEP_CALL
-            + self.calls.ended_lineage_count() * LINEAGE
+            + self.saga_steps.len() * STEP_CALL_BYTES
+            + self.calls.ended_lineage_count() * LINEAGE_BYTES
             + (self.queue.len() as u64 + self.attempt_timers.waiting() + self.faults.held_count())
-                * EVENT
-            + self.transport.held_count() * HELD
-            + self.transport.payload_count() * MESSAGE
-            + self.processes.records() * RECORD
+                * EVENT_BYTES
+            + self.transport.held_count() * HELD_PACKET_BYTES
+            + self.transport.payload_count() * MESSAGE_BYTES
+            + self.processes.records() * RECORD_BYTES
     }
 }
 
@@ -109,19 +109,27 @@ mod tests {
     #[test]
     fn memory_estimates_cover_the_actual_sizes() {
         let ticket = size_of::<TaskId>() as u64;
-        let place_in_queue = 16;
-        for (name, counted, real) in [
-            ("task", TASK, slot::<Task>() + ticket),
-            ("call", CALL, slot::<Call>()),
-            ("event", EVENT, size_of::<Event>() as u64 + place_in_queue),
+        let queue_key_bytes = 16;
+        for (name, counted, actual) in [
+            ("task", TASK_BYTES, slot::<Task>() + ticket),
+            ("call", CALL_BYTES, slot::<Call>()),
+            (
+                "event",
+                EVENT_BYTES,
+                size_of::<Event>() as u64 + queue_key_bytes,
+            ),
             (
                 "held message",
-                HELD,
-                size_of::<Event>() as u64 + place_in_queue,
+                HELD_PACKET_BYTES,
+                size_of::<Event>() as u64 + queue_key_bytes,
             ),
-            ("message", MESSAGE, slot::<RaftMessage<Command, KeyValue>>()),
+            (
+                "message",
+                MESSAGE_BYTES,
+                slot::<RaftMessage<Command, KeyValue>>(),
+            ),
         ] {
-            assert!(real <= counted, "{name}: {real}, counted as {counted}");
+            assert!(actual <= counted, "{name}: {actual}, counted as {counted}");
         }
     }
 }

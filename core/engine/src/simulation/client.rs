@@ -1,4 +1,4 @@
-//! Clients: requests come at a rate, or from users who wait for each answer.
+//! Clients: open-loop arrivals at a given rate, or closed-loop users who wait for each response.
 
 use netsplit_base::luck::{Draw, DrawKey, Fortune, Purpose};
 
@@ -187,7 +187,7 @@ impl Simulation {
     fn sends_another(&self, client: u16, sent: u32) -> bool {
         let load = self.workload(client).map(|workload| &workload.load);
         match load {
-            Some(Load::Closed { requests, .. }) => requests.is_none_or(|all| sent < all),
+            Some(Load::Closed { requests, .. }) => requests.is_none_or(|limit| sent < limit),
             Some(Load::Open { .. }) | None => false,
         }
     }
@@ -203,9 +203,9 @@ impl TypeSettings {
     /// Draws a request type.
     fn choose(types: &[Self], draw: Draw) -> &Self {
         let share = draw.uniform();
-        let place = types.partition_point(|one| one.up_to <= share);
+        let position = types.partition_point(|request_type| request_type.up_to <= share);
         // Rounding may leave the last cumulative weight slightly below one.
-        &types[place.min(types.len() - 1)]
+        &types[position.min(types.len() - 1)]
     }
 }
 

@@ -30,7 +30,7 @@ impl Simulation {
         let route = &self.settings.routes[self.route_of(request.link) as usize];
         let is_last = request.attempt >= route.connect_round_trips;
         if is_last && self.settings.nodes[node as usize].accepts.is_some() {
-            self.greet(*request);
+            self.queue_handshake(*request);
         } else {
             self.send(request.response(Outcome::Success, 0));
         }
@@ -50,7 +50,7 @@ impl Simulation {
         let node = self.processes[process].node;
         let max = self.settings.nodes[node as usize].accepts;
         let has_room = self.processes[process].connections.accept(call, link, max);
-        self.note_connections(
+        self.record_connection_change(
             process,
             if has_room {
                 ConnectionChange::Opened
@@ -68,18 +68,18 @@ impl Simulation {
             return self.disconnected(process, self.route_of(link), call);
         }
         if self.processes[process].connections.close(call) {
-            self.note_connections(process, ConnectionChange::Closed);
+            self.record_connection_change(process, ConnectionChange::Closed);
         }
     }
 
     /// Drops the accepted connections of a crashed process. If its host is up, the callers are notified.
-    pub(super) fn drop_connections_of(&mut self, process: u32, host_is_there: bool) {
+    pub(super) fn drop_connections_of(&mut self, process: u32, host_is_up: bool) {
         let connections = &mut self.processes[process].connections;
         if connections.open() == 0 {
             return;
         }
-        let closed = connections.crash(host_is_there);
-        self.note_connections(process, ConnectionChange::Closed);
+        let closed = connections.crash(host_is_up);
+        self.record_connection_change(process, ConnectionChange::Closed);
         self.close_all(closed);
     }
 
@@ -95,7 +95,7 @@ impl Simulation {
         }
     }
 
-    fn note_connections(&mut self, process: u32, change: ConnectionChange) {
+    fn record_connection_change(&mut self, process: u32, change: ConnectionChange) {
         let open = self.processes[process].connections.open();
         let what = Observed::Connections { open, change };
         self.recorder.observe(self.now, process, what);

@@ -30,23 +30,25 @@ pub(super) fn start(run: &mut Simulation) {
 
 /// The controller and its input, for a fault that scales a service or releases a version of it.
 pub(super) fn input_of(plan: &Plan, fault: u32) -> Option<(u32, Input<'static>)> {
-    (0..).zip(&plan.deployments).find_map(|(index, own)| {
-        if let Some((_, replicas)) = own.scales.iter().find(|(by, _)| *by == fault) {
-            return Some((index, Input::Scale(*replicas)));
-        }
-        let (version, release) = (1..)
-            .zip(&own.releases)
-            .find(|(_, own)| own.fault == fault)?;
-        let (settings, boot) = (release.settings, release.boot);
-        Some((
-            index,
-            Input::Release {
-                version,
-                settings,
-                boot,
-            },
-        ))
-    })
+    (0..)
+        .zip(&plan.deployments)
+        .find_map(|(index, deployment)| {
+            if let Some((_, replicas)) = deployment.scales.iter().find(|(by, _)| *by == fault) {
+                return Some((index, Input::Scale(*replicas)));
+            }
+            let (version, release) = (1..)
+                .zip(&deployment.releases)
+                .find(|(_, release)| release.fault == fault)?;
+            let (settings, boot) = (release.settings, release.boot);
+            Some((
+                index,
+                Input::Release {
+                    version,
+                    settings,
+                    boot,
+                },
+            ))
+        })
 }
 
 /// Starts a controller for the rollout of a target that is not a whole service.
@@ -92,8 +94,8 @@ pub(super) fn step(run: &mut Simulation, index: u32, input: Input<'_>) {
         effects: &mut run.deployments.effects,
     };
     run.deployments.controllers[index as usize].step(input, &mut context);
-    for place in first..run.deployments.effects.len() {
-        execute(run, index, run.deployments.effects[place]);
+    for position in first..run.deployments.effects.len() {
+        execute(run, index, run.deployments.effects[position]);
     }
     run.deployments.effects.truncate(first);
 }
@@ -128,22 +130,22 @@ fn schedule(run: &mut Simulation, index: u32, wait: Span, timer: ControllerTimer
 /// Measures the metric of an autoscaler, and schedules the next sample.
 fn sample(run: &mut Simulation, index: u32) {
     let plan = Arc::clone(&run.plan);
-    let own = &plan.deployments[index as usize];
-    let Some(period) = own.autoscale.map(|settings| settings.period) else {
+    let deployment = &plan.deployments[index as usize];
+    let Some(period) = deployment.autoscale.map(|settings| settings.period) else {
         return;
     };
-    if let Some(target) = own.target_lag {
+    if let Some(target) = deployment.target_lag {
         if let Some(lag) = run
             .processes
-            .consumer_lag(own.node, &run.shape, &run.faults)
+            .consumer_lag(deployment.node, &run.shape, &run.faults)
         {
             step(run, index, Input::Lag(lag as f64 / f64::from(target)));
         }
     } else {
-        let node = &run.settings.nodes[own.node as usize];
+        let node = &run.settings.nodes[deployment.node as usize];
         let threads = f64::from(node.pool.slots.unwrap_or(1));
         let requested = node.cpu.map_or(threads, |cpu| cpu.request) * period.as_secs();
-        let processes = plan.shape.topology.nodes[own.node as usize].processes();
+        let processes = plan.shape.topology.nodes[deployment.node as usize].processes();
         let totals: &Vec<_> = &processes.map(|process| run.cpu_time(process)).collect();
         step(run, index, Input::Usage { totals, requested });
     }

@@ -8,7 +8,7 @@ use super::event::TimerOwner;
 use super::run::Simulation;
 use super::state::call::{Attempt, Call};
 use super::state::transport::{Output, Path, Sharing};
-use crate::kernel::{GIVE_UP, SegmentId, StreamId};
+use crate::kernel::{RETRANSMISSION_LIMIT, SegmentId, StreamId};
 use crate::letters::Letter;
 use crate::packet::{Body, Packet, Request};
 use crate::vocabulary::{MessageKind, Outcome, Verb};
@@ -110,7 +110,7 @@ impl Simulation {
         Some(self.transport.stream(link, Some(connection)))
     }
 
-    /// The retransmission timer of a message on an ordered stream has expired.
+    /// Handles an expired retransmission timer on an ordered stream.
     #[cold]
     pub(super) fn retransmit(&mut self, id: SegmentId) {
         let path = Path::new(self.luck, &self.settings, self.faults.link(id.stream.link));
@@ -129,20 +129,22 @@ impl Simulation {
         }
     }
 
-    /// A packet has reached a host that is down.
+    /// Drops a packet that has reached a host that is down.
     #[cold]
     fn lose_at_host(&mut self, packet: Packet) {
-        let stream = self.stream_of(&packet).filter(|own| own.connection != 0);
-        let at = self.now + GIVE_UP;
+        let stream = self
+            .stream_of(&packet)
+            .filter(|stream| stream.connection != 0);
+        let at = self.now + RETRANSMISSION_LIMIT;
         if let Some(stream) = stream.filter(|_| at < Instant::ZERO + self.plan.duration) {
             let id = SegmentId::none(stream);
             self.schedule(at, TimerOwner::Segment(id).into());
         }
         let out = Output::new(self.now, &mut self.queue, &mut self.recorder);
-        self.transport.lose_for_good(packet, &self.settings, out);
+        self.transport.drop_permanently(packet, &self.settings, out);
     }
 
-    /// A network partition began while the packet was in flight.
+    /// Handles a packet that was in flight when a network partition began.
     #[cold]
     fn block(&mut self, packet: Packet) {
         let stream = self.stream_of(&packet);
@@ -155,7 +157,7 @@ impl Simulation {
         }
     }
 
-    /// Delivers a packet that has reached the end of its link.
+    /// Delivers a packet that has reached the end of its link. Faults are checked again, because they may have changed since it was sent.
     pub(super) fn deliver(&mut self, packet: Packet) {
         if self.faults.link(packet.link).cut {
             return self.block(packet);
@@ -166,7 +168,7 @@ impl Simulation {
         match packet.body {
             Body::Letter(_) if !condition.is_running() => self.transport.lose(packet, out),
             Body::Letter(letter) => {
-                out.note_received(&packet);
+                out.record_received(&packet);
                 self.receive_payload(process, &packet, letter);
             }
             _ if condition.host_down => self.lose_at_host(packet),
@@ -180,7 +182,7 @@ impl Simulation {
                 verb,
                 original,
             } => {
-                out.note_received(&packet);
+                out.record_received(&packet);
                 let (tag, value, versions) = self.clients.versions.unpack(tag, value);
                 let request = Request {
                     fortune: packet.fortune,
@@ -200,17 +202,17 @@ impl Simulation {
                 };
                 self.receive_request(process, condition.crashed, packet.kind, request);
             }
-            _ if condition.crashed => out.note_received(&packet),
+            _ if condition.crashed => out.record_received(&packet),
             Body::Cancel { call } => {
-                out.note_received(&packet);
+                out.record_received(&packet);
                 self.cancelled(process, call, packet.attempt);
             }
             Body::Begun { call } => {
-                out.note_received(&packet);
+                out.record_received(&packet);
                 self.begun(call, packet.attempt);
             }
             Body::Close { call } => {
-                out.note_received(&packet);
+                out.record_received(&packet);
                 self.close_connection(process, packet.link, call);
             }
             Body::Response {
@@ -220,14 +222,14 @@ impl Simulation {
                 seen,
                 versions,
             } => {
-                out.note_received(&packet);
+                out.record_received(&packet);
                 self.receive_session((call, packet.attempt), seen, versions);
-                self.settle(call, packet.attempt, outcome, value);
+                self.finish_attempt(call, packet.attempt, outcome, value);
             }
         }
     }
 
-    /// A request reached a host that is up. A process that has crashed, is starting or is draining refuses it.
+    /// Handles a request at a host that is up. A process that has crashed, is starting or is draining refuses it.
     #[inline]
     fn receive_request(
         &mut self,

@@ -38,34 +38,38 @@ impl Simulation {
     }
 
     /// Starts the driver of every launched process.
-    pub(super) fn start_machines(&mut self) {
+    pub(super) fn start_drivers(&mut self) {
         for process in self.processes.ids() {
             if self.processes.replica(process).is_launched() {
-                self.recover_machine(process);
+                self.recover_driver(process);
             }
         }
     }
 
     /// Restores a process's driver from its disk.
-    pub(super) fn recover_machine(&mut self, process: u32) {
-        let life = self.processes.machine(process).map_or(0, |own| own.life);
+    pub(super) fn recover_driver(&mut self, process: u32) {
+        let life = self
+            .processes
+            .machine(process)
+            .map_or(0, |machine| machine.life);
         self.drive(process, |driver, run| driver.recover(life, run));
     }
 
     /// Crashes a process's driver and starts a new incarnation.
-    pub(super) fn crash_machine(&mut self, process: u32) {
-        if let Some(own) = self.processes.machine(process) {
-            own.life += 1;
+    pub(super) fn crash_driver(&mut self, process: u32) {
+        if let Some(machine) = self.processes.machine(process) {
+            machine.life += 1;
         }
         self.drive(process, |driver, run| driver.crash(run));
     }
 
     /// Completes a disk sync, unless the process has crashed since it began.
     pub(super) fn synced(&mut self, process: u32, life: u32) {
+        // A stale completion would mark the records of the new incarnation as durable too early.
         if self
             .processes
             .machine(process)
-            .is_some_and(|own| own.life == life)
+            .is_some_and(|machine| machine.life == life)
         {
             self.drive(process, |driver, run| driver.synced(run));
         }
@@ -103,9 +107,9 @@ impl Simulation {
     }
 
     /// Notifies the running drivers of new settings.
-    pub(super) fn tell_machines_of_settings(&mut self) {
+    pub(super) fn notify_drivers_of_settings(&mut self) {
         for process in self.processes.ids() {
-            // A paused process must not start new work.
+            // A process that is down must not send messages or start timers.
             if self.faults.process(process).is_running() {
                 self.drive(process, |driver, run| driver.configured(run));
             }
@@ -153,10 +157,10 @@ impl Runtime for Context<'_> {
     fn converse(&mut self, conversation: u64, way: Way, kind: MessageKind, letter: Letter) {
         let shape = &self.run.shape;
         let callee = shape.routes[way.route as usize].to as usize;
-        let own = shape.processes[self.process as usize].replica;
+        let sender = shape.processes[self.process as usize].replica;
         let (first, last) = match (shape.traits[callee].is_store, way.back) {
             (false, _) => (0, 0),
-            (true, true) => (own, own),
+            (true, true) => (sender, sender),
             (true, false) => (0, shape.topology.nodes[callee].members() - 1),
         };
         for replica in first..=last {
@@ -202,7 +206,7 @@ impl Runtime for Context<'_> {
     }
 
     fn note_seen(&mut self, task: TaskId, position: u32) {
-        self.run.tasks.see(task, position);
+        self.run.tasks.advance_session(task, position);
     }
 
     fn note_version(&mut self, task: TaskId, version: u64) {
@@ -286,9 +290,11 @@ impl Runtime for Context<'_> {
     }
 
     fn set_timer(&mut self, key: TimerKey, min: Span, max: Span) {
-        let place = u64::from(key.timer) << 32 | u64::from(key.setting);
-        let share = self.draw(Purpose::Timer, DrawKey::ordinal(place)).uniform();
-        let wait = min + (max - min).scaled(share);
+        let timer_ordinal = u64::from(key.timer) << 32 | u64::from(key.setting);
+        let fraction = self
+            .draw(Purpose::Timer, DrawKey::ordinal(timer_ordinal))
+            .uniform();
+        let wait = min + (max - min).scaled(fraction);
         let process = self.process;
         self.run
             .schedule_locally(process, wait, Event::Timer { process, key });
@@ -316,8 +322,10 @@ impl Runtime for Context<'_> {
         }
     }
 
-    fn observe(&mut self, what: Observed) {
-        self.run.recorder.observe(self.run.now, self.process, what);
+    fn observe(&mut self, observation: Observed) {
+        self.run
+            .recorder
+            .observe(self.run.now, self.process, observation);
     }
 
     fn report(&mut self, parts: &[(ReportName, u64)]) {
@@ -357,13 +365,13 @@ impl Runtime for Context<'_> {
     }
 
     fn work(&self, key: DrawKey, sampler: &Sampler) -> Span {
-        self.run.work_of(self.process, key, sampler)
+        self.run.sample_service_time(self.process, key, sampler)
     }
 
     fn note_work(&mut self, task: TaskId, request: u32, duration: Span) {
         let (now, until) = (self.run.now, self.run.now + duration);
-        let works = Stepped::Works { task, until };
-        self.run.recorder.step(now, request, works);
+        let step = Stepped::Works { task, until };
+        self.run.recorder.step(now, request, step);
     }
 
     fn note_worked(&mut self, task: TaskId, duration: Span) {
@@ -388,20 +396,20 @@ impl Runtime for Context<'_> {
 
     fn lasting_draw(&self, purpose: Purpose, key: DrawKey) -> Draw {
         let entity = self.run.shape.processes[self.process as usize].entity;
-        self.run.first_luck.draw(entity, purpose, key)
+        self.run.initial_rng.draw(entity, purpose, key)
     }
 
     fn shared_draw(&self, purpose: Purpose, key: DrawKey) -> Draw {
         let first = self.process - self.run.shape.processes[self.process as usize].replica;
         let entity = self.run.shape.processes[first as usize].entity;
-        self.run.first_luck.draw(entity, purpose, key)
+        self.run.initial_rng.draw(entity, purpose, key)
     }
 
     fn callee_draw(&self, route: u16, purpose: Purpose, key: DrawKey) -> Draw {
         let shape = &self.run.shape;
         let first = shape.topology.nodes[shape.routes[route as usize].to as usize].first;
         let entity = shape.processes[first as usize].entity;
-        self.run.first_luck.draw(entity, purpose, key)
+        self.run.initial_rng.draw(entity, purpose, key)
     }
 
     fn route_of(&self, packet: &Packet) -> u16 {

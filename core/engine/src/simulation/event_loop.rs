@@ -49,7 +49,7 @@ impl Simulation {
         let mut simulation = Self {
             settings: Arc::clone(&plan.settings[0]),
             luck,
-            first_luck: luck,
+            initial_rng: luck,
             seed: Some(seed),
             now: Instant::ZERO,
             queue: Queue::new(),
@@ -75,10 +75,11 @@ impl Simulation {
             shape,
             plan,
         };
+        // Simultaneous events run in scheduling order, so reordering these calls changes digests.
         simulation.schedule_changes();
         replicas::remove_absent(&mut simulation);
         controllers::start(&mut simulation);
-        simulation.start_machines();
+        simulation.start_drivers();
         replicas::resume(&mut simulation);
         simulation.start_clients();
         simulation
@@ -122,10 +123,12 @@ impl Simulation {
                 return Progress::Ended;
             }
             if let Some((at, event)) = self.queue.pop() {
+                debug_assert!(at >= self.now, "simulated time runs backwards");
                 self.now = at;
                 self.events += 1;
                 self.handle(event);
-                self.begin_ready();
+                // Work that the event unblocked belongs to this instant, so it runs before the clock moves.
+                self.run_ready_work();
             }
         }
         Progress::Running
@@ -205,11 +208,13 @@ impl Simulation {
 
     #[inline]
     pub(super) fn schedule(&mut self, at: Instant, event: Event) {
+        debug_assert!(at >= self.now, "an event is scheduled in the past");
         self.queue.schedule(at, Class::Normal, event);
     }
 
     #[inline(always)]
     fn handle(&mut self, event: Event) {
+        // A paused process loses nothing: it handles its messages and timers late, as after a GC pause.
         if self.faults.any_paused() && self.hold(event) {
             return;
         }
@@ -225,13 +230,13 @@ impl Simulation {
             Event::Worked(task) => self.worked(task),
             Event::WakeCpu { process } => self.wake_cpu(process),
             Event::CpuDeadline(task) => self.cpu_deadline(task),
-            Event::WaitedForAll { task, place } => self.waited_for_all(task, place),
+            Event::WaitedForAll { task, place } => self.gather_timed_out(task, place),
             Event::TimedOut { call, attempt } => self.timed_out(call, attempt),
             Event::Retry { call } => self.attempt(call),
             Event::Hedge { call, attempt } => self.hedge(call, attempt),
             Event::FailedFast { call, outcome } => self.failed_fast(call, outcome),
             Event::Admitted { call } => self.admitted(call),
-            Event::WaitedEnough { call, attempt } => self.waited_enough(call, attempt),
+            Event::WaitedEnough { call, attempt } => self.admission_timed_out(call, attempt),
             Event::Synced { process, life } => self.synced(process, life),
             Event::Timer { process, key } => self.timer(process, key),
             Event::Local {
@@ -239,8 +244,8 @@ impl Simulation {
                 number,
                 version,
             } => {
-                if let Some(event) = self.ran_out(process, number, version) {
-                    self.handle_local(event);
+                if let Some(event) = self.expire_local_timer(process, number, version) {
+                    self.handle_timer(event);
                 }
             }
             Event::WakeGate {
@@ -267,7 +272,7 @@ impl Simulation {
             Event::FirstTimer(list) => self.handle_first_timer(list),
             Event::RollOn { .. } => {}
             Event::Change(change) => self.change(change),
-            Event::Outage(outage) => self.fail_or_return(outage),
+            Event::Outage(outage) => self.toggle_outage(outage),
         }
     }
 
@@ -288,22 +293,23 @@ impl Simulation {
             TimerOwner::Attempts(list) => list,
             TimerOwner::Segment(id) => return self.retransmit(id),
         };
+        // All callers on a route share the list. Only the expired timer is held, so one paused caller cannot delay the others.
         if let Some(event) = self.expire_first(list)
             && !(self.faults.any_paused() && self.hold(event))
         {
-            self.handle_local(event);
+            self.handle_timer(event);
         }
     }
 
-    /// Handles an expired timer of a drifting clock. These are rare, so they stay out of the main loop.
-    fn handle_local(&mut self, event: Event) {
+    /// Dispatches a timer that was kept outside the event queue: in an attempt timer list, or on a drifting clock.
+    fn handle_timer(&mut self, event: Event) {
         match event {
             Event::TimedOut { call, attempt } => self.timed_out(call, attempt),
             Event::Retry { call } => self.attempt(call),
-            Event::WaitedEnough { call, attempt } => self.waited_enough(call, attempt),
+            Event::WaitedEnough { call, attempt } => self.admission_timed_out(call, attempt),
             Event::Hedge { call, attempt } => self.hedge(call, attempt),
             Event::Admitted { call } => self.admitted(call),
-            Event::WaitedForAll { task, place } => self.waited_for_all(task, place),
+            Event::WaitedForAll { task, place } => self.gather_timed_out(task, place),
             Event::Timer { process, key } => self.timer(process, key),
             Event::WakeGate {
                 process,
@@ -320,6 +326,7 @@ impl Simulation {
     #[inline]
     pub(super) fn process_of(&self, event: &Event) -> Option<u32> {
         match event {
+            // The host's kernel answers these even while the process is paused.
             Event::Deliver(packet)
                 if self.is_tcp_check(packet) || self.is_tcp_handshake(packet) =>
             {
@@ -359,15 +366,16 @@ impl Simulation {
 
     /// Runs ready tasks and delivers call results to drivers. It loops instead of recursing, since each task may free a thread for the
     /// next.
-    fn begin_ready(&mut self) {
+    fn run_ready_work(&mut self) {
         loop {
             while let Some(task) = self.tasks.pop_ready() {
                 self.advance_task(task);
             }
-            let Some(end) = self.calls.pop_result() else {
+            // Drivers are not re-entrant, so a call result waits here until the step that made the call has returned.
+            let Some(result) = self.calls.pop_result() else {
                 return;
             };
-            self.deliver_outbound_result(end);
+            self.deliver_outbound_result(result);
         }
     }
 
@@ -378,8 +386,8 @@ impl Simulation {
 
     /// Records the load of a process after it changed.
     pub(super) fn note_load(&mut self, process: u32) {
-        let own = &self.processes[process];
-        let working = own.machine.as_ref().map_or(0, |machine| machine.working);
+        let state = &self.processes[process];
+        let working = state.machine.as_ref().map_or(0, |machine| machine.working);
         let (slots, queued, parked) = self.tasks.load(process);
         let busy = slots + parked + working;
         self.recorder

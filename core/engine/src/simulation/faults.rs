@@ -26,32 +26,32 @@ impl Simulation {
         match change {
             Change::Begin(fault) => self.begin_fault(fault),
             Change::End(fault) => self.end_fault(fault),
-            Change::Settings(fault, settings) => self.take_settings(fault, settings),
+            Change::Settings(fault, settings) => self.apply_settings(fault, settings),
         }
     }
 
     fn begin_fault(&mut self, fault: u32) {
-        self.note_fault(fault, true);
+        self.record_fault(fault, true);
         if let Some((index, input)) = controllers::input_of(&self.plan, fault) {
             return controllers::step(self, index, input);
         }
-        let hit = self.resolve_targets(fault);
+        let targets = self.resolve_targets(fault);
         let planned = &self.plan.faults[fault as usize];
         if let Some(turns) = planned.turns {
             match turns {
-                Turns::Outages(_) => self.begin_outages(fault, &hit.processes),
+                Turns::Outages(_) => self.begin_outages(fault, &targets.processes),
                 Turns::Rollout(settings) => {
-                    controllers::adopt(self, fault, settings, &hit.processes);
+                    controllers::adopt(self, fault, settings, &targets.processes);
                 }
             }
         } else if let Some(effect) = planned.effect {
-            self.faults.apply(fault, effect, &hit);
-            self.renew_conditions(&hit.processes, &hit.links);
+            self.faults.apply(fault, effect, &targets);
+            self.recompute_conditions(&targets.processes, &targets.links);
             if effect == Effect::Flush {
-                self.flush(&hit.processes);
+                self.flush(&targets.processes);
             }
         }
-        self.faults.activate(fault, hit);
+        self.faults.activate(fault, targets);
     }
 
     fn flush(&mut self, processes: &[u32]) {
@@ -61,36 +61,36 @@ impl Simulation {
     }
 
     /// Empties the in-process caches of a process that starts or stops, including their pending loads.
-    fn flush_own_caches(&mut self, process: u32) {
+    fn flush_in_process_caches(&mut self, process: u32) {
         let shape = Arc::clone(&self.shape);
-        let own = shape.processes[process as usize];
-        let routes = shape.routes_of[own.node as usize].iter();
+        let owner = shape.processes[process as usize];
+        let routes = shape.routes_of[owner.node as usize].iter();
         for route in routes.filter(|route| shape.is_in_process(**route)) {
             let node = shape.routes[*route as usize].to;
-            let cache = shape.topology.nodes[node as usize].first + own.replica;
+            let cache = shape.topology.nodes[node as usize].first + owner.replica;
             self.drop_tasks_of(cache, false);
             self.drive(cache, |driver, run| driver.crash(run));
         }
     }
 
     fn end_fault(&mut self, fault: u32) {
-        self.note_fault(fault, false);
-        if let Some(hit) = self.faults.end(fault) {
-            self.renew_conditions(&hit.processes, &hit.links);
+        self.record_fault(fault, false);
+        if let Some(targets) = self.faults.end(fault) {
+            self.recompute_conditions(&targets.processes, &targets.links);
         }
     }
 
-    fn take_settings(&mut self, fault: u32, settings: u32) {
+    fn apply_settings(&mut self, fault: u32, settings: u32) {
         self.settings = Arc::clone(&self.plan.settings[settings as usize]);
-        self.note_fault(fault, true);
+        self.record_fault(fault, true);
         self.processes.configure(&self.settings);
         self.policies.reconfigure(&self.settings);
         self.configure_cpus();
-        self.tell_machines_of_settings();
-        self.use_new_slots();
+        self.notify_drivers_of_settings();
+        self.start_queued_tasks();
     }
 
-    fn note_fault(&mut self, fault: u32, begins: bool) {
+    fn record_fault(&mut self, fault: u32, begins: bool) {
         self.recorder.trace(self.now, What::Fault { fault, begins });
     }
 
@@ -98,7 +98,7 @@ impl Simulation {
     fn resolve_targets(&mut self, fault: u32) -> Targets {
         let plan = Arc::clone(&self.plan);
         let planned = &plan.faults[fault as usize];
-        let mut hit = Targets {
+        let mut targets = Targets {
             processes: planned.processes.clone(),
             links: planned.links.clone(),
         };
@@ -108,27 +108,27 @@ impl Simulation {
                 self.processes.leader(replicas, &self.faults)
             };
             let resolved = target.resolve(&self.shape, fault, leader);
-            hit.processes.extend(&resolved.processes);
-            hit.links.extend(&resolved.links);
+            targets.processes.extend(&resolved.processes);
+            targets.links.extend(&resolved.links);
             self.recorder.resolve_target(resolved);
         }
-        hit
+        targets
     }
 
     /// Starts queued tasks, in case new settings have added threads.
-    fn use_new_slots(&mut self) {
+    fn start_queued_tasks(&mut self) {
         for process in self.processes.ids() {
-            let still = self.faults.process(process).stands_still();
-            if !still && !self.shape.is_client(self.processes[process].node) {
+            let is_paused = self.faults.process(process).stands_still();
+            if !is_paused && !self.shape.is_client(self.processes[process].node) {
                 self.start_waiting(process);
             }
         }
     }
 
     /// Recomputes the conditions of processes and links, and applies the differences.
-    pub(super) fn renew_conditions(&mut self, processes: &[u32], links: &[u32]) {
-        let renewed = self.faults.renew_processes(processes);
-        let healed = self.faults.renew_links(links);
+    pub(super) fn recompute_conditions(&mut self, processes: &[u32], links: &[u32]) {
+        let renewed = self.faults.recompute_processes(processes);
+        let healed = self.faults.recompute_links(links);
         for (process, old, new) in renewed {
             let replica = self.processes.replica(process);
             let node = &self.settings.nodes[self.processes[process].node as usize];
@@ -146,13 +146,13 @@ impl Simulation {
     fn change_process(&mut self, process: u32, old: ProcessCondition, new: ProcessCondition) {
         self.apply_to_cpu(process, &new);
         if old.is_running() != new.is_running() {
-            self.flush_own_caches(process);
+            self.flush_in_process_caches(process);
         }
         match (old.is_running(), new.is_running()) {
             (true, false) => self.stop(process, !new.host_down),
             (false, true) => {
                 self.processes[process].up_since = self.now;
-                self.recover_machine(process);
+                self.recover_driver(process);
                 replicas::step(self, process, Input::Started);
             }
             (true, true) | (false, false) => {}
@@ -184,12 +184,13 @@ impl Simulation {
     }
 
     /// Crashes a process, dropping its volatile state.
-    fn stop(&mut self, process: u32, host_is_there: bool) {
-        self.drop_tasks_of(process, host_is_there);
+    fn stop(&mut self, process: u32, host_is_up: bool) {
+        self.drop_tasks_of(process, host_is_up);
         self.drop_calls_of(process);
-        self.crash_machine(process);
-        self.drop_connections_of(process, host_is_there);
+        self.crash_driver(process);
+        self.drop_connections_of(process, host_is_up);
         replicas::step(self, process, Input::Exited);
+        // This comes last, because the steps above may send packets, and a dead process retransmits nothing.
         self.transport.forget_held_by(process);
     }
 }

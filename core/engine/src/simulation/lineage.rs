@@ -30,27 +30,27 @@ pub enum Trigger {
 /// An activity, from the event that scheduled it to its own event.
 #[derive(Clone, Copy, Debug)]
 pub struct Activity {
-    /// Its kind.
+    /// The kind of activity.
     pub trigger: Trigger,
-    /// The process that handled its end.
+    /// The process that handled the completing event.
     pub process: Option<u32>,
-    /// Its start.
+    /// The start time.
     pub from: Instant,
-    /// Its end.
+    /// The end time.
     pub to: Instant,
 }
 
 #[derive(Debug)]
 struct Handled {
     at: Instant,
-    /// Its position in the order of scheduling.
+    /// The event's position in the order of scheduling.
     sequence: u64,
-    /// The position of the first event that it scheduled.
+    /// The position of the first event that this event scheduled.
     first_child: u64,
     trigger: Trigger,
-    /// `u32::MAX` if no process handled it.
+    /// The process that handled the event; `u32::MAX` if none.
     process: u32,
-    /// True if it recorded a step or an observation.
+    /// True if the event recorded a step or an observation.
     has_record: bool,
 }
 
@@ -61,7 +61,7 @@ pub struct Lineage(Vec<Handled>);
 impl Lineage {
     /// Like [`Simulation::advance`]. It must drive the simulation from its first event.
     pub fn advance(&mut self, run: &mut Simulation, events: u32) -> Progress {
-        // Only a driver waits in ways that steps do not show.
+        // Without drivers, the recorded steps already explain every wait.
         if run.settings.nodes.iter().all(|node| node.machine.is_none()) {
             return run.advance(events);
         }

@@ -28,11 +28,11 @@ impl Simulation {
     }
 
     /// Starts or ends a random outage of a process.
-    pub(super) fn fail_or_return(&mut self, outage: Outage) {
+    pub(super) fn toggle_outage(&mut self, outage: Outage) {
         if !self.faults.apply_outage(outage, &self.plan) {
             return;
         }
-        self.renew_conditions(&[outage.process], &[]);
+        self.recompute_conditions(&[outage.process], &[]);
         self.schedule_outage(Outage {
             number: outage.number + 1,
             ..outage

@@ -18,7 +18,7 @@ pub(super) fn remove_absent(run: &mut Simulation) {
     let plan = Arc::clone(&run.plan);
     for process in plan.absent_processes() {
         run.faults.remove_process(process);
-        for (_, _, condition) in run.faults.renew_processes(&[process]) {
+        for (_, _, condition) in run.faults.recompute_processes(&[process]) {
             run.apply_to_cpu(process, &condition);
         }
         run.set_listed(process, Unlisted::Absent, false);
@@ -39,7 +39,7 @@ pub(super) fn resume(run: &mut Simulation) {
     }
 }
 
-/// A startup probe is due.
+/// Runs a startup probe.
 #[inline(never)]
 pub(super) fn probe_startup(run: &mut Simulation, process: u32, starts: u32) {
     let connected = run.is_complete(process);
@@ -50,11 +50,11 @@ pub(super) fn probe_startup(run: &mut Simulation, process: u32, starts: u32) {
 #[inline(never)]
 pub(super) fn step(run: &mut Simulation, process: u32, input: Input) {
     let (running, queued, parked) = run.tasks.load(process);
-    let own = run.shape.processes[process as usize];
+    let process_plan = run.shape.processes[process as usize];
     let first = run.replica_effects.len();
     let mut context = Context {
         now: run.now,
-        node: &run.settings.nodes[own.node as usize],
+        node: &run.settings.nodes[process_plan.node as usize],
         condition: run.faults.process(process),
         up_since: run.processes[process].up_since,
         requests: running + queued + parked,
@@ -63,7 +63,7 @@ pub(super) fn step(run: &mut Simulation, process: u32, input: Input) {
             .driver(process)
             .and_then(Driver::must_hand_over),
         luck: run.luck,
-        entity: own.entity,
+        entity: process_plan.entity,
         effects: &mut run.replica_effects,
     };
     run.processes.replicas[process as usize].step(input, &mut context);
@@ -86,15 +86,15 @@ fn execute(run: &mut Simulation, process: u32, effect: Effect) {
         Effect::Launch => launch(run, process),
         Effect::Remove => {
             run.faults.remove_process(process);
-            run.renew_conditions(&[process], &[]);
+            run.recompute_conditions(&[process], &[]);
         }
         Effect::Start => {
             run.faults.start_process(process);
-            run.renew_conditions(&[process], &[]);
+            run.recompute_conditions(&[process], &[]);
         }
         Effect::Stop => {
             run.faults.stop_process(process);
-            run.renew_conditions(&[process], &[]);
+            run.recompute_conditions(&[process], &[]);
         }
         Effect::EndPauses => run.faults.end_pauses(process),
         Effect::Initialise => {
@@ -111,8 +111,8 @@ fn execute(run: &mut Simulation, process: u32, effect: Effect) {
             run.accept_check(process, request, endpoint);
         }
         Effect::NotifyControllers => {
-            for place in 0..run.deployments.watchers(process).len() {
-                let index = run.deployments.watchers(process)[place];
+            for position in 0..run.deployments.watchers(process).len() {
+                let index = run.deployments.watchers(process)[position];
                 controllers::step(run, index, controller::Input::ReplicaChanged);
             }
         }
@@ -124,9 +124,9 @@ fn launch(run: &mut Simulation, process: u32) {
     let index = run.processes.replica(process).version().checked_sub(1);
     let release = deployment
         .zip(index)
-        .map(|(own, index)| &own.releases[index as usize]);
+        .map(|(deployment, index)| &deployment.releases[index as usize]);
     run.faults.add_process(process, release);
-    run.renew_conditions(&[process], &[]);
+    run.recompute_conditions(&[process], &[]);
     let condition = run.faults.process(process);
     if !condition.is_running() {
         run.recorder.status(run.now, process, condition.status());

@@ -30,8 +30,8 @@ pub struct Simulation {
     pub(super) settings: Arc<Settings>,
     pub(super) luck: Luck,
     /// The run's original random number generator, which reseeding does not replace.
-    pub(super) first_luck: Luck,
-    /// `None` once the run has been reseeded.
+    pub(super) initial_rng: Luck,
+    /// The run's seed; `None` once the run has been reseeded.
     pub(super) seed: Option<Seed>,
     pub(super) now: Instant,
     pub(super) queue: Queue<Event>,

@@ -35,7 +35,12 @@ impl Simulation {
     }
 
     /// The event of an expired timer; `None` if a rate change has rescheduled it.
-    pub(super) fn ran_out(&mut self, process: u32, number: u32, version: u32) -> Option<Event> {
+    pub(super) fn expire_local_timer(
+        &mut self,
+        process: u32,
+        number: u32,
+        version: u32,
+    ) -> Option<Event> {
         let timers = self.processes[process].timers.as_mut()?;
         timers.expire(number, version)
     }

@@ -67,12 +67,12 @@ impl GroupMembers {
         }
         if self.learners != 0 {
             let learners = list(self.learners);
-            let learn = if learners.contains(' ') {
+            let role = if learners.contains(' ') {
                 "are learners"
             } else {
                 "is a learner"
             };
-            says = format!("{says}, {learners} {learn}");
+            says = format!("{says}, {learners} {role}");
         }
         says
     }
@@ -80,8 +80,8 @@ impl GroupMembers {
 
 /// Formats a bit mask as a list of replica numbers, counted from 1.
 fn list(replicas: u16) -> String {
-    let all = (0..u16::BITS).filter(|replica| replicas >> replica & 1 == 1);
-    let numbers: Vec<_> = all.map(|replica| (replica + 1).to_string()).collect();
+    let indices = (0..u16::BITS).filter(|replica| replicas >> replica & 1 == 1);
+    let numbers: Vec<_> = indices.map(|replica| (replica + 1).to_string()).collect();
     numbers.join(" ")
 }
 
@@ -97,16 +97,16 @@ mod tests {
             outgoing: 0b111,
             ..three
         };
-        let learns = GroupMembers {
+        let with_learners = GroupMembers {
             learners: 0b1_1000,
             ..three
         };
-        let says = [three, joint, learns].map(GroupMembers::says);
+        let says = [three, joint, with_learners].map(GroupMembers::says);
         assert_eq!(
             says,
             ["1 2 3", "1 2 3 and 1 2 4", "1 2 3, 4 5 are learners"]
         );
-        for members in [three, joint, learns] {
+        for members in [three, joint, with_learners] {
             assert_eq!(GroupMembers::unpacked(members.packed()), members);
         }
     }

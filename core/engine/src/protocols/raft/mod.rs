@@ -19,20 +19,20 @@ use crate::driver::{Driver, Leadership, ReadPromise, Replica};
 use crate::driver::{Effect, MachineSettings, Protocol, Runtime, TaskId, TimerKey, Timers};
 use crate::packet::Request;
 use crate::protocols::commands::{command_of, outcome_of};
-use crate::protocols::log_observer::Noted;
+use crate::protocols::log_observer::LogObserver;
 use crate::vocabulary::{GroupMembers, MessageKind, Outcome, ReportName};
 
 /// A replica of the group, and its timers.
 pub(super) struct RaftReplica {
     pub(super) raft: Raft<Command, KeyValue, TaskId>,
     timers: Timers<3>,
-    pub(super) noted: Noted,
+    pub(super) observer: LogObserver,
     /// The last observed membership.
     pub(super) members: GroupMembers,
     parameters: Parameters,
     options: RaftOptions,
     /// True if the configured membership has changed and Raft has not been told yet.
-    is_outdated: bool,
+    has_new_membership: bool,
 }
 
 impl RaftReplica {
@@ -43,15 +43,21 @@ impl RaftReplica {
         options: RaftOptions,
     ) -> Self {
         let initial = parameters.members.unwrap_or(Members::first(replicas));
-        let mut nothing = Vec::new();
+        let mut ignored_outputs = Vec::new();
         Self {
-            raft: Raft::recover(me, initial, parameters, Durable::default(), &mut nothing),
+            raft: Raft::recover(
+                me,
+                initial,
+                parameters,
+                Durable::default(),
+                &mut ignored_outputs,
+            ),
             timers: Timers::default(),
-            noted: Noted::default(),
+            observer: LogObserver::default(),
             members: GroupMembers::first(replicas),
             parameters,
             options,
-            is_outdated: false,
+            has_new_membership: false,
         }
     }
 
@@ -68,10 +74,11 @@ impl Protocol for RaftReplica {
     type Reply = ClientReply<CommandResult>;
     type Input = Input<Command, KeyValue, TaskId>;
 
+    // A backward step of the wall clock must not extend a leader lease.
     const USES_MONOTONIC_CLOCK: bool = true;
 
-    fn recover(&mut self, life: u32, log: &[Self::Record], doing: &mut Vec<Effect<Self>>) {
-        let mut raft = self.raft.restart(log, doing);
+    fn recover(&mut self, incarnation: u32, log: &[Self::Record], outputs: &mut Vec<Effect<Self>>) {
+        let mut raft = self.raft.restart(log, outputs);
         if let Some(duration) = self.options.lease {
             raft = raft.with_lease(duration);
         }
@@ -81,18 +88,22 @@ impl Protocol for RaftReplica {
         if self.options.announce_commits {
             raft = raft.with_commit_announcements();
         }
-        if life == 0 && self.options.first_leader == Some(raft.me()) {
-            doing.push(Output::timer(Timer::Election, Span::ZERO));
+        // Only at the first start: after a restart, an immediate election could depose a healthy leader.
+        if incarnation == 0 && self.options.first_leader == Some(raft.me()) {
+            outputs.push(Output::timer(Timer::Election, Span::ZERO));
         }
         self.raft = raft;
-        self.is_outdated = false;
+        self.has_new_membership = false;
     }
 
-    fn step(&mut self, now: Instant, input: Self::Input, doing: &mut Vec<Effect<Self>>) {
-        self.raft.step(now, input, doing);
+    fn step(&mut self, now: Instant, input: Self::Input, outputs: &mut Vec<Effect<Self>>) {
+        let term = self.raft.term();
+        self.raft.step(now, input, outputs);
+        debug_assert!(self.raft.term() >= term, "the term has decreased");
     }
 
     fn stop(&mut self, log: &[Self::Record], run: &mut dyn Runtime) {
+        // Timers from before the crash are still in the event queue, and must not fire after the restart.
         self.timers.stop();
         let unchanged = self.raft.crash(log);
         self.observe_crash(unchanged, run);
@@ -124,9 +135,9 @@ impl Protocol for RaftReplica {
         }
     }
 
-    fn limit_apply(&mut self, entries: u64, doing: &mut Vec<Effect<Self>>) {
+    fn limit_apply(&mut self, entries: u64, outputs: &mut Vec<Effect<Self>>) {
         if self.has_follower_reads() {
-            self.raft.limit_apply(entries, doing);
+            self.raft.limit_apply(entries, outputs);
         }
     }
 
@@ -174,22 +185,22 @@ impl Protocol for RaftReplica {
 
     fn configure(&mut self, settings: &dyn MachineSettings) {
         if let Some(settings) = settings.as_any().downcast_ref::<Parameters>() {
-            self.is_outdated |= self.parameters.members != settings.members;
+            self.has_new_membership |= self.parameters.members != settings.members;
             self.parameters.members = settings.members;
-            // A paused replica gets no input now. It acts on the new membership when it resumes.
+            // A replica that is down gets no input now. It acts on the new membership when it restarts.
             self.raft.configure(settings.members);
         }
     }
 
     fn configured(&mut self) -> Option<Self::Input> {
-        let is_outdated = std::mem::take(&mut self.is_outdated);
-        let members = self.parameters.members.filter(|_| is_outdated);
+        let has_new_membership = std::mem::take(&mut self.has_new_membership);
+        let members = self.parameters.members.filter(|_| has_new_membership);
         members.map(Input::Members)
     }
 
     fn observe_step(&mut self, run: &mut dyn Runtime) {
         let (role, term) = (raft::role(self.raft.role()), self.raft.term() as u32);
-        self.noted.role(role, term, run);
+        self.observer.role(role, term, run);
         self.observe_members(run);
     }
 
@@ -198,7 +209,7 @@ impl Protocol for RaftReplica {
     }
 
     fn report(&mut self, run: &mut dyn Runtime) {
-        self.noted.applied(self.raft.last_applied() as u32, run);
+        self.observer.applied(self.raft.last_applied() as u32, run);
         let vote = self.raft.voted_for().map_or(0, |replica| replica + 1);
         run.report(&[
             (ReportName::Role, raft::role(self.raft.role()) as u64),

@@ -1,4 +1,4 @@
-//! Observations of a replica, taken from the records that it hands out and from its visible state.
+//! Derives observations from a Raft replica's log records and state.
 
 use netsplit_machines::consensus::key_value::{Command, KeyValue};
 use netsplit_machines::consensus::raft::{Configuration, Content, Entry, Members, Record};
@@ -17,15 +17,15 @@ impl RaftReplica {
         run: &mut dyn Runtime,
     ) {
         if let Some(suffix) = &record.suffix {
-            self.noted.ends(suffix.after as u32, run);
+            self.observer.truncated(suffix.after as u32, run);
             for entry in suffix.entries.iter() {
-                self.noted.appended(log_entry(entry), run);
+                self.observer.appended(log_entry(entry), run);
             }
         }
         if let Some(snapshot) = &record.snapshot {
             let last = snapshot.last;
-            self.noted
-                .has_state(last.index as u32, last.term as u32, run);
+            self.observer
+                .installed_snapshot(last.index as u32, last.term as u32, run);
         }
     }
 
@@ -33,7 +33,7 @@ impl RaftReplica {
     pub(super) fn observe_crash(&mut self, unchanged: u64, run: &mut dyn Runtime) {
         let log = self.raft.log();
         let rest = (unchanged + 1..).map_while(|index| log.get(index));
-        self.noted
+        self.observer
             .crashed(unchanged as u32, rest.map(log_entry), run);
     }
 

@@ -9,8 +9,8 @@ use crate::driver::TimerKey;
 pub struct Alarms<K> {
     /// The number of this group of timers in its process.
     timer: u32,
-    settings: u32,
-    things: SortedMap<u32, K>,
+    generation: u32,
+    keys_by_generation: SortedMap<u32, K>,
     running: SortedMap<K, u32>,
 }
 
@@ -19,41 +19,46 @@ impl<K: Copy + Ord> Alarms<K> {
     pub fn new(timer: u32) -> Self {
         Self {
             timer,
-            settings: 0,
-            things: SortedMap::new(),
+            generation: 0,
+            keys_by_generation: SortedMap::new(),
             running: SortedMap::new(),
         }
     }
 
     /// Sets the timer for a key, replacing any earlier one.
-    pub fn set(&mut self, thing: K) -> TimerKey {
-        self.cancel(thing);
-        self.settings += 1;
-        self.things.insert(self.settings, thing);
-        self.running.insert(thing, self.settings);
+    pub fn set(&mut self, key: K) -> TimerKey {
+        self.cancel(key);
+        self.generation += 1;
+        self.keys_by_generation.insert(self.generation, key);
+        self.running.insert(key, self.generation);
+        debug_assert_eq!(
+            self.keys_by_generation.len(),
+            self.running.len(),
+            "a key has two timers"
+        );
         TimerKey {
             timer: self.timer,
-            setting: self.settings,
+            setting: self.generation,
         }
     }
 
     /// Cancels the timer for a key, if it is running.
-    pub fn cancel(&mut self, thing: K) {
-        if let Some(setting) = self.running.remove(&thing) {
-            self.things.remove(&setting);
+    pub fn cancel(&mut self, key: K) {
+        if let Some(setting) = self.running.remove(&key) {
+            self.keys_by_generation.remove(&setting);
         }
     }
 
     /// Maps the [`TimerKey`] of an expired timer to the key `K` that it was set for; `None` if the timer was cancelled or replaced.
     pub fn ran_out(&mut self, key: TimerKey) -> Option<K> {
-        let thing = self.things.remove(&key.setting)?;
-        self.running.remove(&thing);
-        Some(thing)
+        let expired = self.keys_by_generation.remove(&key.setting)?;
+        self.running.remove(&expired);
+        Some(expired)
     }
 
     /// Cancels all timers.
     pub fn clear(&mut self) {
-        self.things.clear();
+        self.keys_by_generation.clear();
         self.running.clear();
     }
 }

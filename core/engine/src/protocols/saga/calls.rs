@@ -75,7 +75,7 @@ impl StepCall {
         }
     }
 
-    /// The report that a successful call amounts to.
+    /// The report that the state machine receives if this call succeeds.
     pub(super) fn success(&self) -> Report {
         if self.compensates {
             Report::Compensated(self.key)

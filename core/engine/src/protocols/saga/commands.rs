@@ -104,7 +104,7 @@ impl<K: Copy + Ord> Unanswered<K> {
 
 /// The commands that a participant is processing until their service time elapses. They hold no thread, but count as load.
 pub struct InService<C> {
-    /// By number, each with its arrival time.
+    /// The commands by id, each with its arrival time.
     commands: SortedMap<u32, (Instant, C)>,
     /// Number of commands so far, across restarts.
     count: u32,

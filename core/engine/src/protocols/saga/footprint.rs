@@ -10,11 +10,11 @@ use crate::vocabulary::{RequestKind, Verb};
 /// Everything that a call can reach, itself or through any chain of services and load balancers.
 #[derive(Default)]
 pub struct Footprint {
-    /// The writing transactions.
+    /// The write transactions that the call can run.
     pub procedures: BTreeSet<Procedure>,
-    /// The stores that it writes to without a transaction.
+    /// The stores that the call writes to without a transaction.
     pub stores: Vec<u16>,
-    /// The brokers and topics that it publishes to.
+    /// The brokers and topics that the call publishes to.
     pub topics: Vec<(u16, RequestKind)>,
 }
 
@@ -37,22 +37,26 @@ impl Footprint {
 
     fn walk(plan: &Plan, start: (u16, u16), first_verb: Verb, kind: RequestKind) -> Self {
         let callee = |route: u16| plan.shape.routes[route as usize].to;
-        let (mut found, mut visited, mut next) = (Self::default(), BTreeSet::new(), vec![start]);
+        let (mut footprint, mut visited, mut next) =
+            (Self::default(), BTreeSet::new(), vec![start]);
         while let Some((node, endpoint)) = next.pop() {
             if !visited.insert((node, endpoint)) {
                 continue;
             }
             let traits = &plan.shape.traits[node as usize];
-            found.stores.extend(traits.is_store.then_some(node));
+            footprint.stores.extend(traits.is_store.then_some(node));
             let verb = if (node, endpoint) == start {
                 first_verb
             } else {
                 Verb::Write
             };
-            let nodes = plan.settings.iter().map(|all| &all.nodes[node as usize]);
+            let nodes = plan
+                .settings
+                .iter()
+                .map(|settings| &settings.nodes[node as usize]);
             for op in nodes.flat_map(|node| node.handlers.at(endpoint, verb, kind).ops()) {
                 if let Op::Transaction { route, number, .. } = *op {
-                    found.add(
+                    footprint.add(
                         plan,
                         Procedure {
                             node: callee(route),
@@ -60,7 +64,7 @@ impl Footprint {
                         },
                     );
                 } else if let Op::Publish { route, topic, .. } = *op {
-                    found.topics.push((callee(route), topic));
+                    footprint.topics.push((callee(route), topic));
                 } else if !matches!(op, Op::Read(_)) {
                     let endpoint =
                         op.endpoint()
@@ -69,7 +73,7 @@ impl Footprint {
                 }
             }
         }
-        found
+        footprint
     }
 
     fn add(&mut self, plan: &Plan, procedure: Procedure) {

@@ -83,13 +83,14 @@ impl<P: Clone + 'static, O> TransactionLog<P, O> {
     ) -> Option<LogEvent<P, O>> {
         let ready = match &mut self.0 {
             Storage::Disk { disk, started } => {
-                if let Some(life) = started.take() {
+                if let Some(incarnation) = started.take() {
                     let records = disk.durable()[cursor.index as usize..].to_vec();
                     cursor.index += records.len() as u64;
-                    return Some(LogEvent::Leading(life, records));
+                    return Some(LogEvent::Leading(incarnation, records));
                 }
                 disk.next_ready()
             }
+            // Leadership is checked first: a deposed leader's commit index may cover entries that replaced its records.
             Storage::Group(log) => match log.turn_from(cursor) {
                 Some(Turn::Serves(term, records)) => {
                     return Some(LogEvent::Leading(term as u32, records));
@@ -99,7 +100,7 @@ impl<P: Clone + 'static, O> TransactionLog<P, O> {
             },
         };
         match ready {
-            Some(Waiting::Fact(fact)) => Some(LogEvent::Durable(fact)),
+            Some(Waiting::Fact(observation)) => Some(LogEvent::Durable(observation)),
             Some(Waiting::Output(output)) => Some(LogEvent::Ready(output)),
             None => {
                 self.begin_sync(run);
@@ -116,10 +117,10 @@ impl<P: Clone + 'static, O> TransactionLog<P, O> {
     }
 
     /// Restores the log when the process starts or restarts; see [`Driver::recover`].
-    pub fn recover(&mut self, life: u32, run: &mut dyn Runtime) {
+    pub fn recover(&mut self, incarnation: u32, run: &mut dyn Runtime) {
         match &mut self.0 {
-            Storage::Disk { started, .. } => *started = Some(life),
-            Storage::Group(log) => log.replica.recover(life, run),
+            Storage::Disk { started, .. } => *started = Some(incarnation),
+            Storage::Group(log) => log.replica.recover(incarnation, run),
         }
     }
 
@@ -149,11 +150,11 @@ impl<P: Clone + 'static, O> TransactionLog<P, O> {
 
     /// Handles an expired timer. Returns false if the timer is not one of the log's, so the caller must handle it.
     pub fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) -> bool {
-        let is_own = key.timer < self.first_free_timer();
-        if is_own && let Storage::Group(log) = &mut self.0 {
+        let is_log_timer = key.timer < self.first_free_timer();
+        if is_log_timer && let Storage::Group(log) = &mut self.0 {
             log.replica.timer(key, run);
         }
-        is_own
+        is_log_timer
     }
 
     /// Handles the completion of a disk sync; see [`Driver::synced`].
@@ -202,35 +203,36 @@ impl<P: Clone + 'static, O> TransactionLog<P, O> {
 impl<M, P: Clone + 'static, T, R, V> TransactionLog<P, Output<M, P, T, R, V>> {
     /// Appends the `Persist` records in `outputs` to the log, and returns the outputs to execute now.
     ///
-    /// The observation `fact`, and any messages and replies that follow a record, are held back until that record is durable.
+    /// The observation `observation`, and any messages and replies that follow a record, are held back until that record is durable.
     pub fn append(
         &mut self,
         outputs: Vec<Output<M, P, T, R, V>>,
-        mut fact: Option<Observed>,
+        mut observation: Option<Observed>,
         run: &mut dyn Runtime,
     ) -> Vec<Output<M, P, T, R, V>> {
         let log = match &mut self.0 {
-            Storage::Disk { disk, .. } => return part(disk, outputs, |_| fact.take()),
+            Storage::Disk { disk, .. } => return part(disk, outputs, |_| observation.take()),
             Storage::Group(log) => log,
         };
-        let (mut now, mut after) = (Vec::new(), None);
+        let (mut immediate, mut after) = (Vec::new(), None);
         for output in outputs {
             match output {
                 Output::Persist(record) => {
                     let last = log.append(record, run);
                     after = Some(last);
-                    if let Some(fact) = fact.take() {
-                        log.wait(last, Waiting::Fact(fact));
+                    if let Some(observation) = observation.take() {
+                        log.wait(last, Waiting::Fact(observation));
                     }
                 }
+                // A decision is announced only once a majority stores it, so that every later leader repeats it.
                 Output::Send { .. } | Output::Reply { .. } => match after {
                     Some(last) => log.wait(last, Waiting::Output(output)),
-                    None => now.push(output),
+                    None => immediate.push(output),
                 },
-                Output::SetTimer { .. } | Output::CancelTimer(_) => now.push(output),
+                Output::SetTimer { .. } | Output::CancelTimer(_) => immediate.push(output),
             }
         }
-        now
+        immediate
     }
 }
 
@@ -275,7 +277,7 @@ impl<P: Clone> Archive<P> {
         }
         self.unfinished
             .iter()
-            .filter_map(|own| self.get(*own))
+            .filter_map(|transaction| self.get(*transaction))
             .flatten()
             .collect()
     }
@@ -283,6 +285,6 @@ impl<P: Clone> Archive<P> {
     /// The records of a transaction, if it has any.
     pub fn get(&self, transaction: u64) -> Option<Vec<P>> {
         let indices = self.indices.get(&transaction)?.iter();
-        Some(indices.map(|own| self.records[*own].clone()).collect())
+        Some(indices.map(|index| self.records[*index].clone()).collect())
     }
 }

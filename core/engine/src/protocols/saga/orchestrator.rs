@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::collections::BTreeSet;
 
 use netsplit_base::internal::SortedSet;
-use netsplit_base::machine::Output as Machines;
+use netsplit_base::machine::Output;
 use netsplit_base::time::Span;
 use netsplit_machines::transactions::saga::{
     self, Command, Input, Key, Orchestrator, Order, Phase, Record, Report, SagaReply, SagaSettings,
@@ -23,26 +23,26 @@ use crate::letters::Letter;
 use crate::packet::{Packet, Request};
 use crate::vocabulary::{MessageKind, Observed, Outcome, ReportName, SagaChange};
 
-type Done = saga::Output<Command, TaskId>;
+type SagaOutput = saga::Output<Command, TaskId>;
 
 /// The timers of a saga.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Timeout {
-    /// For its commands in flight.
+    /// The timeout of the saga's commands in flight.
     Commands(u64),
-    /// For the saga as a whole.
+    /// The timeout of the whole saga.
     Saga(u64),
 }
 
 /// An orchestrator, its disk, and its timers.
 pub(super) struct OrchestratorDriver {
     settings: OrchestratorSettings,
-    /// The upper 32 bits of its saga ids; the lower 32 are the client request.
-    name: u32,
+    /// The upper 32 bits of this orchestrator's saga ids; the lower 32 are the client request.
+    id_prefix: u32,
     machine: Orchestrator<Command, TaskId>,
-    /// Its number among the replicas of the orchestrator.
+    /// This process's index among the replicas of the orchestrator.
     number: u32,
-    log: TransactionLog<Record<Command>, Done>,
+    log: TransactionLog<Record<Command>, SagaOutput>,
     archive: Archive<Record<Command>>,
     /// Requests that wait for their saga.
     requests: SortedSet<TaskId>,
@@ -51,15 +51,15 @@ pub(super) struct OrchestratorDriver {
     skipped: VecDeque<Key>,
     timers: Alarms<Timeout>,
     unanswered: Unanswered<Key>,
-    under_way: BTreeSet<u64>,
+    in_progress: BTreeSet<u64>,
 }
 
 /// The steps of the saga that a request with this key starts.
 fn steps(settings: &OrchestratorSettings, key: u32) -> Arc<[Step<Command>]> {
     let amount = settings.amount;
     let steps = settings.steps.iter().enumerate();
-    let step = |(place, order): (usize, &OrderPlan)| Step {
-        joined: settings.at_once && place > 0,
+    let step = |(index, order): (usize, &OrderPlan)| Step {
+        joined: settings.at_once && index > 0,
         ..order.command(key, amount).at(u32::from(order.route))
     };
     steps.map(step).collect()
@@ -70,7 +70,7 @@ impl OrchestratorDriver {
         let log = TransactionLog::new(number, settings.replicas);
         let timer = log.first_free_timer();
         Self {
-            name: u32::from(settings.node),
+            id_prefix: u32::from(settings.node),
             machine: Orchestrator::recover(SagaSettings::default(), &[], &mut Vec::new()),
             number,
             log,
@@ -81,23 +81,23 @@ impl OrchestratorDriver {
             skipped: VecDeque::new(),
             timers: Alarms::new(timer),
             unanswered: Unanswered::default(),
-            under_way: BTreeSet::new(),
+            in_progress: BTreeSet::new(),
         }
     }
 
     /// The saga id for a client request. A retry gets the same saga by any path.
-    fn saga(&self, request: u32) -> u64 {
-        u64::from(self.name) << 32 | u64::from(request)
+    fn saga_id(&self, request: u32) -> u64 {
+        u64::from(self.id_prefix) << 32 | u64::from(request)
     }
 
     /// Tracks whether a saga is in flight.
-    fn count(&mut self, saga: u64, phase: Option<Phase>) {
+    fn track_phase(&mut self, saga: u64, phase: Option<Phase>) {
         match phase {
             Some(Phase::Acting { .. } | Phase::Compensating { .. }) => {
-                self.under_way.insert(saga);
+                self.in_progress.insert(saga);
             }
             Some(Phase::Ended(_)) | None => {
-                self.under_way.remove(&saga);
+                self.in_progress.remove(&saga);
             }
         }
     }
@@ -109,7 +109,7 @@ impl OrchestratorDriver {
     }
 
     /// Starts the saga timeout, if one is set. It restarts after a crash of the orchestrator.
-    fn limit(&mut self, saga: u64, run: &mut dyn Runtime) {
+    fn start_saga_timeout(&mut self, saga: u64, run: &mut dyn Runtime) {
         if let Some(limit) = self.settings.limit {
             run.set_timer(self.timers.set(Timeout::Saga(saga)), limit, limit);
         }
@@ -122,48 +122,55 @@ impl OrchestratorDriver {
 
     /// Passes an input for a saga to the state machine and executes its outputs.
     fn step(&mut self, saga: u64, input: Input<Command, TaskId>, run: &mut dyn Runtime) {
+        debug_assert!(self.log.redirect().is_none(), "a follower advances a saga");
         let before = self.machine.state(saga);
-        let mut doing = Vec::new();
+        let mut outputs = Vec::new();
         if before.phase.is_none()
             && let Some(records) = self.archive.get(saga)
         {
-            // A saga that has ended only repeats its outcome.
-            Orchestrator::recover(self.settings.patience, &records, &mut doing)
-                .step(input, &mut doing);
-            return self.perform(doing, None, run);
+            // A retry of a finished saga must get the logged outcome, and must not run the steps again.
+            Orchestrator::recover(self.settings.patience, &records, &mut outputs)
+                .step(input, &mut outputs);
+            return self.execute_outputs(outputs, None, run);
         }
         self.machine.configure(self.settings.patience);
-        self.machine.step(input, &mut doing);
+        self.machine.step(input, &mut outputs);
         let after = self.machine.state(saga);
-        let moved = before.phase != after.phase;
-        if moved {
-            self.count(saga, after.phase);
+        let has_new_phase = before.phase != after.phase;
+        if has_new_phase {
+            self.track_phase(saga, after.phase);
         }
         let observed = |change| Observed::Saga { saga, change };
-        let news = after.phase.filter(|_| moved).map(SagaChange::Phase);
-        self.perform(doing, news.map(observed), run);
+        let phase_change = after.phase.filter(|_| has_new_phase).map(SagaChange::Phase);
+        self.execute_outputs(outputs, phase_change.map(observed), run);
         if !before.given_up && after.given_up {
             run.observe(observed(SagaChange::GivenUp));
         }
     }
 
-    fn perform(&mut self, doing: Vec<Done>, news: Option<Observed>, run: &mut dyn Runtime) {
-        for output in self.log.append(doing, news, run) {
-            self.perform_one(&output, run);
+    fn execute_outputs(
+        &mut self,
+        outputs: Vec<SagaOutput>,
+        observation: Option<Observed>,
+        run: &mut dyn Runtime,
+    ) {
+        // Write-ahead logging: a command waits for its record, so recovery knows every step that may need compensation.
+        for output in self.log.append(outputs, observation, run) {
+            self.execute_output(&output, run);
         }
         self.log.begin_sync(run);
         self.report(run);
     }
 
-    fn perform_one(&mut self, output: &Done, run: &mut dyn Runtime) {
+    fn execute_output(&mut self, output: &SagaOutput, run: &mut dyn Runtime) {
         match *output {
-            Machines::Send { to, message } => match self.settings.call(message.key().step) {
+            Output::Send { to, message } => match self.settings.call(message.key().step) {
                 Some(step) => self.call(step, message, run),
-                None => self.give_order(to as u16, message, run),
+                None => self.send_command(to as u16, message, run),
             },
-            Machines::SetTimer { timer, min, max } => self.set_timer(timer, (min, max), run),
-            Machines::CancelTimer(saga) => self.cancel_timer(saga),
-            Machines::Reply { request, answer } => {
+            Output::SetTimer { timer, min, max } => self.set_timer(timer, (min, max), run),
+            Output::CancelTimer(saga) => self.cancel_timer(saga),
+            Output::Reply { request, answer } => {
                 let outcome = match answer {
                     SagaReply::Ended(saga::SagaOutcome::Completed) => Outcome::Success,
                     SagaReply::Ended(saga::SagaOutcome::Compensated) => Outcome::Compensated,
@@ -172,11 +179,11 @@ impl OrchestratorDriver {
                 self.requests.remove(&request);
                 run.reply(request, outcome, 0);
             }
-            Machines::Persist(_) => {}
+            Output::Persist(_) => {}
         }
     }
 
-    fn give_order(&mut self, route: u16, order: Order<Command>, run: &mut dyn Runtime) {
+    fn send_command(&mut self, route: u16, order: Order<Command>, run: &mut dyn Runtime) {
         let (key, saga) = (order.key(), order.key().saga);
         self.unanswered.end(key, Outcome::Timeout, run);
         let (forward, kind) = match order {
@@ -197,11 +204,11 @@ impl OrchestratorDriver {
     }
 
     fn report(&self, run: &mut dyn Runtime) {
-        run.report(&[(ReportName::Sagas, self.under_way.len() as u64)]);
+        run.report(&[(ReportName::Sagas, self.in_progress.len() as u64)]);
     }
 }
 
-/// Steps that are calls.
+/// Saga steps that call a service or a database.
 impl OrchestratorDriver {
     fn call(&mut self, step: CallStep, order: Order<Command>, run: &mut dyn Runtime) {
         let (key, command, compensates) = match order {
@@ -231,7 +238,7 @@ impl OrchestratorDriver {
         }
     }
 
-    /// The timer of a saga has expired. A call with a timeout of its own is allowed to end first; an action without one has failed.
+    /// Handles a saga's command timeout. A call with a timeout of its own is allowed to end first; an action without one has failed.
     fn time_out(&mut self, saga: u64, run: &mut dyn Runtime) {
         let (mut waits, mut has_failed) = (false, false);
         for call in self.calls.of_saga(saga) {
@@ -258,21 +265,22 @@ impl OrchestratorDriver {
 /// Recovery and failover.
 impl OrchestratorDriver {
     /// Acts on leadership changes, and on outputs whose records are durable.
-    fn follow_log(&mut self, run: &mut dyn Runtime) {
+    fn handle_log_events(&mut self, run: &mut dyn Runtime) {
         loop {
             match self.log.next_event_from(&mut self.archive.cursor, run) {
                 Some(LogEvent::Leading(_, records)) => self.resume(records, run),
                 Some(LogEvent::Deposed) => {
+                    // The next leader may still complete these sagas, so their outcome is unknown, not failed.
                     for request in std::mem::take(&mut self.requests) {
                         run.reply(request, Outcome::Deposed, 0);
                     }
-                    self.forget(run);
+                    self.drop_volatile_state(run);
                 }
-                Some(LogEvent::Durable(fact)) if self.log.is_replicated() => {
-                    observe_once(fact, run);
+                Some(LogEvent::Durable(observation)) if self.log.is_replicated() => {
+                    observe_once(observation, run);
                 }
-                Some(LogEvent::Durable(fact)) => run.observe(fact),
-                Some(LogEvent::Ready(output)) => self.perform_one(&output, run),
+                Some(LogEvent::Durable(observation)) => run.observe(observation),
+                Some(LogEvent::Ready(output)) => self.execute_output(&output, run),
                 None => {
                     let Some(key) = self.skipped.pop_front() else {
                         return;
@@ -283,7 +291,7 @@ impl OrchestratorDriver {
         }
     }
 
-    /// Every saga continues from its last record.
+    /// Resumes every unfinished saga from its last log record.
     fn resume(&mut self, new: Vec<Record<Command>>, run: &mut dyn Runtime) {
         let records = self.archive.catch_up(new, |record| match record {
             Record::Begun { saga, .. }
@@ -291,13 +299,13 @@ impl OrchestratorDriver {
             | Record::Aborted { saga, .. }
             | Record::Compensated { saga, .. } => *saga,
         });
-        let mut doing = Vec::new();
-        self.machine = Orchestrator::recover(self.settings.patience, &records, &mut doing);
+        let mut outputs = Vec::new();
+        self.machine = Orchestrator::recover(self.settings.patience, &records, &mut outputs);
         let phases: Vec<_> = self.machine.phases().collect();
         for (saga, phase) in phases {
-            self.count(saga, Some(phase));
+            self.track_phase(saga, Some(phase));
             if matches!(phase, Phase::Acting { .. }) {
-                self.limit(saga, run);
+                self.start_saga_timeout(saga, run);
             }
             // The previous leader may have crashed before it learned that this record was committed.
             let change = SagaChange::Phase(phase);
@@ -305,14 +313,14 @@ impl OrchestratorDriver {
                 observe_once(Observed::Saga { saga, change }, run);
             }
         }
-        self.archive.unfinished.clone_from(&self.under_way);
-        self.perform(doing, None, run);
+        self.archive.unfinished.clone_from(&self.in_progress);
+        self.execute_outputs(outputs, None, run);
     }
 
     /// Drops all volatile state.
-    fn forget(&mut self, run: &mut dyn Runtime) {
+    fn drop_volatile_state(&mut self, run: &mut dyn Runtime) {
         self.timers.clear();
-        self.under_way.clear();
+        self.in_progress.clear();
         self.requests.clear();
         self.calls.clear();
         self.skipped.clear();
@@ -322,21 +330,23 @@ impl OrchestratorDriver {
 }
 
 /// Records a saga's phase, unless a replica has already recorded it or a later one.
-fn observe_once(fact: Observed, run: &mut dyn Runtime) {
+fn observe_once(observation: Observed, run: &mut dyn Runtime) {
     if let Observed::Saga {
         saga,
         change: SagaChange::Phase(phase),
-    } = fact
-        && run.conversation(saga).is_some_and(|own| own.advance(phase))
+    } = observation
+        && run
+            .conversation(saga)
+            .is_some_and(|conversation| conversation.advance(phase))
     {
-        run.observe(fact);
+        run.observe(observation);
     }
 }
 
 impl Driver for OrchestratorDriver {
-    fn recover(&mut self, life: u32, run: &mut dyn Runtime) {
-        self.log.recover(life, run);
-        self.follow_log(run);
+    fn recover(&mut self, incarnation: u32, run: &mut dyn Runtime) {
+        self.log.recover(incarnation, run);
+        self.handle_log_events(run);
     }
 
     /// A write starts a saga; a read returns the number of sagas in progress.
@@ -345,13 +355,13 @@ impl Driver for OrchestratorDriver {
             return run.reply(task, Outcome::NotLeader, leader);
         }
         if !request.verb.mutates() {
-            let under_way = self.under_way.len() as u32;
-            return run.reply(task, Outcome::Success, under_way);
+            let in_progress = self.in_progress.len() as u32;
+            return run.reply(task, Outcome::Success, in_progress);
         }
-        let saga = self.saga(request.request);
+        let saga = self.saga_id(request.request);
         run.begin_conversation(saga, request.fortune, request.traced);
         if self.machine.state(saga).phase.is_none() && self.archive.get(saga).is_none() {
-            self.limit(saga, run);
+            self.start_saga_timeout(saga, run);
         }
         let begin = Input::Begin {
             request: task,
@@ -360,10 +370,10 @@ impl Driver for OrchestratorDriver {
         };
         self.requests.insert(task);
         self.step(saga, begin, run);
-        self.follow_log(run);
+        self.handle_log_events(run);
     }
 
-    /// A call of a step has ended, after all its retries.
+    /// Handles the result of a step's call, after all retries.
     fn called(&mut self, number: u32, outcome: Outcome, _: u32, run: &mut dyn Runtime) {
         let Some(call) = self.calls.finish(number) else {
             return;
@@ -374,56 +384,58 @@ impl Driver for OrchestratorDriver {
         } else if !call.compensates && is_rejection(outcome) {
             self.step(saga, Input::Received(Report::Refused(call.key)), run);
         } else if !call.compensates && self.machine.awaits(call.success()) {
+            // Unlike a rejected action, a failed one may have taken effect, so it is compensated too.
             self.step(saga, Input::Overdue(saga), run);
         }
         if self.calls.overdue.remove(&saga) {
             self.time_out(saga, run);
         }
-        self.follow_log(run);
+        self.handle_log_events(run);
     }
 
     /// Handles a participant's report, or a log message from another replica.
     fn receive(&mut self, from: u32, packet: &Packet, letter: Letter, run: &mut dyn Runtime) {
         let Some(report) = run.letters().open::<Report>(letter) else {
             self.log.receive(from, packet, letter, run);
-            return self.follow_log(run);
+            return self.handle_log_events(run);
         };
+        // A follower has stale state. The leader resends the command and gets its own report.
         if self.log.redirect().is_some() {
             return;
         }
-        let (key, is_answer) = (report.key(), self.machine.awaits(report));
+        let (key, is_awaited) = (report.key(), self.machine.awaits(report));
         self.step(key.saga, Input::Received(report), run);
         // A late or duplicate report matches no outstanding command.
-        if is_answer {
+        if is_awaited {
             let outcome = match report {
                 Report::Acted(_) | Report::Compensated(_) => Outcome::Success,
                 Report::Refused(_) => Outcome::Error,
             };
             self.unanswered.end(key, outcome, run);
         }
-        self.follow_log(run);
+        self.handle_log_events(run);
     }
 
     fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
         if self.log.timer(key, run) {
-            return self.follow_log(run);
+            return self.handle_log_events(run);
         }
         match self.timers.ran_out(key) {
             Some(Timeout::Saga(saga)) => self.step(saga, Input::Overdue(saga), run),
             Some(Timeout::Commands(saga)) => self.time_out(saga, run),
             None => {}
         }
-        self.follow_log(run);
+        self.handle_log_events(run);
     }
 
     fn synced(&mut self, run: &mut dyn Runtime) {
         self.log.synced(run);
-        self.follow_log(run);
+        self.handle_log_events(run);
     }
 
     fn crash(&mut self, run: &mut dyn Runtime) {
         self.log.crash(run);
-        self.forget(run);
+        self.drop_volatile_state(run);
     }
 
     fn lose_disk(&mut self) {
@@ -437,7 +449,7 @@ impl Driver for OrchestratorDriver {
 
     fn deregister(&mut self, run: &mut dyn Runtime) {
         self.log.hand_over(run);
-        self.follow_log(run);
+        self.handle_log_events(run);
     }
 
     fn must_hand_over(&self) -> Option<bool> {

@@ -64,7 +64,7 @@ impl Pairings {
         let node = (key.saga >> 32) as usize;
         self.0.entry((node, key.step, kind)).or_insert_with(|| {
             let orchestrator = plan.orchestrator(plan.shape.topology.nodes[node].first);
-            let step = orchestrator.and_then(|own| own.call(key.step));
+            let step = orchestrator.and_then(|settings| settings.call(key.step));
             step.map_or_else(Pairing::default, |step| Pairing::new(plan, step, kind))
         })
     }
@@ -81,18 +81,23 @@ enum Affinity {
 impl Pairing {
     fn new(plan: &Plan, step: CallStep, kind: RequestKind) -> Self {
         let actions = reachable(plan, step.action, kind);
-        let all = step.compensation.map(|own| reachable(plan, own, kind));
-        let all = all.unwrap_or_default();
+        let compensating = step
+            .compensation
+            .map(|target| reachable(plan, target, kind));
+        let compensating = compensating.unwrap_or_default();
         let closest = |action: &Procedure| {
-            let best = all.iter().map(|own| affinity(plan, *own, *action)).max();
+            let best = compensating
+                .iter()
+                .map(|compensation| affinity(plan, *compensation, *action))
+                .max();
             Some((*action, best?))
         };
         let closest: Vec<_> = actions.iter().filter_map(closest).collect();
-        let undo = |own: Procedure| {
+        let undo = |compensation: Procedure| {
             let mut chosen = closest.clone();
-            chosen.retain(|(action, best)| affinity(plan, own, *action) == *best);
+            chosen.retain(|(action, best)| affinity(plan, compensation, *action) == *best);
             let best = chosen.iter().map(|(_, best)| *best).max();
-            chosen.retain(|(_, own)| Some(*own) == best);
+            chosen.retain(|(_, score)| Some(*score) == best);
             let (chosen, scope) = match best {
                 Some(Affinity::Inverse) => (&chosen, Scope::Commit),
                 None if !actions.is_empty() => (&closest, Scope::Auxiliary),
@@ -102,7 +107,10 @@ impl Pairing {
             Undo { actions, scope }
         };
         Self {
-            compensations: all.iter().map(|own| (*own, undo(*own))).collect(),
+            compensations: compensating
+                .iter()
+                .map(|procedure| (*procedure, undo(*procedure)))
+                .collect(),
             actions,
         }
     }
@@ -110,7 +118,9 @@ impl Pairing {
 
 pub(super) fn changes(plan: &Plan, procedure: Procedure) -> Vec<(u32, i64)> {
     let database = plan.settings[0].database(&plan.shape, procedure.node);
-    database.map_or_else(Vec::new, |own| own.column_changes(procedure.index))
+    database.map_or_else(Vec::new, |database| {
+        database.column_changes(procedure.index)
+    })
 }
 
 fn affinity(plan: &Plan, compensation: Procedure, action: Procedure) -> Affinity {
@@ -119,7 +129,11 @@ fn affinity(plan: &Plan, compensation: Procedure, action: Procedure) -> Affinity
     }
     let (undone, done) = (changes(plan, compensation), changes(plan, action));
     let inverse = done.iter().map(|&(column, by)| (column, by.wrapping_neg()));
-    let is_undone = |(column, _): &(u32, i64)| undone.iter().any(|(own, _)| own == column);
+    let is_undone = |(column, _): &(u32, i64)| {
+        undone
+            .iter()
+            .any(|(undone_column, _)| undone_column == column)
+    };
     if inverse.eq(undone.iter().copied()) {
         Affinity::Inverse
     } else if done.iter().any(is_undone) {

@@ -24,10 +24,10 @@ pub(super) struct ParticipantDriver {
     /// The log in a remote store, if one is configured, and the retry delay for calls to that store.
     stored: Option<(StoredLog, Span)>,
     /// True while recovery reads the log from the remote store.
-    is_reading: bool,
+    is_recovering: bool,
     /// Sum of all accounts, in dollars.
     total: i64,
-    working: InService<(Sender, Order<Command>)>,
+    in_service: InService<(Sender, Order<Command>)>,
 }
 
 impl ParticipantDriver {
@@ -37,20 +37,24 @@ impl ParticipantDriver {
             machine: Participant::default(),
             disk: Disk::default(),
             stored,
-            is_reading: false,
+            is_recovering: false,
             total: 0,
-            working: InService::default(),
+            in_service: InService::default(),
         }
     }
 
     fn step(&mut self, from: Sender, order: Order<Command>, run: &mut dyn Runtime) {
+        debug_assert!(
+            !self.is_recovering,
+            "a command runs before the log is replayed"
+        );
         let key = order.key();
-        let willing = accepts(key.saga, key.step, self.settings.refuse, run);
+        let is_accepted = accepts(key.saga, key.step, self.settings.refuse, run);
         let before = self.machine.effect(key);
-        let mut doing = Vec::new();
+        let mut outputs = Vec::new();
         self.machine
-            .step(from.address(), order, willing, &mut doing);
-        let entry = doing.iter().find_map(|output| match output {
+            .step(from.address(), order, is_accepted, &mut outputs);
+        let entry = outputs.iter().find_map(|output| match output {
             Output::Persist(entry) => Some(*entry),
             Output::Send { .. }
             | Output::SetTimer { .. }
@@ -59,11 +63,11 @@ impl ParticipantDriver {
         });
         self.total += entry.map_or(0, |entry| entry.change);
         // Record every balance change, so that the verdicts can check that a duplicate command changes nothing.
-        let mut news = entry
+        let mut observation = entry
             .filter(|entry| before != Some(entry.effect) || entry.change != 0)
             .map(observed);
-        for output in part(&mut self.disk, doing, |_| news.take()) {
-            perform(&output, run);
+        for output in part(&mut self.disk, outputs, |_| observation.take()) {
+            send_report(&output, run);
         }
         self.sync(run);
         self.report(run);
@@ -81,11 +85,11 @@ impl ParticipantDriver {
 
     /// Rebuilds the accounts from the log. A record that the store has lost is observed as undone.
     fn replay(&mut self, run: &mut dyn Runtime) {
-        let all = self.disk.durable();
-        let returned = self.stored.as_mut().map(|(log, _)| log.returned(all));
+        let durable = self.disk.durable();
+        let returned = self.stored.as_mut().map(|(log, _)| log.returned(durable));
         let (kept, lost) = returned
             .as_ref()
-            .map_or((all, &[][..]), |own| (&own.0, &own.1));
+            .map_or((durable, &[][..]), |(kept, lost)| (kept, lost));
         self.machine = Participant::recover(&self.settings.opened(), kept);
         for entry in lost {
             run.observe(observed(Entry {
@@ -94,7 +98,7 @@ impl ParticipantDriver {
                 ..*entry
             }));
         }
-        (self.total, self.is_reading) = (self.machine.total(), false);
+        (self.total, self.is_recovering) = (self.machine.total(), false);
         self.report(run);
     }
 
@@ -114,8 +118,8 @@ fn observed(entry: Entry) -> Observed {
     }
 }
 
-/// Sends a report.
-fn perform(output: &ParticipantOutput, run: &mut dyn Runtime) {
+/// Reports a command's result to the orchestrator.
+fn send_report(output: &ParticipantOutput, run: &mut dyn Runtime) {
     if let Output::Send { to, message } = *output {
         let kind = match message {
             Report::Acted(_) => MessageKind::Acted,
@@ -128,8 +132,8 @@ fn perform(output: &ParticipantOutput, run: &mut dyn Runtime) {
 
 impl Driver for ParticipantDriver {
     fn recover(&mut self, _: u32, run: &mut dyn Runtime) {
-        self.is_reading = self.stored.as_mut().is_some_and(|(log, _)| log.read(run));
-        if !self.is_reading {
+        self.is_recovering = self.stored.as_mut().is_some_and(|(log, _)| log.read(run));
+        if !self.is_recovering {
             self.replay(run);
         }
     }
@@ -141,11 +145,12 @@ impl Driver for ParticipantDriver {
 
     /// Starts the service time of a command.
     fn receive(&mut self, process: u32, packet: &Packet, letter: Letter, run: &mut dyn Runtime) {
+        // During recovery a duplicate cannot be recognised, so commands are dropped. The orchestrator retries them.
         if let Some(order) = run.letters().open::<Order<Command>>(letter)
-            && !self.is_reading
+            && !self.is_recovering
             && let Some(from) = Sender::of(process, packet, run)
         {
-            self.working
+            self.in_service
                 .start((from, order), packet, &self.settings.work, run);
         }
     }
@@ -154,7 +159,7 @@ impl Driver for ParticipantDriver {
     fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
         if let (AGAIN, Some((log, _))) = (key.timer, &mut self.stored) {
             log.call_again(key.setting, run);
-        } else if let Some((from, order)) = self.working.finish(key.setting, run) {
+        } else if let Some((from, order)) = self.in_service.finish(key.setting, run) {
             self.step(from, order, run);
         }
     }
@@ -173,7 +178,7 @@ impl Driver for ParticipantDriver {
     fn synced(&mut self, run: &mut dyn Runtime) {
         self.disk.end_sync();
         while let Some(output) = next_output(&mut self.disk, run) {
-            perform(&output, run);
+            send_report(&output, run);
         }
         self.sync(run);
     }
@@ -184,7 +189,7 @@ impl Driver for ParticipantDriver {
         if let Some((log, _)) = &mut self.stored {
             log.crash();
         }
-        self.working.crash(run);
+        self.in_service.crash(run);
     }
 
     fn lose_disk(&mut self) {
@@ -212,6 +217,6 @@ impl Driver for ParticipantDriver {
     }
 
     fn under_way(&self) -> Vec<Instant> {
-        self.working.arrivals()
+        self.in_service.arrivals()
     }
 }

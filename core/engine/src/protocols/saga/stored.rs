@@ -26,7 +26,7 @@ pub const AGAIN: u32 = 2;
 const FIRST_CALL: u32 = 1 << 31;
 
 /// Maximum number of concurrent segment reads.
-const READS: usize = 16;
+const MAX_CONCURRENT_READS: usize = 16;
 
 /// A participant's log that is kept in a remote store, with the in-flight calls that write and read it.
 #[derive(Default)]
@@ -42,7 +42,7 @@ pub struct StoredLog {
     /// Calls that are in flight or await a retry, by number.
     calls: SortedMap<u32, Errand>,
     /// Number of calls so far, across restarts.
-    made: u32,
+    call_count: u32,
 }
 
 /// Records that were written together.
@@ -74,28 +74,28 @@ impl StoredLog {
     /// Writes the unsynced records of `disk` to the store as one segment, on behalf of the client request `request`.
     pub fn write<R, W>(&mut self, disk: &Disk<R, W>, request: u32, run: &mut dyn Runtime) {
         self.writing = disk.durable().len()..disk.records() as usize;
-        self.call(Verb::Write, self.made, written_by(request), run);
+        self.call(Verb::Write, self.call_count, written_by(request), run);
     }
 
     /// Starts reading the log back from the remote store, for recovery. Returns false if there is nothing to read.
     pub fn read(&mut self, run: &mut dyn Runtime) -> bool {
         self.unread = 0..self.segments.len();
-        for _ in 0..READS {
+        for _ in 0..MAX_CONCURRENT_READS {
             self.read_next(run);
         }
         !self.calls.is_empty()
     }
 
     fn read_next(&mut self, run: &mut dyn Runtime) {
-        if let Some(place) = self.unread.next() {
-            self.call(Verb::Read, self.segments[place].key, 0, run);
+        if let Some(index) = self.unread.next() {
+            self.call(Verb::Read, self.segments[index].key, 0, run);
         }
     }
 
     fn call(&mut self, verb: Verb, key: u32, value: u32, run: &mut dyn Runtime) {
-        self.made += 1;
+        self.call_count += 1;
         let errand = Errand {
-            number: FIRST_CALL + self.made,
+            number: FIRST_CALL + self.call_count,
             route: self.route,
             task: None,
             writer: None,
@@ -131,8 +131,8 @@ impl StoredLog {
             });
             return Some(Completed::Write);
         }
-        let place = self.segments.partition_point(|one| one.key < key);
-        self.segments[place].is_lost = value == 0;
+        let index = self.segments.partition_point(|segment| segment.key < key);
+        self.segments[index].is_lost = value == 0;
         self.read_next(run);
         self.calls.is_empty().then_some(Completed::Reading)
     }
@@ -144,8 +144,8 @@ impl StoredLog {
         }
     }
 
-    /// After a recovery read, splits the acknowledged records of the full log `all` into `(returned by the store, lost by the store)`.
-    pub fn returned<R: Copy>(&mut self, all: &[R]) -> (Vec<R>, Vec<R>) {
+    /// After a recovery read, splits the acknowledged records of `log` into `(returned by the store, lost by the store)`.
+    pub fn returned<R: Copy>(&mut self, log: &[R]) -> (Vec<R>, Vec<R>) {
         let (mut kept, mut lost) = (Vec::new(), Vec::new());
         for segment in &self.segments {
             let part = if segment.is_lost {
@@ -153,7 +153,7 @@ impl StoredLog {
             } else {
                 &mut kept
             };
-            part.extend(&all[segment.records.clone()]);
+            part.extend(&log[segment.records.clone()]);
         }
         self.segments.retain(|segment| !segment.is_lost);
         (kept, lost)

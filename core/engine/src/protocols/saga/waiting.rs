@@ -21,41 +21,43 @@ type DiskOf<M, P, T, R, V> = Disk<P, Waiting<Output<M, P, T, R, V>>>;
 pub fn next_output<R, O>(disk: &mut Disk<R, Waiting<O>>, run: &mut dyn Runtime) -> Option<O> {
     loop {
         match disk.next_ready()? {
-            Waiting::Fact(fact) => run.observe(fact),
+            Waiting::Fact(observation) => run.observe(observation),
             Waiting::Output(output) => return Some(output),
         }
     }
 }
 
-/// Appends the `Persist` records among the state machine outputs `doing` to `disk`, and returns the outputs that can be executed now.
+/// Appends the `Persist` records among the state machine outputs `outputs` to `disk`, and returns the outputs that can be executed now.
 ///
-/// Outputs that must wait for a record to become durable are queued on the disk. `fact` maps a log record to the protocol event, if any,
+/// Outputs that must wait for a record to become durable are queued on the disk. `observation` maps a log record to the protocol event, if any,
 /// to report once the record is durable.
 pub fn part<M, P, T, R, V>(
     disk: &mut DiskOf<M, P, T, R, V>,
-    doing: Vec<Output<M, P, T, R, V>>,
-    mut fact: impl FnMut(&P) -> Option<Observed>,
+    outputs: Vec<Output<M, P, T, R, V>>,
+    mut observation: impl FnMut(&P) -> Option<Observed>,
 ) -> Vec<Output<M, P, T, R, V>> {
-    let (mut now, mut waits) = (Vec::new(), false);
-    // No waiting output is ready yet: the record that it waits for has just been issued.
-    for output in doing {
+    let (mut immediate, mut waits) = (Vec::new(), false);
+    for output in outputs {
         match output {
             Output::Persist(record) => {
-                let fact = fact(&record);
+                let observation = observation(&record);
                 disk.append(record);
                 waits = true;
-                if let Some(fact) = fact {
-                    disk.wait(Waiting::Fact(fact));
+                if let Some(observation) = observation {
+                    let ready = disk.wait(Waiting::Fact(observation));
+                    debug_assert!(ready.is_none(), "a record is durable before its sync");
                 }
             }
+            // The receiver acts on a vote or decision for good, so the sender must still know it after a crash.
             Output::Send { .. } | Output::Reply { .. } if waits => {
-                disk.wait(Waiting::Output(output));
+                let ready = disk.wait(Waiting::Output(output));
+                debug_assert!(ready.is_none(), "a record is durable before its sync");
             }
             Output::Send { .. }
             | Output::Reply { .. }
             | Output::SetTimer { .. }
-            | Output::CancelTimer(_) => now.push(output),
+            | Output::CancelTimer(_) => immediate.push(output),
         }
     }
-    now
+    immediate
 }

@@ -33,7 +33,7 @@ impl Simulation {
         let caller = self.shape.processes[call.process as usize].replica;
         let context = &call.context;
         let link = self.shape.routes[call.route as usize].link(caller, attempt.callee);
-        // It has the random draws of its request, and therefore does not overtake it.
+        // The cancellation reuses the request's random draws, so it cannot overtake the request.
         let packet = Packet {
             fortune: context.fortune,
             link,
@@ -46,10 +46,10 @@ impl Simulation {
         self.send_on(self.stream_of_attempt(link, call, attempt), packet);
     }
 
-    /// A fan-out has enough answers: cancels its outstanding calls, if their route has `cancel`.
+    /// Cancels the outstanding calls of a fan-out that has enough responses, if their route has `cancel`.
     pub(in crate::simulation) fn cancel_outstanding(&mut self, task: TaskId) {
         let calls = self.calls.detach_from(task);
-        // Last first: a call that still waits for a permit or a connection must not get the one that an earlier call frees.
+        // Reverse order: a call that still waits for a permit or a connection must not get the one that an earlier call frees.
         for id in calls.into_iter().rev() {
             self.end(id, Outcome::Cancelled, 0);
         }

@@ -68,14 +68,15 @@ impl Simulation {
         instance: Option<u32>,
     ) -> (CallId, Call, bool) {
         let number = self.processes[process].connections.next_number();
-        let (entity, place) = (
+        let (entity, route_entity) = (
             self.shape.processes[process as usize].entity,
             self.shape.routes[route as usize].entity,
         );
         // `u64::MAX` keeps these random draws separate from those of a driver's calls on this route.
-        let fortune = Fortune::of_request(entity, u32::from(route), number).call(place, u64::MAX);
+        let fortune =
+            Fortune::of_request(entity, u32::from(route), number).call(route_entity, u64::MAX);
         let key = DrawKey::leg(fortune, 0, 0);
-        let draw = self.luck.draw(place, Purpose::Balance, key);
+        let draw = self.luck.draw(route_entity, Purpose::Balance, key);
         let excluded = self.excluded(process, route);
         let load_balancer = self.policies.load_balancer(process, route);
         let callee = if let Some(instance) = instance {
@@ -127,7 +128,7 @@ impl Simulation {
         let Some(call) = self.calls.remove(id) else {
             return;
         };
-        self.forget_connecting(&call, outcome);
+        self.report_handshake_end(&call, outcome);
         let Caller::Gate(gate) = call.caller else {
             return;
         };
@@ -137,27 +138,27 @@ impl Simulation {
         };
         let is_open = outcome.is_success();
         if !is_open && !self.settings.routes[call.route as usize].pools_per_instance {
-            // In a pool per instance, the attempts that fail with it count instead.
-            self.note_health(call.by(), call.callee, outcome);
+            // With per-instance pools, outlier detection counts the failed attempts instead of the handshake.
+            self.record_health(call.origin(), call.callee, outcome);
         }
         if !is_open && outcome != Outcome::Refused {
             // The callee may have accepted the connection although the handshake failed.
             self.disconnect(call.process, call.route, connection);
         }
         let gate = usize::from(gate);
-        self.at_gate(call.by(), gate, |own, run| {
+        self.with_gate(call.origin(), gate, |pool, run| {
             if outcome == Outcome::Timeout {
-                own.connect_timed_out(connection, run);
+                pool.connect_timed_out(connection, run);
             } else {
-                own.connected(connection, is_open, run);
+                pool.connected(connection, is_open, run);
             }
         });
-        self.call_up_waiting(call.by(), gate);
+        self.admit_waiting(call.origin(), gate);
     }
 
     /// Aborts the handshake of a crashed caller, and closes the connection in case the callee accepts it.
-    pub(super) fn give_up_connecting(&mut self, id: CallId, call: &Call) {
-        self.forget_connecting(call, Outcome::Refused);
+    pub(super) fn abort_handshake(&mut self, id: CallId, call: &Call) {
+        self.report_handshake_end(call, Outcome::Refused);
         let connection = Connection {
             call: id,
             callee: call.callee,
@@ -166,7 +167,7 @@ impl Simulation {
     }
 
     /// Tells the load balancer that a handshake has ended.
-    fn forget_connecting(&mut self, call: &Call, outcome: Outcome) {
+    fn report_handshake_end(&mut self, call: &Call, outcome: Outcome) {
         self.policies
             .load_balancer(call.process, call.route)
             .done(call.callee, outcome.is_success());
@@ -181,7 +182,7 @@ impl Simulation {
     ) -> Option<Connection> {
         let (id, call, is_listed) = self.new_connection((process, route), gate, instance);
         self.calls.remove(id);
-        self.forget_connecting(&call, Outcome::Success);
+        self.report_handshake_end(&call, Outcome::Success);
         let caller = self.shape.processes[process as usize].replica;
         let link = self.shape.routes[route as usize].link(caller, call.callee);
         (is_listed && self.accepts(id, link)).then_some(Connection {
@@ -221,25 +222,25 @@ impl Simulation {
     pub(in crate::simulation) fn disconnected(&mut self, process: u32, route: u16, call: CallId) {
         for gate in 0..GATES {
             let caller = (process, route, NO_REQUEST);
-            self.at_gate(caller, gate, |own, run| own.disconnected(call, run));
+            self.with_gate(caller, gate, |pool, run| pool.disconnected(call, run));
         }
     }
 
     /// Starts the connection pools of a process.
     pub(in crate::simulation) fn start_gates(&mut self, process: u32) {
-        self.at_holding_gates(process, |own, run| own.start(run));
+        self.for_each_pool(process, |pool, run| pool.start(run));
     }
 
     /// Pre-opens a process's connections at the start of the run. Returns false if required ones are missing.
     pub(in crate::simulation) fn resume_gates(&mut self, process: u32) -> bool {
-        self.at_holding_gates(process, |own, run| own.resume(run));
+        self.for_each_pool(process, |pool, run| pool.resume(run));
         self.is_complete(process)
     }
 
     /// True if a process has the connections that it needs before it can serve.
     pub(in crate::simulation) fn is_complete(&mut self, process: u32) -> bool {
         let mut complete = true;
-        self.at_holding_gates(process, |own, _| complete &= own.is_complete());
+        self.for_each_pool(process, |pool, _| complete &= pool.is_complete());
         complete
     }
 }

@@ -17,7 +17,7 @@ impl Simulation {
             _ => task.map_or(Deadline::NONE, |task| task.deadline),
         };
         match self.settings.routes[route as usize].deadline {
-            Some(own) => inherited.within(self.local_now(process), own),
+            Some(limit) => inherited.within(self.local_now(process), limit),
             None => inherited,
         }
     }

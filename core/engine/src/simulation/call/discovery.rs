@@ -11,7 +11,7 @@ use crate::vocabulary::{Observed, Outcome, Verb};
 
 impl Simulation {
     /// Starts a registry lookup if the caller's endpoint list is stale.
-    pub(super) fn look_up(&mut self, process: u32, route: u16) {
+    pub(super) fn refresh_endpoints(&mut self, process: u32, route: u16) {
         let Some(settings) = self.settings.routes[route as usize].discovery else {
             return;
         };
@@ -29,20 +29,20 @@ impl Simulation {
             key: u32::from(self.shape.routes[route as usize].to),
             value: 0,
         };
-        let context = self.context_of_none(process, &errand);
+        let context = self.background_context(process, &errand);
         self.call(Caller::Lookup { route }, process, errand.route, 0, context);
     }
 
     /// The deadline of a registry lookup: the time at which the next one is due.
     pub(super) fn deadline_of_lookup(&self, process: u32, route: u16) -> Deadline {
         let discovery = self.settings.routes[route as usize].discovery;
-        discovery.map_or(Deadline::NONE, |own| {
-            Deadline::NONE.within(self.local_now(process), own.refresh)
+        discovery.map_or(Deadline::NONE, |discovery| {
+            Deadline::NONE.within(self.local_now(process), discovery.refresh)
         })
     }
 
     /// Handles the result of a registry lookup. On success, `value` is the handle of the endpoint list.
-    pub(super) fn learn_endpoints(
+    pub(super) fn finish_endpoint_lookup(
         &mut self,
         call: &Call,
         route: u16,
@@ -61,13 +61,13 @@ impl Simulation {
 
     /// Records a request that service discovery directed to a process that is down or not ready.
     #[inline]
-    pub(super) fn note_misdirected(&mut self, process: u32, route: u16, callee: u32) {
+    pub(super) fn record_misdirected(&mut self, process: u32, route: u16, callee: u32) {
         if self.settings.routes[route as usize].discovery.is_some() {
-            self.note_if_down(process, route, callee);
+            self.record_if_down(process, route, callee);
         }
     }
 
-    fn note_if_down(&mut self, process: u32, route: u16, callee: u32) {
+    fn record_if_down(&mut self, process: u32, route: u16, callee: u32) {
         let node = self.shape.routes[route as usize].to;
         let callee = self.shape.topology.nodes[node as usize].first + callee;
         if !self.faults.process(callee).is_running() || self.processes.is_starting(callee) {

@@ -30,7 +30,7 @@ impl Simulation {
         };
         if let Some(old) = self.policies.cache_dns(process, route, record.clone()) {
             for (replica, change) in changes(&old, &record) {
-                self.note_endpoint(process, route, replica, change);
+                self.record_endpoint_change(process, route, replica, change);
             }
         }
     }
@@ -66,7 +66,7 @@ impl Simulation {
     }
 
     /// Records a change in a caller's view of a replica of its callee.
-    pub(super) fn note_endpoint(
+    pub(super) fn record_endpoint_change(
         &mut self,
         process: u32,
         route: u16,
@@ -82,12 +82,12 @@ impl Simulation {
 
 fn changes(old: &DnsRecord, new: &DnsRecord) -> Vec<(u32, EndpointChange)> {
     let mut changes = Vec::new();
-    for (with, without, change) in [
+    for (listed_in, unlisted_in, change) in [
         (new, old, EndpointChange::Added),
         (old, new, EndpointChange::Removed),
     ] {
-        let replicas = without.unlisted.iter();
-        let changed = replicas.filter(|replica| with.unlisted.binary_search(replica).is_err());
+        let replicas = unlisted_in.unlisted.iter();
+        let changed = replicas.filter(|replica| listed_in.unlisted.binary_search(replica).is_err());
         changes.extend(changed.map(|replica| (*replica, change)));
     }
     let primary = new.primary.filter(|_| new.primary != old.primary);

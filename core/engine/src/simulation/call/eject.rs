@@ -5,16 +5,16 @@ use crate::vocabulary::{Observed, Outcome};
 
 impl Simulation {
     /// Reports an attempt's outcome to outlier detection.
-    pub(super) fn note_health(&mut self, caller: (u32, u16, u32), callee: u32, outcome: Outcome) {
+    pub(super) fn record_health(&mut self, caller: (u32, u16, u32), callee: u32, outcome: Outcome) {
         let (process, route, _) = caller;
         let now = self.local_now(process);
-        let is_well = !self.settings.routes[route as usize]
+        let is_healthy = !self.settings.routes[route as usize]
             .eject_on
             .contain(outcome);
         let lasts = self
             .policies
             .ejection((&self.settings, &self.listings), process, route)
-            .and_then(|own| own.ended(now, callee, is_well));
+            .and_then(|detector| detector.ended(now, callee, is_healthy));
         if let Some(lasts) = lasts {
             let node = self.shape.routes[route as usize].to;
             let callee = self.shape.topology.nodes[node as usize].first + callee;

@@ -1,4 +1,4 @@
-//! Gates of callers: an attempt passes them one by one, waits at one, or is refused and never sent.
+//! Client-side admission control: each gate in turn admits, queues or rejects an attempt.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -55,7 +55,7 @@ impl Caller for Context<'_> {
     }
 
     fn asked(&mut self, passed: bool) -> u32 {
-        let asked = Asked {
+        let decision = Asked {
             process: self.process,
             route: self.route,
             request: self.request,
@@ -63,7 +63,7 @@ impl Caller for Context<'_> {
             local: self.local_now(),
             passed,
         };
-        self.run.recorder.asked(asked)
+        self.run.recorder.asked(decision)
     }
 
     fn told(&mut self, number: u32, shows: Feedback) {
@@ -116,7 +116,7 @@ impl Caller for Context<'_> {
 
     fn excluded(&mut self) -> Vec<u32> {
         if self.run.calls.get(self.call).is_some() {
-            self.run.look_up(self.process, self.route);
+            self.run.refresh_endpoints(self.process, self.route);
         }
         let excluded = self.run.excluded(self.process, self.route);
         excluded.unwrap_or_else(|| self.instances().collect())
@@ -129,14 +129,14 @@ impl Caller for Context<'_> {
 
     fn assign(&mut self, call: CallId, saturated: &[u32], may_wait: bool) -> Assignment {
         let caller = (self.process, self.route, self.request);
-        let broken = self.run.at_gate(caller, POOL, |pool, _| pool.broken());
+        let broken = self.run.with_gate(caller, POOL, |pool, _| pool.broken());
         self.run
             .assign_host(call, saturated, &broken.unwrap_or_default(), may_wait)
             .unwrap_or(Assignment::Unavailable)
     }
 
     fn returning_user(&self) -> Option<(u16, u32)> {
-        let request = Some(self.request).filter(|own| *own != NO_REQUEST)?;
+        let request = Some(self.request).filter(|request| *request != NO_REQUEST)?;
         let (client, user, _) = self.run.recorder.sender_of(request);
         let workload = self.run.settings.nodes[client as usize].workload.as_ref()?;
         (!matches!(workload.load, Load::Open { users: 0, .. })).then_some((client, user))
@@ -177,13 +177,13 @@ impl Caller for Context<'_> {
 
     fn endpoint_changed(&mut self, instance: u32, change: EndpointChange) {
         self.run
-            .note_endpoint(self.process, self.route, instance, change);
+            .record_endpoint_change(self.process, self.route, instance, change);
     }
 }
 
 impl Simulation {
     /// Runs `act` on a caller's gate, if the gate exists or is configured.
-    pub(super) fn at_gate<R>(
+    pub(super) fn with_gate<R>(
         &mut self,
         (process, route, request): (u32, u16, u32),
         gate: usize,
@@ -191,17 +191,17 @@ impl Simulation {
     ) -> Option<R> {
         let kept = self.policies.take_gate(process, route, gate);
         let settings = self.settings.routes[route as usize].gates[gate].as_deref();
-        let (mut own, is_configured) = match (kept, settings) {
+        let (mut policy, is_configured) = match (kept, settings) {
             (None, None) => return None,
-            (Some(own), _) => own,
+            (Some(existing), _) => existing,
             (None, Some(settings)) => (settings.gate(self.local_now(process)), false),
         };
         if !is_configured && let Some(settings) = settings {
-            own.configure(settings);
+            policy.configure(settings);
         }
         let run = self;
         let result = act(
-            &mut *own,
+            &mut *policy,
             &mut Context {
                 run,
                 process,
@@ -212,12 +212,12 @@ impl Simulation {
                 assigned: None,
             },
         );
-        run.policies.put_gate(process, route, gate, own);
+        run.policies.put_gate(process, route, gate, policy);
         Some(result)
     }
 
     /// Runs `act` on each connection pool of a process.
-    pub(super) fn at_holding_gates(
+    pub(super) fn for_each_pool(
         &mut self,
         process: u32,
         mut act: impl FnMut(&mut dyn Gate, &mut Context<'_>),
@@ -227,9 +227,9 @@ impl Simulation {
         for &route in &shape.routes_of[node as usize] {
             for gate in 0..GATES {
                 let settings = self.settings.routes[route as usize].gates[gate].as_ref();
-                if settings.is_some_and(|own| own.holds_connections()) {
+                if settings.is_some_and(|settings| settings.holds_connections()) {
                     let caller = (process, route, NO_REQUEST);
-                    self.at_gate(caller, gate, &mut act);
+                    self.with_gate(caller, gate, &mut act);
                 }
             }
         }
@@ -245,7 +245,7 @@ impl Simulation {
         let gate = usize::from(gate);
         if self.policies.has_gate(process, route, gate) {
             let caller = (process, route, NO_REQUEST);
-            self.at_gate(caller, gate, |own, run| own.woken(number, run));
+            self.with_gate(caller, gate, |policy, run| policy.woken(number, run));
         }
     }
 
@@ -274,9 +274,9 @@ impl Simulation {
                 tickets.set(gate, ticket);
                 continue;
             }
-            let admission = self.at_gate(caller, gate, |own, run| {
+            let admission = self.with_gate(caller, gate, |policy, run| {
                 (run.call, run.assigned) = (id, assigned);
-                own.admit(id, run)
+                policy.admit(id, run)
             });
             match admission {
                 None => {}
@@ -292,7 +292,7 @@ impl Simulation {
                 }
                 Some(Admission::Waits(wait)) => return self.wait_at(id, gate, tickets, wait),
                 Some(Admission::Refused(outcome)) => {
-                    self.give_back(caller, tickets, outcome);
+                    self.return_tickets(caller, tickets, outcome);
                     return self.fail_fast(id, outcome);
                 }
             }
@@ -329,7 +329,7 @@ impl Simulation {
     }
 
     /// Times out an attempt that is still queued at a gate.
-    pub(in crate::simulation) fn waited_enough(&mut self, id: CallId, attempt: u16) {
+    pub(in crate::simulation) fn admission_timed_out(&mut self, id: CallId, attempt: u16) {
         let Some(call) = self.calls.get(id) else {
             return;
         };
@@ -339,7 +339,7 @@ impl Simulation {
         let (caller, deadline) = ((call.process, call.route, call.request()), call.deadline);
         let gate = usize::from(at.gate);
         // An attempt that was admitted at this same instant proceeds.
-        let Some(Some(full)) = self.at_gate(caller, gate, |own, _| own.give_up(id)) else {
+        let Some(Some(full)) = self.with_gate(caller, gate, |policy, _| policy.give_up(id)) else {
             return;
         };
         if let Some(call) = self.calls.get_mut(id) {
@@ -350,35 +350,39 @@ impl Simulation {
         } else {
             full
         };
-        self.give_back(caller, at.tickets, outcome);
+        self.return_tickets(caller, at.tickets, outcome);
         self.fail_fast(id, outcome);
     }
 
     /// Returns an attempt's tickets with its outcome, and admits queued attempts.
-    pub(super) fn give_back(
+    pub(super) fn return_tickets(
         &mut self,
         caller: (u32, u16, u32),
         tickets: Tickets,
         outcome: Outcome,
     ) {
         for (gate, ticket) in tickets.all() {
-            self.at_gate(caller, gate, |own, run| own.ended(ticket, outcome, run));
-            self.call_up_waiting(caller, gate);
+            self.with_gate(caller, gate, |policy, run| {
+                policy.ended(ticket, outcome, run)
+            });
+            self.admit_waiting(caller, gate);
         }
     }
 
     /// Reports the outcome of a call to a circuit breaker that counts whole calls.
     pub(super) fn report_to_breaker(&mut self, call: &Call, outcome: Outcome) {
         if let Some(ticket) = call.breaker_ticket {
-            self.at_gate(call.by(), BREAKER, |own, run| {
-                own.ended(ticket, outcome, run);
+            self.with_gate(call.origin(), BREAKER, |breaker, run| {
+                breaker.ended(ticket, outcome, run);
             });
         }
     }
 
     /// Resumes the queued attempts that a gate can now admit.
-    pub(super) fn call_up_waiting(&mut self, caller: (u32, u16, u32), gate: usize) {
-        while let Some(Some((next, ticket))) = self.at_gate(caller, gate, |own, _| own.next()) {
+    pub(super) fn admit_waiting(&mut self, caller: (u32, u16, u32), gate: usize) {
+        while let Some(Some((next, ticket))) =
+            self.with_gate(caller, gate, |policy, _| policy.next())
+        {
             // An event instead of recursion: a later gate may refuse the call.
             if self.calls.grant_ticket(next, gate, ticket) {
                 self.schedule(self.now, Event::Admitted { call: next });
@@ -398,7 +402,7 @@ impl Simulation {
             self.recorder
                 .failed(self.now, request, FailureSource::Policy(route), outcome);
         }
-        self.note_over(id, request, attempt, outcome);
+        self.record_attempt_end(id, request, attempt, outcome);
         self.recorder.refused(self.now, route, original);
         self.recorder.attempt_ended(self.now, route, outcome);
         // Deferred to an event, because the caller may still be starting the other calls of its step.
@@ -410,10 +414,10 @@ impl Simulation {
         if let Some(call) = self.calls.get(id)
             && let crate::simulation::state::call::Caller::Gate(_) = call.caller
         {
-            return self.settle(id, call.attempt, outcome, 0);
+            return self.finish_attempt(id, call.attempt, outcome, 0);
         }
-        self.learn(id, outcome);
-        self.go_on(id, outcome, 0);
+        self.update_retry_budgets(id, outcome);
+        self.retry_or_finish(id, outcome, 0);
     }
 
     /// Removes the queued attempt of a call that has ended.
@@ -423,9 +427,9 @@ impl Simulation {
         };
         let gate = usize::from(at.gate);
         if at.tickets.get(gate).is_none() {
-            self.at_gate(call.by(), gate, |own, _| own.give_up(id));
+            self.with_gate(call.origin(), gate, |policy, _| policy.give_up(id));
         }
-        self.give_back(call.by(), at.tickets, Outcome::Cancelled);
+        self.return_tickets(call.origin(), at.tickets, Outcome::Cancelled);
     }
 
     /// Resets the gates and retry budgets of a crashed process. Only endpoint lists survive.
@@ -436,7 +440,7 @@ impl Simulation {
             let gates = self.policies.crash(process, route, now).into_iter();
             for (index, mut gate) in gates
                 .enumerate()
-                .filter_map(|(index, own)| Some((index, own?)))
+                .filter_map(|(index, gate)| Some((index, gate?)))
             {
                 gate.crash(&mut Context {
                     run: self,

@@ -23,7 +23,7 @@ use crate::simulation::state::listings::Unlisted;
 use crate::vocabulary::{HealthChange, MessageKind, NO_REQUEST, Observed, Outcome, Verb};
 
 impl Simulation {
-    fn check_of(&self, route: u16) -> Option<CheckSettings> {
+    fn health_check_settings(&self, route: u16) -> Option<CheckSettings> {
         Some(self.settings.routes[route as usize].health_check?.check)
     }
 
@@ -32,7 +32,7 @@ impl Simulation {
         let shape = Arc::clone(&self.shape);
         let starts = self.processes.replica(process).starts();
         for &route in &shape.routes_of[self.processes[process].node as usize] {
-            let Some(settings) = self.check_of(route) else {
+            let Some(settings) = self.health_check_settings(route) else {
                 continue;
             };
             let plan = &shape.routes[route as usize];
@@ -43,7 +43,7 @@ impl Simulation {
                     callee,
                     starts,
                 };
-                let key = DrawKey::leg(self.fortune_of_check(check, 0), 0, 0);
+                let key = DrawKey::leg(self.health_check_stream_key(check, 0), 0, 0);
                 let phase = self.luck.draw(plan.entity, Purpose::Probe, key).uniform();
                 let wait = settings.interval.scaled(phase);
                 self.schedule_locally(process, wait, Event::HealthCheck(check, 0));
@@ -51,7 +51,7 @@ impl Simulation {
         }
     }
 
-    fn fortune_of_check(&self, check: HealthCheck, number: u32) -> Fortune {
+    fn health_check_stream_key(&self, check: HealthCheck, number: u32) -> Fortune {
         let caller = self.shape.processes[check.process as usize].entity;
         let route = self.shape.routes[check.route as usize].entity;
         Fortune::of_request(caller, check.callee, number)
@@ -67,7 +67,7 @@ impl Simulation {
             starts,
         } = check;
         let is_current = self.processes.replica(process).starts() == starts;
-        let Some(settings) = self.check_of(route).filter(|_| is_current) else {
+        let Some(settings) = self.health_check_settings(route).filter(|_| is_current) else {
             return;
         };
         let plan = self.shape.routes[route as usize];
@@ -79,7 +79,7 @@ impl Simulation {
             let next = Event::HealthCheck(check, number + 1);
             return self.schedule_locally(process, settings.interval, next);
         }
-        let fortune = self.fortune_of_check(check, number);
+        let fortune = self.health_check_stream_key(check, number);
         let traced = self.is_traced(plan.entity, DrawKey::leg(fortune, 0, 0));
         let context = CallContext {
             fortune,
@@ -118,13 +118,13 @@ impl Simulation {
         packet.kind == MessageKind::Ping
             && matches!(packet.body, Body::Request { .. })
             && self
-                .check_of(self.route_of(packet.link))
+                .health_check_settings(self.route_of(packet.link))
                 .is_some_and(|check| check.endpoint.is_none())
     }
 
     /// Handles a health check at a listening process.
     pub(in crate::simulation) fn receive_health_check(&mut self, process: u32, request: Request) {
-        let check = self.check_of(self.route_of(request.link));
+        let check = self.health_check_settings(self.route_of(request.link));
         match check.and_then(|check| check.endpoint) {
             Some(endpoint) => self.accept_check(process, request, endpoint),
             None => self.send(request.response(Outcome::Success, 0)),
@@ -137,11 +137,11 @@ impl Simulation {
             return;
         };
         let (process, route, callee) = (call.process, call.route, call.callee);
-        let Some(settings) = self.check_of(route) else {
+        let Some(settings) = self.health_check_settings(route) else {
             return;
         };
         let node = self.shape.routes[route as usize].to;
-        let of = self.shape.topology.nodes[node as usize].first + callee;
+        let checked = self.shape.topology.nodes[node as usize].first + callee;
         let passed = outcome.is_success();
         let checks = self.policies.health_checks(process, route);
         if checks.report(settings.probe, callee, passed) {
@@ -150,12 +150,18 @@ impl Simulation {
             } else {
                 HealthChange::MarkedDown
             };
-            self.recorder
-                .observe(self.now, process, Observed::Health { of, change });
+            self.recorder.observe(
+                self.now,
+                process,
+                Observed::Health {
+                    of: checked,
+                    change,
+                },
+            );
             if !passed && PlanOptions::route(&self.settings, usize::from(route)).shuts_down_sessions
             {
                 for (id, attempt) in self.calls.attempts_to(process, route, callee) {
-                    self.settle(id, attempt, Outcome::Refused, CONNECTION_RESET);
+                    self.finish_attempt(id, attempt, Outcome::Refused, CONNECTION_RESET);
                 }
             }
         }

@@ -9,7 +9,7 @@ use crate::simulation::state::call::Tickets;
 
 impl Simulation {
     /// Starts the hedge timer of an attempt that was just sent.
-    pub(super) fn plan_second(&mut self, id: CallId) {
+    pub(super) fn schedule_hedge(&mut self, id: CallId) {
         let Some(&call) = self.calls.get(id) else {
             return;
         };
@@ -34,7 +34,10 @@ impl Simulation {
             return;
         }
         let now = self.local_now(call.process);
-        let has_begun = call.in_flight.get(attempt).is_some_and(|one| one.has_begun);
+        let has_begun = call
+            .in_flight
+            .get(attempt)
+            .is_some_and(|original| original.has_begun);
         let hedging = self
             .policies
             .hedging(&self.settings, call.process, call.route);
@@ -46,12 +49,12 @@ impl Simulation {
     /// Cancels the other tied attempt once the callee has started this one.
     pub(in crate::simulation) fn begun(&mut self, id: CallId, attempt: u16) {
         if let Some(others) = self.calls.keep_only(id, attempt) {
-            self.abandon_rest(id, &others);
+            self.abandon_remaining_attempts(id, &others);
         }
     }
 
     /// Records the latency of a first attempt, answered or abandoned, for the adaptive hedge delay.
-    pub(super) fn note_time(&mut self, caller: (u32, u16, u32), after: Span) {
+    pub(super) fn record_hedge_latency(&mut self, caller: (u32, u16, u32), after: Span) {
         if let Some(hedging) = self.policies.hedging(&self.settings, caller.0, caller.1) {
             hedging.answered(after);
         }

@@ -32,7 +32,7 @@ impl Simulation {
             && let Some(entry) = self.calls.held.entry(task)
         {
             let held = entry.or_default();
-            if held.iter().all(|(own, _)| *own != route) {
+            if held.iter().all(|(held_route, _)| *held_route != route) {
                 held.push((route, tickets.split_off(POOL)));
             }
         }
@@ -50,16 +50,16 @@ impl Simulation {
             return None;
         }
         let call = self.calls.get(id)?;
-        let (caller, task) = (call.by(), self.holder(call)?);
+        let (caller, task) = (call.origin(), self.holder(call)?);
         let held = self.calls.held.get_mut(task)?;
         let (_, tickets) = held.remove(held.iter().position(|(route, _)| *route == caller.1)?);
         let ticket = tickets.get(POOL)?;
-        let can_reuse = self.at_gate(caller, POOL, |own, run| {
+        let can_reuse = self.with_gate(caller, POOL, |pool, run| {
             run.call = id;
-            own.can_reuse(ticket, run) && (assigned.is_none() || assigned == own.bound_to(ticket))
+            pool.can_reuse(ticket, run) && (assigned.is_none() || assigned == pool.bound_to(ticket))
         })?;
         if !can_reuse {
-            self.give_back(caller, tickets, Outcome::Success);
+            self.return_tickets(caller, tickets, Outcome::Success);
         }
         can_reuse.then_some(ticket)
     }
@@ -68,7 +68,7 @@ impl Simulation {
     #[cold]
     pub(in crate::simulation) fn release_connections(&mut self, task: TaskId, process: u32) {
         for (route, tickets) in self.calls.held.remove(task).unwrap_or_default() {
-            self.give_back((process, route, NO_REQUEST), tickets, Outcome::Success);
+            self.return_tickets((process, route, NO_REQUEST), tickets, Outcome::Success);
         }
     }
 }

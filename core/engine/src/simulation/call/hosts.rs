@@ -25,7 +25,7 @@ impl Simulation {
             return false;
         }
         rules.retry == RetryHost::Same
-            || u32::from(call.made()) % rules.redispatch.max(1) > 0
+            || u32::from(call.attempts_made()) % rules.redispatch.max(1) > 0
                 && self
                     .excluded(call.process, call.route)
                     .is_some_and(|down| !down.contains(&call.callee))
@@ -52,7 +52,7 @@ impl Simulation {
             .wait_before_retry((outcome, value), settings, self.luck, entity)
             .is_some();
         let is_response = !matches!(outcome, Outcome::Refused | Outcome::Timeout);
-        ended.is_excused = rules.ejects_retried_only && is_response && !is_retried;
+        ended.is_exempt_from_ejection = rules.ejects_retried_only && is_response && !is_retried;
         let is_last = !call.is_pending() && call.callee == ended.callee;
         if is_retried && is_last && self.retries_same_host(id, &call, rules) {
             self.policies
@@ -79,7 +79,7 @@ impl Simulation {
         let rules = settings.hosts.filter(|_| may_wait);
         let mut unusable = self.excluded(process, route)?;
         if let Some(rules) = rules {
-            unusable = self.narrow_hosts(id, rules, unusable)?;
+            unusable = self.apply_host_rules(id, rules, unusable)?;
         }
         let (first, end) = self.shape.routes[route as usize].endpoints;
         let avoid = restrict(&unusable, usize::MAX, saturated, None)?;
@@ -94,7 +94,7 @@ impl Simulation {
     }
 
     /// Adds the processes that the rules exclude to `avoid`, in ascending order. Returns `None` if no process is left.
-    pub(super) fn narrow_hosts(
+    pub(super) fn apply_host_rules(
         &mut self,
         id: CallId,
         rules: HostRules,
@@ -149,16 +149,16 @@ impl Simulation {
         let ejection = self
             .policies
             .ejection((&self.settings, &self.listings), process, route);
-        ejection.is_some_and(|own| own.avoided(now).len() == listed.max(1))
+        ejection.is_some_and(|detector| detector.avoided(now).len() == listed.max(1))
     }
 
     /// Remembers the process that was chosen for an attempt.
-    pub(super) fn note_host(&mut self, id: CallId, rules: HostRules, callee: u32) {
-        let Some((process, route, _)) = self.calls.get(id).map(Call::by) else {
+    pub(super) fn record_chosen_host(&mut self, id: CallId, rules: HostRules, callee: u32) {
+        let Some((process, route, _)) = self.calls.get(id).map(Call::origin) else {
             return;
         };
         if matches!(rules.retry, RetryHost::Same | RetryHost::Untried) || rules.redispatch > 1 {
-            self.policies.note_tried(id, callee);
+            self.policies.record_tried(id, callee);
         }
         let now = self.local_now(process);
         if let Some(ejection) =

@@ -52,23 +52,23 @@ impl Simulation {
 
     /// The replicas that no attempt of a caller may use now, or `None` if it knows no listed replica.
     pub(super) fn excluded(&mut self, process: u32, route: u16) -> Option<Vec<u32>> {
-        let mut left_out = Vec::new();
+        let mut skipped = Vec::new();
         if self.settings.routes[route as usize].leaves_out() {
             if self.ejects_all(process, route) {
                 return None;
             }
             let now = self.local_now(process);
-            left_out = self.policies.excluded(
+            skipped = self.policies.excluded(
                 (&self.settings, &self.listings),
                 (process, route),
                 None,
                 now,
             );
         }
-        if left_out.is_empty() && !self.may_have_unlisted(route) {
-            return Some(left_out);
+        if skipped.is_empty() && !self.may_have_unlisted(route) {
+            return Some(skipped);
         }
-        self.avoid_unlisted((process, route), &left_out, &[], None)
+        self.avoid_unlisted((process, route), &skipped, &[], None)
     }
 
     /// False if the callers on a route know all replicas to be listed and up.
@@ -84,7 +84,7 @@ impl Simulation {
     #[cold]
     pub(super) fn fail_unavailable(&mut self, id: CallId, tickets: Tickets) {
         if let Some(call) = self.calls.get(id) {
-            self.give_back(call.by(), tickets, Outcome::ServiceUnavailable);
+            self.return_tickets(call.origin(), tickets, Outcome::ServiceUnavailable);
             self.fail_fast(id, Outcome::ServiceUnavailable);
         }
     }

@@ -36,25 +36,27 @@ use crate::recording::Stepped;
 use crate::vocabulary::{Outcome, Verb};
 
 /// The maximum number of leader redirects that one call follows.
-const REDIRECTIONS: u16 = 3;
+const MAX_REDIRECTS: u16 = 3;
 
 impl Simulation {
-    /// Starts a call on a route. `place` distinguishes the calls of one handler.
+    /// Starts a call on a route. `call_site` distinguishes the calls of one handler.
     pub(super) fn call(
         &mut self,
         caller: Caller,
         process: u32,
         route: u16,
-        place: u64,
+        call_site: u64,
         mut context: CallContext,
     ) -> CallId {
         let fortune = context
             .fortune
-            .call(self.shape.routes[route as usize].entity, place);
-        // The upper 32 bits of `place` hold the attempt number.
+            .call(self.shape.routes[route as usize].entity, call_site);
+        // The upper 32 bits of `call_site` hold the attempt number.
         let lineage = if self.calls.may_repeat() {
             let entity = self.shape.routes[route as usize].entity;
-            context.lineage.call(entity, place & u64::from(u32::MAX))
+            context
+                .lineage
+                .call(entity, call_site & u64::from(u32::MAX))
         } else {
             fortune
         };
@@ -62,7 +64,7 @@ impl Simulation {
         if context.tag.is_encoded() {
             context.tag = self.decode_at(route, context.value);
         }
-        let number = self.note_store_call(caller, route, place, &mut context);
+        let number = self.record_store_call(caller, route, call_site, &mut context);
         (context.fortune, context.lineage) = (fortune, lineage);
         let mut call = Call::new(caller, process, route, callee, context);
         call.number = number;
@@ -94,7 +96,7 @@ impl Simulation {
         let Some(call) = self.calls.get(id) else {
             return;
         };
-        let (process, route, request) = call.by();
+        let (process, route, request) = call.origin();
         let is_late = self.is_over(process, call.deadline);
         self.recorder
             .step(self.now, request, Stepped::Due { call: id });
@@ -146,17 +148,17 @@ impl Simulation {
             return Some(same);
         }
         let last = last.filter(|_| rules.is_none_or(|rules| rules.retry == RetryHost::Other));
-        let left_out;
+        let skipped;
         let avoid = if self.settings.routes[route as usize].leaves_out() {
-            self.look_up(process, route);
+            self.refresh_endpoints(process, route);
             let now = self.local_now(process);
-            left_out = self.policies.excluded(
+            skipped = self.policies.excluded(
                 (&self.settings, &self.listings),
                 (process, route),
                 last,
                 now,
             );
-            &left_out[..]
+            &skipped[..]
         } else {
             last.as_slice()
         };
@@ -171,7 +173,7 @@ impl Simulation {
         let narrowed;
         let avoid = if let Some(rules) = rules {
             let avoid = avoid.to_vec();
-            narrowed = self.narrow_hosts(id, rules, avoid)?;
+            narrowed = self.apply_host_rules(id, rules, avoid)?;
             &narrowed[..]
         } else {
             avoid
@@ -188,9 +190,9 @@ impl Simulation {
                 .balance(self.calls.get(id)?, settings, self.luck, avoid),
         };
         if let Some(rules) = rules {
-            self.note_host(id, rules, callee);
+            self.record_chosen_host(id, rules, callee);
         }
-        self.note_misdirected(process, route, callee);
+        self.record_misdirected(process, route, callee);
         Some(callee)
     }
 
@@ -245,19 +247,19 @@ impl Simulation {
             self.start_attempt_timer(process, timeouts, limit, (id, attempt));
         }
         if self.settings.routes[route as usize].hedge.is_some() {
-            self.plan_second(id);
+            self.schedule_hedge(id);
         }
     }
 
     /// Records the end of an attempt, for a followed request.
     #[inline]
-    fn note_over(&mut self, call: CallId, request: u32, attempt: u16, how: Outcome) {
-        let over = Stepped::Over {
+    fn record_attempt_end(&mut self, call: CallId, request: u32, attempt: u16, outcome: Outcome) {
+        let step = Stepped::Over {
             call,
             attempt,
-            outcome: how,
+            outcome,
         };
-        self.recorder.step(self.now, request, over);
+        self.recorder.step(self.now, request, step);
     }
 
     /// Times out an attempt, unless it has already ended.
@@ -269,11 +271,17 @@ impl Simulation {
             let call = *call;
             self.cancel(id, &call, &attempt);
         }
-        self.settle(id, attempt, Outcome::Timeout, 0);
+        self.finish_attempt(id, attempt, Outcome::Timeout, 0);
     }
 
     /// Ends an attempt that is in flight, then retries or completes the call.
-    pub(super) fn settle(&mut self, id: CallId, attempt: u16, outcome: Outcome, value: u32) {
+    pub(super) fn finish_attempt(
+        &mut self,
+        id: CallId,
+        attempt: u16,
+        outcome: Outcome,
+        value: u32,
+    ) {
         let Some(call) = self.calls.get_mut(id) else {
             return;
         };
@@ -285,9 +293,9 @@ impl Simulation {
             Caller::HealthCheck(number) => return self.finish_health_check(id, number, outcome),
             _ => {}
         }
-        let (caller, may_follow) = (call.by(), call.redirections < REDIRECTIONS);
+        let (caller, may_follow) = (call.origin(), call.redirections < MAX_REDIRECTS);
         let verb = call.context.verb;
-        self.note_over(id, caller.2, attempt, outcome);
+        self.record_attempt_end(id, caller.2, attempt, outcome);
         if !self.deployments.is_empty() {
             self.record_for_analysis(caller.1, ended.callee, outcome);
         }
@@ -322,23 +330,23 @@ impl Simulation {
                 self.now,
             );
         }
-        if hedges && outcome.is_sound() && !ended.is_second {
-            self.note_time(caller, self.now - ended.sent);
+        if hedges && outcome.is_sound() && !ended.is_hedge {
+            self.record_hedge_latency(caller, self.now - ended.sent);
         }
         if limits {
-            self.learn(id, outcome);
+            self.update_retry_budgets(id, outcome);
         }
-        self.go_on(id, outcome, value);
+        self.retry_or_finish(id, outcome, value);
     }
 
     /// Retries or ends the call after an attempt, unless another attempt may still succeed.
     #[inline(always)]
-    fn go_on(&mut self, id: CallId, outcome: Outcome, value: u32) {
+    fn retry_or_finish(&mut self, id: CallId, outcome: Outcome, value: u32) {
         if outcome.is_settled() {
             return self.end(id, outcome, value);
         }
         let others = self.calls.get(id).is_some_and(Call::is_pending);
-        if !others && !self.try_again(id, outcome, value) {
+        if !others && !self.retry(id, outcome, value) {
             // Only the retry rules may see the connection reset flag.
             let value = if outcome == Outcome::Refused {
                 0
@@ -350,7 +358,7 @@ impl Simulation {
     }
 
     /// Reports an attempt's outcome to the caller's retry budgets.
-    fn learn(&mut self, id: CallId, outcome: Outcome) {
+    fn update_retry_budgets(&mut self, id: CallId, outcome: Outcome) {
         let Some(call) = self.calls.get_mut(id) else {
             return;
         };
@@ -382,10 +390,10 @@ impl Simulation {
             return;
         };
         if let Some(tickets) = self.policies.forget_tried(id, &call) {
-            self.give_back(call.by(), tickets, outcome);
+            self.return_tickets(call.origin(), tickets, outcome);
         }
         if call.is_pending() {
-            self.abandon_rest(id, &call);
+            self.abandon_remaining_attempts(id, &call);
         }
         self.report_to_breaker(&call, outcome);
         self.recorder
@@ -401,7 +409,7 @@ impl Simulation {
         }
         if let Some(number) = call.number {
             self.recorder
-                .store_answered(self.now, number, outcome, value, call.made());
+                .store_answered(self.now, number, outcome, value, call.attempts_made());
         }
         let falls_back = self.settings.routes[call.route as usize].fallback;
         let (outcome, value) = if falls_back && !outcome.is_settled() {
@@ -411,8 +419,8 @@ impl Simulation {
         };
         match call.caller {
             Caller::Client => self.complete(call.context, outcome, value),
-            Caller::Nobody | Caller::Gate(_) | Caller::HealthCheck(_) => {}
-            Caller::Lookup { route } => self.learn_endpoints(&call, route, outcome, value),
+            Caller::Detached | Caller::Gate(_) | Caller::HealthCheck(_) => {}
+            Caller::Lookup { route } => self.finish_endpoint_lookup(&call, route, outcome, value),
             Caller::Task { task, place } => self.resume(task, place, outcome, value),
             Caller::Machine { number, .. } => self.calls.push_result(OutboundResult {
                 process: call.process,
@@ -424,7 +432,7 @@ impl Simulation {
     }
 
     /// Abandons a call's attempts that are in flight or queued at a gate.
-    fn abandon_rest(&mut self, id: CallId, call: &Call) {
+    fn abandon_remaining_attempts(&mut self, id: CallId, call: &Call) {
         for attempt in call.in_flight.attempts() {
             self.abandon(id, call, attempt);
         }
@@ -433,13 +441,13 @@ impl Simulation {
 
     /// Abandons an attempt in flight.
     fn abandon(&mut self, id: CallId, call: &Call, attempt: Attempt) {
-        self.note_over(id, call.request(), attempt.number, Outcome::Cancelled);
+        self.record_attempt_end(id, call.request(), attempt.number, Outcome::Cancelled);
         self.cancel(id, call, &attempt);
-        if !attempt.is_second {
+        if !attempt.is_hedge {
             // The true latency is unknown, but this lower bound already exceeds the hedge delay.
-            self.note_time(call.by(), self.now - attempt.sent);
+            self.record_hedge_latency(call.origin(), self.now - attempt.sent);
         }
-        self.forget_attempt(call.by(), attempt, Outcome::Cancelled);
+        self.forget_attempt(call.origin(), attempt, Outcome::Cancelled);
     }
 
     /// Follows a redirect to the leader. It does not count as a retry, because no work was done.
@@ -459,21 +467,21 @@ impl Simulation {
     #[inline(always)]
     fn forget_attempt(&mut self, caller: (u32, u16, u32), attempt: Attempt, outcome: Outcome) {
         let (process, route, _) = caller;
-        // With a leader, `LeaderContact` judges the failures.
+        // If the callee has a leader, `LeaderContact` decides which failures count against it.
         let is_sound = outcome.is_sound() || self.settings.routes[route as usize].has_primary;
         self.policies
             .load_balancer(process, route)
             .done(attempt.callee, is_sound);
         if self.settings.routes[route as usize].eject.is_some() {
-            let counted = if attempt.is_excused {
+            let counted = if attempt.is_exempt_from_ejection {
                 Outcome::Success
             } else {
                 outcome
             };
-            self.note_health(caller, attempt.callee, counted);
+            self.record_health(caller, attempt.callee, counted);
         }
         if !attempt.tickets.is_empty() {
-            self.give_back(caller, attempt.tickets, outcome);
+            self.return_tickets(caller, attempt.tickets, outcome);
         }
         self.recorder.attempt_ended(self.now, route, outcome);
     }
@@ -486,7 +494,7 @@ impl Simulation {
             };
             self.policies.forget_tried(id, &call);
             if let Caller::Gate(_) = call.caller {
-                self.give_up_connecting(id, &call);
+                self.abort_handshake(id, &call);
                 continue;
             }
             if let Caller::HealthCheck(_) = call.caller {
@@ -496,7 +504,7 @@ impl Simulation {
                 // The gates were lost in the crash, so no tickets are returned.
                 let tickets = Tickets::default();
                 let attempt = Attempt { tickets, ..attempt };
-                self.forget_attempt(call.by(), attempt, Outcome::Refused);
+                self.forget_attempt(call.origin(), attempt, Outcome::Refused);
             }
         }
         self.forget_policies_of(process);

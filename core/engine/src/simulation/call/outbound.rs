@@ -19,15 +19,15 @@ impl Simulation {
         errand: &Errand,
         content: Option<(Payload, u16)>,
     ) {
-        let asked = errand.task.and_then(|task| self.tasks.call_context(task));
+        let task_context = errand.task.and_then(|task| self.tasks.call_context(task));
         let (attempt, context) =
-            asked.unwrap_or_else(|| (0, self.context_of_none(process, errand)));
+            task_context.unwrap_or_else(|| (0, self.background_context(process, errand)));
         let caller = Caller::Machine {
             number: errand.number,
             task: errand.task,
         };
         let is_forwarded =
-            asked.is_some() && (errand.verb, errand.value) == (context.verb, context.value);
+            task_context.is_some() && (errand.verb, errand.value) == (context.verb, context.value);
         let ((tag, value), endpoint) = match content {
             Some((payload, endpoint)) => (payload.split(), endpoint),
             None if is_forwarded => ((context.tag, context.value), context.endpoint),
@@ -49,8 +49,8 @@ impl Simulation {
             ..context
         };
         // Each retry of the incoming request gets its own random draws downstream.
-        let place = u64::from(attempt) << 32;
-        let id = self.call(caller, process, errand.route, place, context);
+        let call_site = u64::from(attempt) << 32;
+        let id = self.call(caller, process, errand.route, call_site, context);
         if let Some(task) = errand.task.filter(|_| !self.saga_steps.is_empty()) {
             self.propagate_step(task, id);
         }
@@ -61,11 +61,13 @@ impl Simulation {
     pub(super) fn decode_at(&self, route: u16, value: u32) -> PayloadTag {
         let callee = self.shape.routes[route as usize].to;
         let callee = self.settings.nodes[callee as usize].machine.as_deref();
-        let payload = callee.map_or(Payload::Encoded(value), |own| own.decode_write(value));
+        let payload = callee.map_or(Payload::Encoded(value), |settings| {
+            settings.decode_write(value)
+        });
         payload.split().0
     }
 
-    /// An orchestrator calls a saga step. The call has the randomness of the saga, whichever replica makes it.
+    /// Starts the call of a saga step. Its random draws derive from the saga, whichever replica makes the call.
     pub(in crate::simulation) fn start_step_call(
         &mut self,
         process: u32,
@@ -85,19 +87,19 @@ impl Simulation {
             endpoint: call.target.endpoint,
             original: earlier == 0,
             traced: saga.traced,
-            ..self.context_of_none(process, &call.errand(number))
+            ..self.background_context(process, &call.errand(number))
         };
         let operation = call.key.step * 2 + u32::from(call.compensates);
-        let place = u64::from(earlier) << 32 | u64::from(operation);
+        let call_site = u64::from(earlier) << 32 | u64::from(operation);
         let caller = Caller::Machine { number, task: None };
-        let id = self.call(caller, process, call.target.route, place, context);
+        let id = self.call(caller, process, call.target.route, call_site, context);
         self.saga_steps.insert(id, *call);
-        self.note_step_transaction(id);
+        self.record_step_transaction(id);
     }
 
     /// The context of a driver's call that has no task. Its random key comes from the process and the call's number. A rewritten value is
     /// attributed to its original request.
-    pub(super) fn context_of_none(&self, process: u32, errand: &Errand) -> CallContext {
+    pub(super) fn background_context(&self, process: u32, errand: &Errand) -> CallContext {
         let writer = writer_of(errand.value);
         let writer = writer.filter(|_| errand.verb.mutates());
         let entity = self.shape.processes[process as usize].entity;

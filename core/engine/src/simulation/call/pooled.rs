@@ -17,12 +17,12 @@ impl Simulation {
             return Some(call.callee);
         }
         let (process, route) = (call.process, call.route);
-        self.appointed(id).or_else(|| {
+        self.driver_chosen_callee(id).or_else(|| {
             let mut avoid = broken.to_vec();
             if let Some(primary) = self.avoided_primary(id)
-                && let Err(place) = avoid.binary_search(&primary)
+                && let Err(position) = avoid.binary_search(&primary)
             {
-                avoid.insert(place, primary);
+                avoid.insert(position, primary);
             }
             let callee = self.choose(id, &avoid)?;
             self.policies
@@ -39,32 +39,33 @@ impl Simulation {
         tickets: Tickets,
     ) -> Option<u32> {
         let slot = tickets.get(BULKHEAD)?;
-        self.at_gate(caller, BULKHEAD, |own, _| own.bound_to(slot))?
+        self.with_gate(caller, BULKHEAD, |bulkhead, _| bulkhead.bound_to(slot))?
     }
 
     /// The process that the caller's driver picks for a call, such as the owner of a partition.
-    fn appointed(&self, id: CallId) -> Option<u32> {
+    fn driver_chosen_callee(&self, id: CallId) -> Option<u32> {
         let call = self.calls.get(id)?;
         let context = &call.context;
         self.processes
-            .appointed(call.process, call.route, context.key, context.value)
+            .driver_chosen_callee(call.process, call.route, context.key, context.value)
     }
 
     /// Sends an attempt to the process that it is bound to. Returns false if it is not bound.
     pub(super) fn send_bound(&mut self, id: CallId, tickets: Tickets) -> bool {
-        let Some(caller) = self.calls.get(id).map(super::Call::by) else {
+        let Some(caller) = self.calls.get(id).map(super::Call::origin) else {
             return false;
         };
         let leased = tickets.all().find_map(|(gate, ticket)| {
-            self.at_gate(caller, gate, |own, _| {
-                Some((own.bound_to(ticket)?, own.is_connected(ticket)))
+            self.with_gate(caller, gate, |policy, _| {
+                Some((policy.bound_to(ticket)?, policy.is_connected(ticket)))
             })?
         });
         let leased = leased.or_else(|| {
             self.avoided_primary(id)?;
             Some((self.choose_for_pool(id, &[])?, true))
         });
-        let Some((callee, is_connected)) = leased.or_else(|| Some((self.appointed(id)?, true)))
+        let Some((callee, is_connected)) =
+            leased.or_else(|| Some((self.driver_chosen_callee(id)?, true)))
         else {
             return false;
         };
@@ -83,14 +84,14 @@ impl Simulation {
             return;
         };
         call.callee = callee;
-        let caller = call.by();
+        let caller = call.origin();
         self.policies
             .load_balancer(caller.0, caller.1)
             .done(callee, false);
         if self.settings.routes[caller.1 as usize].pools_per_instance {
-            self.note_health(caller, callee, Outcome::Refused);
+            self.record_health(caller, callee, Outcome::Refused);
         }
-        self.give_back(caller, tickets, Outcome::Refused);
+        self.return_tickets(caller, tickets, Outcome::Refused);
         self.fail_fast(id, Outcome::Refused);
     }
 
@@ -99,25 +100,26 @@ impl Simulation {
         let Some(call) = self.calls.get_mut(id) else {
             return;
         };
-        let caller = call.by();
+        let caller = call.origin();
         let load_balancer = self.policies.load_balancer(caller.0, caller.1);
         load_balancer.prefer(leader);
         load_balancer.done(leader, true);
         if call.at_gate.is_some() {
             // Only one attempt of a call can wait at a gate, so the hedged attempt carries on alone.
-            return self.give_back(caller, tickets, Outcome::NotLeader);
+            return self.return_tickets(caller, tickets, Outcome::NotLeader);
         }
         call.redirect();
         (call.callee, call.is_redirected) = (leader, true);
         let mut gates = self.settings.routes[caller.1 as usize].gates.iter();
-        let pool = gates.position(|gate| gate.as_ref().is_some_and(|own| own.holds_connections()));
+        let pool =
+            gates.position(|gate| gate.as_ref().is_some_and(|gate| gate.holds_connections()));
         let pool = pool.unwrap_or_default();
-        self.give_back(caller, tickets.split_off(pool), Outcome::NotLeader);
+        self.return_tickets(caller, tickets.split_off(pool), Outcome::NotLeader);
         self.recorder
             .step(self.now, caller.2, Stepped::Due { call: id });
         if self.assigned_instance(caller, tickets).is_some() {
             // The slot belongs to the follower, so the attempt needs a new one.
-            self.give_back(caller, tickets.take(BULKHEAD), Outcome::NotLeader);
+            self.return_tickets(caller, tickets.take(BULKHEAD), Outcome::NotLeader);
             return self.pass_gates(id, tickets, BULKHEAD);
         }
         self.pass_gates(id, tickets, pool);

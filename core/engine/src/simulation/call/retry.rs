@@ -10,7 +10,7 @@ use crate::vocabulary::Outcome;
 
 impl Simulation {
     /// Retries a failed call, now or after a backoff. `hint` is the value in the failed response. Returns false if the call gives up.
-    pub(super) fn try_again(&mut self, id: CallId, outcome: Outcome, hint: u32) -> bool {
+    pub(super) fn retry(&mut self, id: CallId, outcome: Outcome, hint: u32) -> bool {
         let Some(&call) = self.calls.get(id) else {
             return false;
         };
@@ -24,11 +24,13 @@ impl Simulation {
         if let Some(rules) = settings.hosts {
             let moves = !self.retries_same_host(id, &call, rules);
             // Proxies give up at once when every process is ejected or has been tried.
-            if moves && self.narrow_hosts(id, rules, Vec::new()).is_none() {
+            if moves && self.apply_host_rules(id, rules, Vec::new()).is_none() {
                 return false;
             }
             if moves && rules.redispatch > 1
-                || rules.backoff_on.is_some_and(|on| !on.contain(outcome))
+                || rules
+                    .backoff_on
+                    .is_some_and(|outcomes| !outcomes.contain(outcome))
             {
                 wait = Span::ZERO;
             }

@@ -33,16 +33,19 @@ impl Simulation {
 
     /// Takes the session's log position from a response. Responses to abandoned attempts are ignored.
     fn note_seen(&mut self, call: CallId, attempt: u16, position: u32) {
-        let call = self.calls.get(call).filter(|call| call.is_at(attempt));
+        let call = self
+            .calls
+            .get(call)
+            .filter(|call| call.has_attempt_in_flight(attempt));
         let Some((caller, request)) = call.map(|call| (call.caller, call.request())) else {
             return;
         };
         if let Some(task) = caller.task() {
-            return self.tasks.see(task, position);
+            return self.tasks.advance_session(task, position);
         }
         if let Caller::Client = caller {
             let (client, user, _) = self.recorder.sender_of(request);
-            self.clients.see(client, user, position);
+            self.clients.advance_session(client, user, position);
         }
     }
 
@@ -52,8 +55,8 @@ impl Simulation {
         let Some(call) = self.calls.get_mut(call) else {
             return;
         };
-        let own = &mut call.context.versions;
-        *own = self.clients.versions.merged(*own, versions);
+        let call_versions = &mut call.context.versions;
+        *call_versions = self.clients.versions.merged(*call_versions, versions);
         if let Some(task) = call.caller.task() {
             self.merge_versions(task, versions);
         }
@@ -66,19 +69,22 @@ impl Simulation {
         versions: SessionVersions,
     ) {
         if let Some(task) = self.tasks.get_mut(task) {
-            let own = &mut task.request.versions;
-            *own = self.clients.versions.merged(*own, versions);
+            let task_versions = &mut task.request.versions;
+            *task_versions = self.clients.versions.merged(*task_versions, versions);
         }
     }
 
-    /// A store returns a version in its response to a task, if the request has a session.
+    /// Attaches a store's key version to a task's response, if the request has a session.
     pub(in crate::simulation) fn note_version(&mut self, process: u32, task: TaskId, version: u64) {
         let store = self.processes[process].node;
         if let Some(task) = self.tasks.get_mut(task)
             && task.request.versions.is_some()
         {
-            let own = &mut task.request.versions;
-            *own = self.clients.versions.raised(*own, [(store, version)]);
+            let task_versions = &mut task.request.versions;
+            *task_versions = self
+                .clients
+                .versions
+                .raised(*task_versions, [(store, version)]);
         }
     }
 

@@ -9,17 +9,17 @@ use crate::simulation::state::call::{CallContext, Caller};
 use crate::vocabulary::{NO_REQUEST, Verb, written_by};
 use crate::write_values::write_value;
 
-/// The bits of a call's place that identify its step.
+/// The bits of a call site that identify the handler step.
 const STEP_BITS: u64 = 0xffff_0000;
 
 impl Simulation {
     /// Gives a write its value and records the call, if it goes to a store. Returns the index of the record.
     #[inline(always)]
-    pub(super) fn note_store_call(
+    pub(super) fn record_store_call(
         &mut self,
         caller: Caller,
         route: u16,
-        place: u64,
+        call_site: u64,
         context: &mut CallContext,
     ) -> Option<u32> {
         let store = self.shape.routes[route as usize].to;
@@ -30,11 +30,11 @@ impl Simulation {
         let kind = context.verb;
         // A client makes one call, and a driver forwards the write of its caller.
         if kind.mutates()
-            && matches!(caller, Caller::Task { .. } | Caller::Nobody)
+            && matches!(caller, Caller::Task { .. } | Caller::Detached)
             && self.recorder.keeps_all()
         {
             // The parallel calls of one step have no order, so they count as one write.
-            let step = context.lineage.as_u64() ^ (place & STEP_BITS);
+            let step = context.lineage.as_u64() ^ (call_site & STEP_BITS);
             let ordinal = self.calls.writes.ordinal(context.request, store, step);
             if ordinal > 0 {
                 set_ordinal(context, ordinal);

@@ -23,6 +23,7 @@ impl Simulation {
         if overtakes || at > self.end || self.processes[process].timers.is_some() {
             return self.schedule_locally(process, span, list.kind.event(call, attempt));
         }
+        // The reservation orders the timer among simultaneous events as if it had been queued now.
         let sequence = self.queue.reserve();
         if timers.is_empty() {
             self.queue
@@ -40,6 +41,7 @@ impl Simulation {
     pub(in crate::simulation) fn expire_first(&mut self, list: RouteTimers) -> Option<Event> {
         let timers = self.attempt_timers.list(list);
         let expired = timers.pop_front()?;
+        debug_assert_eq!(expired.at, self.now, "a timer expires at the wrong time");
         while let Some(next) = timers.front() {
             if self.calls.get(next.call).is_some() || self.events >= self.budget {
                 self.queue.schedule_reserved(

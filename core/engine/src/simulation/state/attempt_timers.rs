@@ -16,7 +16,7 @@ use crate::simulation::event::{AttemptTimer, RouteTimers};
 #[derive(Clone, Copy)]
 pub(crate) struct Timer {
     pub(crate) at: Instant,
-    /// Its order among events of the same instant.
+    /// The timer's order among events of the same instant.
     pub(crate) sequence: Sequence,
     pub(crate) call: CallId,
     pub(crate) attempt: u16,

@@ -17,9 +17,9 @@ use crate::vocabulary::{Outcome, Verb};
 /// A call in flight.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Call {
-    /// The caller that waits for it.
+    /// The receiver of the call's result.
     pub(crate) caller: Caller,
-    /// The process that calls.
+    /// The calling process.
     pub(crate) process: u32,
     pub(crate) route: u16,
     /// The current attempt number, from 1. Redirects count as attempts.
@@ -37,7 +37,7 @@ pub(crate) struct Call {
     pub(crate) breaker_ticket: Option<Ticket>,
     /// The backoff before the current attempt.
     waited: Span,
-    /// Its index among the recorded store calls, if it calls a store.
+    /// The call's index among the recorded store calls, if it calls a store.
     pub(crate) number: Option<u32>,
     /// Deadline of the call, by the caller's clock.
     pub(crate) deadline: Deadline,
@@ -51,23 +51,23 @@ pub(crate) struct Call {
 /// An attempt in flight.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Attempt {
-    /// Its number, from 1.
+    /// The attempt number, from 1.
     pub(crate) number: u16,
-    /// The process of the callee that it went to.
+    /// The callee instance that the attempt was sent to.
     pub(crate) callee: u32,
     pub(crate) tickets: Tickets,
     pub(crate) sent: Instant,
     /// True for a hedged attempt.
-    pub(crate) is_second: bool,
+    pub(crate) is_hedge: bool,
     /// True if the callee has reported that it started this attempt.
     pub(crate) has_begun: bool,
-    /// True if outlier detection treats its failure as a success.
-    pub(crate) is_excused: bool,
+    /// True if outlier detection treats the attempt's failure as a success.
+    pub(crate) is_exempt_from_ejection: bool,
 }
 
 /// The tickets of an attempt, one for each gate that it has passed.
 ///
-/// Each is stored plus one, which halves the size.
+/// Each ticket is stored incremented by 1, so that `None` needs no extra space.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Tickets([Option<NonZeroU32>; GATES]);
 
@@ -138,10 +138,14 @@ impl InFlightAttempts {
     /// Marks an attempt as started by its callee, and removes the other attempts. Returns `None` if it is not in flight.
     pub(crate) fn begin(&mut self, number: u16) -> Option<Self> {
         let is_begun = |attempt: &Attempt| attempt.number == number;
-        let begun = self.0.iter_mut().flatten().find(|one| is_begun(one))?;
+        let begun = self
+            .0
+            .iter_mut()
+            .flatten()
+            .find(|attempt| is_begun(attempt))?;
         begun.has_begun = true;
-        let others = self.0.map(|one| one.filter(|one| !is_begun(one)));
-        self.0 = self.0.map(|one| one.filter(is_begun));
+        let others = self.0.map(|slot| slot.filter(|attempt| !is_begun(attempt)));
+        self.0 = self.0.map(|slot| slot.filter(is_begun));
         Some(Self(others))
     }
 
@@ -162,10 +166,10 @@ pub(crate) enum Caller {
     /// A client: the call is the whole request.
     Client,
     /// No caller: the call is fire-and-forget.
-    Nobody,
+    Detached,
     /// A task, which resumes when the call ends.
     Task {
-        /// The task.
+        /// The waiting task.
         task: TaskId,
         /// The instruction of its program that makes the call.
         place: u16,
@@ -174,7 +178,7 @@ pub(crate) enum Caller {
     Machine {
         /// The driver's number for the call.
         number: u32,
-        /// The task on whose behalf it calls, if there is one.
+        /// The task on whose behalf the driver calls, if there is one.
         task: Option<TaskId>,
     },
     /// The connection pool at this gate index, which is opening a connection.
@@ -193,7 +197,7 @@ impl Caller {
     pub(crate) fn task(self) -> Option<TaskId> {
         match self {
             Self::Client
-            | Self::Nobody
+            | Self::Detached
             | Self::Gate(_)
             | Self::HealthCheck(_)
             | Self::Lookup { .. } => None,
@@ -264,19 +268,19 @@ impl Call {
     pub(crate) fn start_attempt(&mut self, callee: u32, tickets: Tickets, now: Instant) {
         self.attempt += 1;
         self.callee = callee;
-        let is_second = self.in_flight.count() > 0;
+        let is_hedge = self.in_flight.count() > 0;
         self.in_flight.add(Attempt {
             number: self.attempt,
             callee,
             tickets,
             sent: now,
-            is_second,
+            is_hedge,
             has_begun: false,
-            is_excused: false,
+            is_exempt_from_ejection: false,
         });
     }
 
-    /// The client request that caused it.
+    /// The client request that caused the call.
     pub(crate) fn request(&self) -> u32 {
         self.context.request
     }
@@ -287,7 +291,7 @@ impl Call {
     }
 
     /// True if that attempt is in flight.
-    pub(crate) fn is_at(&self, attempt: u16) -> bool {
+    pub(crate) fn has_attempt_in_flight(&self, attempt: u16) -> bool {
         self.in_flight.get(attempt).is_some()
     }
 
@@ -299,22 +303,23 @@ impl Call {
     /// True for a call that no task awaits, and whose request may not have arrived yet.
     pub(crate) fn is_in_transit(&self, now: Instant) -> bool {
         let mut attempts = self.in_flight.attempts();
-        matches!(self.caller, Caller::Nobody) && attempts.any(|own| now - own.sent < IN_TRANSIT)
+        matches!(self.caller, Caller::Detached)
+            && attempts.any(|attempt| now - attempt.sent < IN_TRANSIT)
     }
 
     /// The calling process, the route, and the client's request.
-    pub(crate) fn by(&self) -> (u32, u16, u32) {
+    pub(crate) fn origin(&self) -> (u32, u16, u32) {
         (self.process, self.route, self.request())
     }
 
     /// Number of attempts so far, excluding redirects.
-    pub(crate) fn made(&self) -> u16 {
+    pub(crate) fn attempts_made(&self) -> u16 {
         self.attempt - self.redirections
     }
 
     /// True if the current attempt is the first of a call that no retry caused.
     pub(crate) fn is_original(&self) -> bool {
-        self.context.original && self.made() == 1
+        self.context.original && self.attempts_made() == 1
     }
 
     /// The wait before the next attempt, after a response with this outcome and value; `None` if the rules allow no retry.
@@ -355,10 +360,10 @@ impl Call {
             Purpose::Jitter,
             DrawKey::leg(self.context.fortune, self.attempt, 0),
         );
-        let made = u32::from(self.made());
+        let attempts_made = u32::from(self.attempts_made());
         settings
             .retry
-            .next(made, self.waited, failure, operation, draw)
+            .next(attempts_made, self.waited, failure, operation, draw)
     }
 
     /// Marks the next attempt as a retry that follows a backoff of `wait`.
@@ -378,6 +383,8 @@ impl Call {
 
     /// True if `attempt` is in flight and the call has room for a hedged attempt.
     pub(crate) fn may_hedge(&self, attempt: u16) -> bool {
-        self.in_flight.count() < MAX_IN_FLIGHT && self.at_gate.is_none() && self.is_at(attempt)
+        self.in_flight.count() < MAX_IN_FLIGHT
+            && self.at_gate.is_none()
+            && self.has_attempt_in_flight(attempt)
     }
 }

@@ -99,7 +99,7 @@ impl Calls {
 
     /// The attempts in flight from a process to one process of a route's callee. It scans all calls.
     pub(crate) fn attempts_to(&self, process: u32, route: u16, callee: u32) -> Vec<(CallId, u16)> {
-        let mut found = Vec::new();
+        let mut matching = Vec::new();
         for (id, call) in self
             .all
             .iter()
@@ -109,9 +109,9 @@ impl Calls {
                 .in_flight
                 .attempts()
                 .filter(|attempt| attempt.callee == callee);
-            found.extend(attempts.map(|attempt| (id, attempt.number)));
+            matching.extend(attempts.map(|attempt| (id, attempt.number)));
         }
-        found
+        matching
     }
 
     /// True if any route retries or hedges.
@@ -155,7 +155,7 @@ impl Calls {
     pub(crate) fn awaits(&self, request: &Request) -> bool {
         self.all
             .get(request.call)
-            .is_some_and(|call| call.is_at(request.attempt))
+            .is_some_and(|call| call.has_attempt_in_flight(request.attempt))
     }
 
     /// True if a call is part of asynchronous work, which never counts as wasted.
@@ -163,7 +163,7 @@ impl Calls {
         let mut next = Some(call);
         while let Some(call) = next.and_then(|id| self.all.get(id)) {
             next = match call.caller {
-                Caller::Nobody
+                Caller::Detached
                 | Caller::Gate(_)
                 | Caller::HealthCheck(_)
                 | Caller::Lookup { .. }
@@ -204,7 +204,7 @@ impl Calls {
         let calls = self.take_cancellable(task);
         for id in &calls {
             if let Some(call) = self.all.get_mut(*id) {
-                call.caller = Caller::Nobody;
+                call.caller = Caller::Detached;
             }
         }
         calls

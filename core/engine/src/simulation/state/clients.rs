@@ -75,7 +75,7 @@ impl Clients {
     }
 
     /// Raises the log position that later reads of a user must include.
-    pub(crate) fn see(&mut self, client: u16, user: u32, position: u32) {
+    pub(crate) fn advance_session(&mut self, client: u16, user: u32, position: u32) {
         if let Some(user) = self.users[client as usize].get_mut(user as usize) {
             user.seen = user.seen.max(position);
         }

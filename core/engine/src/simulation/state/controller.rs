@@ -60,10 +60,10 @@ pub(crate) enum Effect {
     Retire,
 }
 
-/// The surroundings of a controller during one step, and the buffer for its effects.
+/// The environment of a controller during one step, and the buffer for its effects.
 pub(crate) struct Context<'a> {
     pub(crate) now: Instant,
-    /// By process.
+    /// All replicas, indexed by process.
     pub(crate) replicas: &'a [Replica],
     pub(crate) faults: &'a Faults,
     pub(crate) effects: &'a mut Vec<Effect>,
@@ -71,22 +71,22 @@ pub(crate) struct Context<'a> {
 
 struct Member {
     process: u32,
-    /// Its version, as this controller numbers them.
+    /// The member's version, in this controller's numbering.
     version: u32,
-    /// Its cumulative CPU time at the autoscaler's last step.
+    /// The member's cumulative CPU time at the autoscaler's last step.
     cpu_time: Span,
 }
 
 /// A rollout that restarts one member at a time, whatever the health of the others.
 struct SerialRestart {
-    /// The process that it waits for.
+    /// The process that is restarting.
     current: Option<u32>,
 }
 
 pub(crate) struct Controller {
     serial: Option<SerialRestart>,
     members: Vec<Member>,
-    /// False if it only replaces its members in place.
+    /// True if the controller creates and removes replicas; false if it only replaces them in place.
     is_owner: bool,
     goal: Deployment,
     autoscaler: Option<Autoscaler>,
@@ -99,7 +99,7 @@ pub(crate) struct Controller {
 }
 
 impl Controller {
-    /// A controller of some processes. It owns them if they have a plan.
+    /// Creates a controller for `processes`. With a deployment plan, it can also create and remove them.
     pub(crate) fn new(processes: &[u32], plan: Option<&DeploymentPlan>) -> Self {
         let member = |&process: &u32| Member {
             process,
@@ -110,8 +110,8 @@ impl Controller {
             serial: None,
             members: processes.iter().map(member).collect(),
             is_owner: plan.is_some(),
-            goal: Deployment::new(plan.map_or(0, |own| own.replicas)),
-            autoscaler: plan.and_then(|own| own.autoscale).map(Autoscaler::new),
+            goal: Deployment::new(plan.map_or(0, |plan| plan.replicas)),
+            autoscaler: plan.and_then(|plan| plan.autoscale).map(Autoscaler::new),
             boot: Span::ZERO,
             is_in_place: false,
             is_dirty: false,
@@ -123,7 +123,7 @@ impl Controller {
     }
 
     pub(crate) fn processes(&self) -> impl Iterator<Item = u32> {
-        self.members.iter().map(|own| own.process)
+        self.members.iter().map(|member| member.process)
     }
 
     /// Counts a finished attempt for the analysis of a rollout.
@@ -152,12 +152,13 @@ impl Controller {
             Input::Usage { totals, requested } => {
                 let (pods, current) = (self.pods(totals, requested, cx), self.goal.desired());
                 let autoscaler = self.autoscaler.as_mut();
-                let decision = autoscaler.map(|own| own.step(cx.now, current, &pods));
+                let decision = autoscaler.map(|autoscaler| autoscaler.step(cx.now, current, &pods));
                 self.autoscale(decision, cx);
             }
             Input::Lag(demand) => {
                 let (autoscaler, current) = (self.autoscaler.as_mut(), self.goal.desired());
-                let decision = autoscaler.map(|own| own.step_external(cx.now, current, demand));
+                let decision =
+                    autoscaler.map(|autoscaler| autoscaler.step_external(cx.now, current, demand));
                 self.autoscale(decision, cx);
             }
         }
@@ -269,15 +270,15 @@ impl Controller {
         }
         let (target, replicas) = (self.goal.target(), cx.replicas);
         let replica = |index: usize| &replicas[self.members[index].process as usize];
-        let mut all: Vec<_> = (0..self.members.len()).collect();
-        all.retain(|&index| {
+        let mut candidates: Vec<_> = (0..self.members.len()).collect();
+        candidates.retain(|&index| {
             replica(index).is_live() && (self.members[index].version == target) == new
         });
-        sort::by_key(&mut all, |&index| {
-            let own = replica(index);
-            (own.is_ready(), Reverse((own.created(), index)))
+        sort::by_key(&mut candidates, |&index| {
+            let candidate = replica(index);
+            (candidate.is_ready(), Reverse((candidate.created(), index)))
         });
-        for index in all.into_iter().take(count as usize) {
+        for index in candidates.into_iter().take(count as usize) {
             let member = &mut self.members[index];
             let input = if self.is_owner {
                 replica::Input::Terminate
@@ -313,8 +314,8 @@ impl Controller {
             self.note(DeploymentChange::Postponed, cx);
         }
         let boot = if is_rolling { self.boot } else { Span::ZERO };
-        for (place, index) in absent.into_iter().take(new + old).enumerate() {
-            let version = if place < new {
+        for (position, index) in absent.into_iter().take(new + old).enumerate() {
+            let version = if position < new {
                 self.goal.target()
             } else {
                 self.goal.stable()

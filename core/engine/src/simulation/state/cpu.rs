@@ -149,7 +149,7 @@ impl Cpu {
         })
     }
 
-    /// The process has crashed. Its successor gets a fresh quota.
+    /// Drops the threads of a crashed process and resets its quota.
     pub(crate) fn clear(&mut self) {
         self.by_finish.clear();
         self.finishes.clear();

@@ -7,7 +7,7 @@
 //!
 //! The writes that the author had read count with their own dependencies, and so on: that makes the store causal.
 //!
-//! They are not copied into each write: the history of its author up to the write says the same. A request costs a step for each author
+//! Dependencies are not copied into each write, because its author's history implies them. A request costs a step for each author
 //! that its user depends on. To bound that, users of a large client share their contexts, as those of one application server do: they may
 //! wait for more than they need, never for less.
 //!
@@ -36,12 +36,12 @@ type History = Vec<(u32, u64)>;
 pub(super) struct Dependencies {
     /// The user of each request.
     users: BTreeMap<u32, User>,
-    /// By user, key and store.
+    /// The version history of each user, key and store.
     histories: BTreeMap<(User, u32, u16), History>,
     /// By reader and author: the request of the newest write that was read, or on which one that was read depends.
     read: BTreeMap<User, BTreeMap<User, u32>>,
     /// By reader: each new dependency, paired with the latest request that had started when it was read.
-    news: BTreeMap<User, Vec<(u32, u32)>>,
+    dependency_log: BTreeMap<User, Vec<(u32, u32)>>,
 }
 
 impl Dependencies {
@@ -63,7 +63,12 @@ impl Dependencies {
 
     /// Records the version and value that a response showed to a user.
     #[inline(never)]
-    pub(super) fn see(&mut self, (user, key, store): (User, u32, u16), version: u64, value: u32) {
+    pub(super) fn advance_session(
+        &mut self,
+        (user, key, store): (User, u32, u16),
+        version: u64,
+        value: u32,
+    ) {
         let user = context(user);
         let begun = self.users.last_key_value().map_or(0, |(last, _)| *last);
         let history = self.histories.entry((user, key, store)).or_default();
@@ -76,7 +81,10 @@ impl Dependencies {
             while let Some(cause) = causes.pop() {
                 causes.extend(self.depend(user, cause).unwrap_or_default());
             }
-            self.news.entry(user).or_default().push((begun, write));
+            self.dependency_log
+                .entry(user)
+                .or_default()
+                .push((begun, write));
         }
     }
 
@@ -90,9 +98,18 @@ impl Dependencies {
             .entry(*author)
             .or_default();
         let known = (*newest < write).then(|| std::mem::replace(newest, write))?;
-        let news = self.news.get(author).map_or(&[][..], Vec::as_slice);
-        let [from, to] = [known, write].map(|end| news.partition_point(|(begun, _)| *begun < end));
-        Some(news[from..to].iter().map(|(_, cause)| *cause).collect())
+        let dependency_log = self
+            .dependency_log
+            .get(author)
+            .map_or(&[][..], Vec::as_slice);
+        let [from, to] =
+            [known, write].map(|end| dependency_log.partition_point(|(begun, _)| *begun < end));
+        Some(
+            dependency_log[from..to]
+                .iter()
+                .map(|(_, cause)| *cause)
+                .collect(),
+        )
     }
 }
 
@@ -102,11 +119,11 @@ mod tests {
 
     /// The versions that the last request needs. Each has a user, a key, and perhaps the write that it reads; a version is its value.
     fn needed(requests: &[(u32, u32, Option<u32>)]) -> Vec<(u16, u64)> {
-        let (mut all, mut needed) = (Dependencies::default(), Vec::new());
+        let (mut dependencies, mut needed) = (Dependencies::default(), Vec::new());
         for (request, &(user, key, read)) in (0..).zip(requests) {
-            needed = all.begin(request, (0, user), key);
+            needed = dependencies.begin(request, (0, user), key);
             let version = written_by(read.unwrap_or(request)).into();
-            all.see(((0, user), key, 0), version, read.map_or(0, written_by));
+            dependencies.advance_session(((0, user), key, 0), version, read.map_or(0, written_by));
         }
         needed
     }

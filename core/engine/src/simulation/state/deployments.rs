@@ -15,14 +15,14 @@ pub(crate) struct Deployments {
 
 impl Deployments {
     pub(crate) fn new(plan: &Plan) -> Self {
-        let mut all = Self::default();
-        for own in &plan.deployments {
-            let processes: Vec<_> = plan.shape.topology.nodes[own.node as usize]
+        let mut deployments = Self::default();
+        for deployment in &plan.deployments {
+            let processes: Vec<_> = plan.shape.topology.nodes[deployment.node as usize]
                 .processes()
                 .collect();
-            all.add(Controller::new(&processes, Some(own)), plan);
+            deployments.add(Controller::new(&processes, Some(deployment)), plan);
         }
-        all
+        deployments
     }
 
     #[inline]
@@ -44,7 +44,7 @@ impl Deployments {
     /// Stops notifying a controller.
     pub(crate) fn retire(&mut self, index: u32) {
         for process in self.controllers[index as usize].processes() {
-            self.watchers[process as usize].retain(|own| *own != index);
+            self.watchers[process as usize].retain(|watcher| *watcher != index);
         }
     }
 

@@ -46,16 +46,16 @@ impl Executions {
 
     /// The requests that submitted a write more than once.
     pub(crate) fn into_retried(self) -> Vec<RetriedWrite> {
-        let mut all = self.submissions;
-        sort::ascending(&mut all);
-        all.dedup_by(|one, other| one.call.is_some() && one == other);
-        let groups =
-            all.chunk_by(|one, other| (one.request, one.store) == (other.request, other.store));
+        let mut submissions = self.submissions;
+        sort::ascending(&mut submissions);
+        submissions.dedup_by(|left, right| left.call.is_some() && left == right);
+        let groups = submissions
+            .chunk_by(|left, right| (left.request, left.store) == (right.request, right.store));
         let retried = groups.map(|group| RetriedWrite {
             store: group[0].store,
             request: group[0].request,
             intended: group
-                .chunk_by(|one, other| one.write == other.write)
+                .chunk_by(|left, right| left.write == right.write)
                 .count() as u32,
             submitted: group.len() as u32,
         });

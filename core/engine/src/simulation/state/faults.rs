@@ -24,7 +24,7 @@ const DEPLOYMENT: u32 = u32::MAX - 1;
 
 /// The active faults and their effects.
 pub(crate) struct Faults {
-    /// Derived from `effects` by [`Self::renew_processes`] and [`Self::renew_links`].
+    /// Derived from `effects` by [`Self::recompute_processes`] and [`Self::recompute_links`].
     conditions: Conditions,
     effects: ActiveEffects,
     /// The targets of each fault while it is active.
@@ -103,13 +103,13 @@ impl Faults {
         true
     }
 
-    /// The supervisor stops a process.
+    /// Stops a process on behalf of its supervisor.
     pub(crate) fn stop_process(&mut self, process: u32) {
         self.effects
             .begin(SUPERVISOR, Effect::Crash, &[process], &[]);
     }
 
-    /// The supervisor starts a stopped process. Other faults may keep it down.
+    /// Restarts a process that its supervisor stopped. Other faults may keep it down.
     pub(crate) fn start_process(&mut self, process: u32) {
         self.effects.end(SUPERVISOR, &[process], &[]);
     }
@@ -135,7 +135,7 @@ impl Faults {
     }
 
     /// Recomputes the conditions of processes. Returns the old and the new condition of each, sorted by process.
-    pub(crate) fn renew_processes(
+    pub(crate) fn recompute_processes(
         &mut self,
         processes: &[u32],
     ) -> Vec<(u32, ProcessCondition, ProcessCondition)> {
@@ -150,7 +150,7 @@ impl Faults {
     }
 
     /// Recomputes the conditions of links. Returns those whose partition has healed.
-    pub(crate) fn renew_links(&mut self, links: &[u32]) -> Vec<u32> {
+    pub(crate) fn recompute_links(&mut self, links: &[u32]) -> Vec<u32> {
         let mut healed = Vec::new();
         for link in links {
             let new = self.effects.link(*link);
@@ -219,11 +219,11 @@ impl Plan {
             let lasting = fault.effect.filter(|_| fault.turns.is_none());
             if let (true, Some(effect)) = (is_active(index), lasting) {
                 conditions.add(effect, &fault.processes, &fault.links);
-                for hit in resolved_targets
+                for target in resolved_targets
                     .iter()
-                    .filter(|hit| hit.fault as usize == index)
+                    .filter(|target| target.fault as usize == index)
                 {
-                    conditions.add(effect, &hit.processes, &hit.links);
+                    conditions.add(effect, &target.processes, &target.links);
                 }
             }
         }
@@ -236,7 +236,7 @@ impl Outage {
         self.number.is_multiple_of(2)
     }
 
-    /// Time until the next change of the process: the exponential distribution, inverted.
+    /// Samples the exponentially distributed time until the process next fails or recovers.
     pub(crate) fn after(self, outages: Outages, share: f64) -> Span {
         let mean = if self.is_failure() {
             outages.mttf

@@ -6,7 +6,7 @@ use crate::driver::TaskId;
 
 #[derive(Default)]
 pub(crate) struct Forks {
-    /// By parent task.
+    /// The progress of each parent task's fork.
     progress: SecondaryMap<TaskId, Progress>,
     parents: SecondaryMap<TaskId, TaskId>,
 }

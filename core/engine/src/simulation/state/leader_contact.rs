@@ -12,22 +12,22 @@ const MAX_TIMEOUTS: u8 = 2;
 /// A caller's recent attempts at the process that it takes for the leader. A leader whose writes block may still serve reads.
 #[derive(Default)]
 pub(crate) struct LeaderContact {
-    reads: Silence,
-    writes: Silence,
+    reads: TimeoutStreak,
+    writes: TimeoutStreak,
     /// The former leader, if only its writes have timed out. Writes look for another leader.
     blocked: Option<u32>,
-    /// True if that process has answered a read since, so that reads stay with it.
+    /// True if the former leader has answered a read since, so that reads stay with it.
     serves_reads: bool,
 }
 
 #[derive(Default)]
-struct Silence {
+struct TimeoutStreak {
     last_response: Instant,
-    /// The attempts that were sent after that response and timed out.
+    /// The number of timed-out attempts that were sent after the last response.
     timeouts: u8,
 }
 
-impl Silence {
+impl TimeoutStreak {
     /// Counts the timeout of an attempt that was `sent` at this time. Returns true if the leader counts as lost.
     fn time_out(&mut self, sent: Instant) -> bool {
         let is_silent = self.last_response <= sent;
@@ -53,7 +53,7 @@ impl LeaderContact {
         Some(process)
     }
 
-    /// Learns from an attempt that has ended.
+    /// Updates the presumed leader from an attempt's outcome.
     ///
     /// An error response shows that the process is there, and a timeout may be a slow request. Neither is a reason to try the followers.
     pub(crate) fn record(
@@ -66,13 +66,13 @@ impl LeaderContact {
     ) {
         let (callee, is_write) = (attempt.callee, verb.mutates());
         let is_leader = balancer.leader() == Some(callee);
-        let silence = if is_write {
+        let streak = if is_write {
             &mut self.writes
         } else {
             &mut self.reads
         };
         let is_gone = match outcome {
-            Outcome::Timeout => !is_leader || silence.time_out(attempt.sent),
+            Outcome::Timeout => !is_leader || streak.time_out(attempt.sent),
             Outcome::Refused | Outcome::NotLeader | Outcome::Deposed | Outcome::Unavailable => true,
             _ => false,
         };
@@ -85,7 +85,7 @@ impl LeaderContact {
                 self.blocked = Some(callee);
             }
         } else if is_leader && outcome != Outcome::Timeout {
-            (silence.last_response, silence.timeouts) = (now, 0);
+            (streak.last_response, streak.timeouts) = (now, 0);
             self.blocked = None;
         } else if needs_leader && outcome.is_settled() {
             self.serves_reads |= !is_write && self.blocked == Some(callee);

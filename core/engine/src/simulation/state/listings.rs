@@ -34,7 +34,10 @@ impl Listings {
         Self {
             reasons: vec![0; shape.processes.len()],
             unlisted: vec![Default::default(); shape.traits.len()],
-            discovers: routes.iter().map(|own| own.discovery.is_some()).collect(),
+            discovers: routes
+                .iter()
+                .map(|route| route.discovery.is_some())
+                .collect(),
             count: 0,
         }
     }
@@ -53,12 +56,12 @@ impl Listings {
     pub(crate) fn unlisted(&self, shape: &Shape, route: u16) -> &[u32] {
         let view = usize::from(self.discovers[route as usize]);
         let route = &shape.routes[route as usize];
-        let all = &self.unlisted[route.to as usize][view];
-        let below = |limit: u32| all.partition_point(|replica| *replica < limit);
-        &all[below(route.endpoints.0)..below(route.endpoints.1)]
+        let unlisted = &self.unlisted[route.to as usize][view];
+        let below = |limit: u32| unlisted.partition_point(|replica| *replica < limit);
+        &unlisted[below(route.endpoints.0)..below(route.endpoints.1)]
     }
 
-    /// Clears or sets one reason.
+    /// Sets or clears one reason to exclude a process from load balancing.
     pub(crate) fn set(&mut self, process: u32, plan: ProcessPlan, reason: Unlisted, listed: bool) {
         let (reasons, bit) = (&mut self.reasons[process as usize], 1 << reason as u8);
         self.count -= u32::from(*reasons != 0);
@@ -71,10 +74,10 @@ impl Listings {
         let views = [*reasons, *reasons & !(1 << Unlisted::Terminating as u8)];
         for (unlisted, reasons) in self.unlisted[plan.node as usize].iter_mut().zip(views) {
             match (unlisted.binary_search(&plan.replica), reasons == 0) {
-                (Ok(place), true) => {
-                    unlisted.remove(place);
+                (Ok(position), true) => {
+                    unlisted.remove(position);
                 }
-                (Err(place), false) => unlisted.insert(place, plan.replica),
+                (Err(position), false) => unlisted.insert(position, plan.replica),
                 (Ok(_), false) | (Err(_), true) => {}
             }
         }
@@ -90,14 +93,14 @@ pub(crate) fn restrict(
     last: Option<u32>,
 ) -> Option<Vec<u32>> {
     let tiers = [None, last].into_iter().map(|allowed| {
-        let mut all = unlisted.to_vec();
+        let mut excluded = unlisted.to_vec();
         for replica in avoid.iter().filter(|replica| Some(**replica) != allowed) {
-            if let Err(place) = all.binary_search(replica) {
-                all.insert(place, *replica);
+            if let Err(position) = excluded.binary_search(replica) {
+                excluded.insert(position, *replica);
             }
         }
-        all
+        excluded
     });
     let mut tiers = tiers.chain(std::iter::once_with(|| unlisted.to_vec()));
-    tiers.find(|all| all.len() < count)
+    tiers.find(|excluded| excluded.len() < count)
 }

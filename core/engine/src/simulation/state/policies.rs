@@ -25,13 +25,13 @@ struct RouteState {
     retry_limits: Option<Box<RetryLimits>>,
     /// The outlier detector.
     ejection: Option<Box<Ejection>>,
-    /// The results of its health checks.
+    /// The results of the caller's health checks.
     health: Option<Box<HealthChecks>>,
     /// The hedging state, including recent latencies.
     hedging: Option<Box<Hedging>>,
     /// The endpoint list from service discovery.
     endpoints: Option<Endpoints>,
-    /// The cached DNS response, if it resolves the callee's name.
+    /// The cached DNS response, if the caller resolves the callee's name.
     dns: Option<Box<DnsRecord>>,
     leader: LeaderContact,
 }
@@ -47,11 +47,11 @@ struct Tried {
 /// A DNS response for the name of a callee.
 #[derive(Clone)]
 pub(crate) struct DnsRecord {
-    /// The end of its TTL, by the caller's clock.
+    /// The end of the record's TTL, by the caller's clock.
     pub(crate) expires: Instant,
-    /// The replicas that it leaves out, in ascending order.
+    /// The replicas that the record omits, in ascending order.
     pub(crate) unlisted: Vec<u32>,
-    /// The replica that it names as the primary, if the callee has one.
+    /// The replica that the record names as the primary, if the callee has one.
     pub(crate) primary: Option<u32>,
 }
 
@@ -221,10 +221,10 @@ impl CallPolicies {
 
     /// The processes that a call has tried, if its retries depend on them.
     pub(crate) fn tried(&self, call: CallId) -> &[u32] {
-        self.tried.get(&call).map_or(&[], |own| &own.processes)
+        self.tried.get(&call).map_or(&[], |tried| &tried.processes)
     }
 
-    pub(crate) fn note_tried(&mut self, call: CallId, callee: u32) {
+    pub(crate) fn record_tried(&mut self, call: CallId, callee: u32) {
         self.tried.entry(call).or_default().processes.push(callee);
     }
 
@@ -282,7 +282,11 @@ impl CallPolicies {
     fn unlisted(&self, process: u32, route: u16) -> Vec<u32> {
         let (first, last) = self.shape.routes[route as usize].endpoints;
         let endpoints = &self.routes[self.shape.load_balancer(process, route)].endpoints;
-        let is_missing = |place: &u32| endpoints.as_ref().is_some_and(|own| !own.contains(*place));
+        let is_missing = |position: &u32| {
+            endpoints
+                .as_ref()
+                .is_some_and(|list| !list.contains(*position))
+        };
         (first..last).filter(is_missing).collect()
     }
 
@@ -378,25 +382,29 @@ impl CallPolicies {
         } else {
             Vec::new()
         };
-        let mut all = unlisted.clone();
+        let mut excluded = unlisted.clone();
         let out = self.ejection((settings, listings), process, route);
-        for left_out in out
-            .map_or(&[][..], |own| own.avoided(now))
+        for skipped in out
+            .map_or(&[][..], |detector| detector.avoided(now))
             .iter()
             .chain(&last)
         {
-            if let Err(place) = all.binary_search(left_out) {
-                all.insert(place, *left_out);
+            if let Err(position) = excluded.binary_search(skipped) {
+                excluded.insert(position, *skipped);
             }
         }
         let endpoints = self.shape.routes[route as usize].endpoints;
         let count = (endpoints.1 - endpoints.0) as usize;
-        if all.len() >= count {
+        if excluded.len() >= count {
             // Prefer retrying the last replica to using an ejected or unlisted one.
-            all.retain(|process| Some(*process) != last || unlisted.contains(process));
+            excluded.retain(|process| Some(*process) != last || unlisted.contains(process));
         }
         // If no replica remains, avoid only the unlisted ones.
-        if all.len() >= count { unlisted } else { all }
+        if excluded.len() >= count {
+            unlisted
+        } else {
+            excluded
+        }
     }
 }
 

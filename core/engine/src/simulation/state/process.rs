@@ -13,7 +13,7 @@ use crate::simulation::event::Event;
 /// A process of a node.
 pub(crate) struct Process {
     pub(crate) node: u16,
-    /// Time at which it came up.
+    /// The time at which the process last started.
     pub(crate) up_since: Instant,
     /// The process's driver state, if it has a driver.
     pub(crate) machine: Option<Machine>,
@@ -21,11 +21,11 @@ pub(crate) struct Process {
     pub(crate) wall_clock: Clock,
     /// The monotonic clock of its host, for durations. It drifts, but never steps.
     pub(crate) monotonic_clock: Clock,
-    /// Its timers, if the rate of that clock may change.
+    /// The process's timers, if a fault may change its clock rate.
     pub(crate) timers: Option<Timers>,
     /// The process's connections.
     pub(crate) connections: Connections,
-    /// Its CPU, if its threads share one.
+    /// The CPU that the process's threads share, if it has `cpu` settings.
     pub(crate) cpu: Option<Box<Cpu>>,
 }
 
@@ -84,7 +84,7 @@ pub(crate) struct Connections {
     /// The connections lost in a host failure, whose callers have not been notified.
     lost: SortedMap<CallId, u32>,
     /// Number of connections opened and closed so far.
-    acts: u32,
+    operation_count: u32,
 }
 
 impl Connections {
@@ -124,8 +124,8 @@ impl Connections {
 
     /// Numbers the next open or close, for its random draws.
     pub(crate) fn next_number(&mut self) -> u32 {
-        self.acts += 1;
-        self.acts
+        self.operation_count += 1;
+        self.operation_count
     }
 }
 
@@ -170,7 +170,7 @@ impl Plan {
     pub(super) fn clock_epoch(&self) -> Instant {
         /// 1,001 days: a multiple of the usual window lengths, so that windows keep their phase.
         const STEP: u64 = 1001 * 86_400 * netsplit_base::time::SECOND;
-        let (mut behind, mut first, mut slowest) = (0_u64, self.duration, 1.0_f64);
+        let (mut setback, mut first, mut slowest) = (0_u64, self.duration, 1.0_f64);
         for fault in self
             .faults
             .iter()
@@ -179,12 +179,12 @@ impl Plan {
             if let Some(Effect::Clock { offset, rate }) = fault.effect {
                 slowest *= rate.min(1.0);
                 if offset < 0 {
-                    behind = behind.saturating_add(offset.unsigned_abs());
+                    setback = setback.saturating_add(offset.unsigned_abs());
                     first = first.min(fault.from - Instant::ZERO);
                 }
             }
         }
-        let shortfall = behind.saturating_sub(first.scaled(slowest).0);
+        let shortfall = setback.saturating_sub(first.scaled(slowest).0);
         Instant(shortfall.div_ceil(STEP).saturating_mul(STEP))
     }
 

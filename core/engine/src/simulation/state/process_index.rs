@@ -9,7 +9,7 @@ use crate::plan::Plan;
 pub(super) struct ProcessIndex<K>(Vec<Vec<K>>);
 
 impl<K: Key> ProcessIndex<K> {
-    /// Empty lists; none if no process can stop, so that calls cost nothing more.
+    /// Creates an empty index. If no process can stop, the index is disabled to save its cost.
     pub(super) fn new(plan: &Plan) -> Self {
         let mut nodes = plan.settings.iter().flat_map(|settings| &settings.nodes);
         let may_stop = nodes.any(|node| {
@@ -30,28 +30,28 @@ impl<K: Key> ProcessIndex<K> {
         Self(vec![Vec::new(); processes])
     }
 
-    /// Indexes a new entry of `all` under its process.
+    /// Indexes a new entry of `live` under its process.
     #[inline]
-    pub(super) fn add<V>(&mut self, process: u32, key: K, all: &SlotMap<K, V>) {
+    pub(super) fn add<V>(&mut self, process: u32, key: K, live: &SlotMap<K, V>) {
         let Some(keys) = self.0.get_mut(process as usize) else {
             return;
         };
         if keys.len() == keys.capacity() {
-            keys.retain(|key| all.contains_key(*key));
+            keys.retain(|key| live.contains_key(*key));
             // Doubling the capacity amortises the cost of pruning.
             keys.reserve(keys.len() + 1);
         }
         keys.push(key);
     }
 
-    /// Drains a process's live keys, in the order of `all`.
-    pub(super) fn take<V>(&mut self, process: u32, all: &SlotMap<K, V>) -> Vec<K> {
+    /// Drains a process's keys that are still in `live`, in that map's order.
+    pub(super) fn take<V>(&mut self, process: u32, live: &SlotMap<K, V>) -> Vec<K> {
         let mut keys = self
             .0
             .get_mut(process as usize)
             .map(std::mem::take)
             .unwrap_or_default();
-        keys.retain(|key| all.contains_key(*key));
+        keys.retain(|key| live.contains_key(*key));
         sort::by_key(&mut keys, |key| *key);
         keys
     }
@@ -64,20 +64,20 @@ mod tests {
 
     #[test]
     fn finished_keys_are_pruned_and_live_keys_stay_in_order() {
-        let mut all = SlotMap::<TaskId, u32>::with_key();
+        let mut tasks = SlotMap::<TaskId, u32>::with_key();
         let mut index = ProcessIndex(vec![Vec::new(); 2]);
         for number in 0..1000 {
-            let key = all.insert(number);
-            index.add(number % 2, key, &all);
+            let key = tasks.insert(number);
+            index.add(number % 2, key, &tasks);
             if number % 10 != 0 {
-                all.remove(key);
+                tasks.remove(key);
             }
         }
         assert!(index.0[0].capacity() < 400, "ended work piles up");
-        let left = index.take(0, &all);
-        let expected: Vec<_> = all.keys().collect();
+        let left = index.take(0, &tasks);
+        let expected: Vec<_> = tasks.keys().collect();
         assert_eq!(left, expected);
-        assert!(index.take(0, &all).is_empty());
-        assert!(index.take(1, &all).is_empty());
+        assert!(index.take(0, &tasks).is_empty());
+        assert!(index.take(1, &tasks).is_empty());
     }
 }

@@ -96,7 +96,10 @@ impl Processes {
     pub(crate) fn configure(&mut self, settings: &Settings) {
         for process in &mut self.all {
             let settings = &settings.nodes[process.node as usize];
-            let driver = process.machine.as_mut().and_then(|own| own.driver.as_mut());
+            let driver = process
+                .machine
+                .as_mut()
+                .and_then(|machine| machine.driver.as_mut());
             if let (Some(driver), Some(machine)) = (driver, &settings.machine) {
                 driver.configure(&**machine);
             }
@@ -104,7 +107,13 @@ impl Processes {
     }
 
     /// The replica that the caller's driver picks for a call, if any.
-    pub(crate) fn appointed(&self, process: u32, route: u16, key: u32, value: u32) -> Option<u32> {
+    pub(crate) fn driver_chosen_callee(
+        &self,
+        process: u32,
+        route: u16,
+        key: u32,
+        value: u32,
+    ) -> Option<u32> {
         self.driver(process)?.callee(route, key, value)
     }
 
@@ -122,8 +131,11 @@ impl Processes {
     /// The consumer lag of a node over all its brokers; `None` while one of them has no leader to report it.
     pub(crate) fn consumer_lag(&self, node: u16, shape: &Shape, faults: &Faults) -> Option<u64> {
         let mut total = 0;
-        for (route, own) in (0..).zip(&shape.routes).filter(|(_, own)| own.to == node) {
-            let callers = shape.topology.nodes[own.from as usize].processes();
+        for (route, route_plan) in (0..)
+            .zip(&shape.routes)
+            .filter(|(_, route)| route.to == node)
+        {
+            let callers = shape.topology.nodes[route_plan.from as usize].processes();
             let lag = |process| self.driver(process)?.consumer_lag(route);
             if lag(callers.start).is_some() {
                 total += lag(self.leader(callers, faults)?)?;
@@ -159,7 +171,9 @@ impl Processes {
             let node = self[process].node;
             if !unfinished.commits.contains_key(&node) {
                 let commits = driver.and_then(Driver::stored_commits);
-                unfinished.commits.extend(commits.map(|all| (node, all)));
+                unfinished
+                    .commits
+                    .extend(commits.map(|commits| (node, commits)));
             }
             if !faults.process(process).is_running() || driver.is_some_and(Driver::is_recovering) {
                 unfinished.add_unready(process);

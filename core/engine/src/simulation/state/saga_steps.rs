@@ -26,10 +26,10 @@ use crate::protocols::saga::pairing::Pairings;
 use crate::protocols::saga::{StepCall, is_rejection};
 use crate::vocabulary::Outcome;
 
-/// Empty unless a saga has steps that are calls.
+/// The idempotency state of saga steps. Empty unless a saga calls services or databases.
 #[derive(Default)]
 pub(crate) struct SagaSteps {
-    /// Includes ended calls, whose requests may still arrive.
+    /// The saga step of each call. Includes ended calls, whose requests may still arrive.
     calls: SortedMap<CallId, StepContext>,
     steps: SortedMap<Key, StepState>,
     pairings: Pairings,
@@ -43,7 +43,7 @@ struct StepContext {
     step: StepCall,
     /// The attempt whose handler caused the call; `None` for the orchestrator's call itself, also when it is forwarded.
     execution: Option<(CallId, u16)>,
-    /// Set if it calls a writing transaction.
+    /// The write transaction that the call runs, if any.
     write: Option<WriteId>,
 }
 
@@ -108,7 +108,10 @@ impl SagaSteps {
 
     /// The step that a call executes; `None` for the calls that its handler makes.
     pub(crate) fn get_mut(&mut self, id: CallId) -> Option<(StepCall, &mut StepState)> {
-        let context = self.calls.get(&id).filter(|own| own.execution.is_none())?;
+        let context = self
+            .calls
+            .get(&id)
+            .filter(|context| context.execution.is_none())?;
         Some((context.step, self.steps.get_mut(&context.step.key)?))
     }
 }

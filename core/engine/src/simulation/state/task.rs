@@ -13,9 +13,9 @@ use crate::vocabulary::{EventId, Outcome, RequestKind, Verb};
 /// A request that a process is handling.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Task {
-    /// The process that handles it.
+    /// The process that handles the request.
     pub(crate) process: u32,
-    /// Its arrival time at that process.
+    /// The request's arrival time at the process.
     pub(crate) arrived: Instant,
     /// The request as received.
     pub(crate) request: Request,
@@ -25,7 +25,7 @@ pub(crate) struct Task {
     pub(crate) place: u16,
     /// Number of outstanding calls.
     waiting: u16,
-    /// The combined failure of those calls, if any.
+    /// The combined failure of the current instruction's calls, if any.
     failure: Option<Outcome>,
     /// True if any call used a fallback.
     used_fallback: bool,
@@ -34,21 +34,21 @@ pub(crate) struct Task {
     /// Number of successful calls of the current scatter-gather.
     answered: u16,
     /// True once the scatter-gather has stopped waiting for all responses.
-    is_impatient: bool,
+    accepts_partial_result: bool,
     /// The duration of the current or last work step.
     work: Span,
     began: Instant,
-    /// True if the deadline ends that work step early.
-    is_cut_off: bool,
+    /// True if the deadline ends the current work step early.
+    ends_at_deadline: bool,
     /// The value that the calls have read; 0 if none.
     pub(crate) value: u32,
-    /// Topics of the events attached to its acknowledgement, one byte each.
+    /// Topics of the events attached to the task's acknowledgement, one byte each.
     enclosed: u32,
-    /// The fencing token of its lock; 0 if none.
+    /// The fencing token of the task's lock; 0 if none.
     token: u32,
-    /// The highest log position that its calls have returned; 0 if none.
+    /// The highest log position that the task's calls have returned; 0 if none.
     pub(crate) seen: u32,
-    /// The failure of the last instruction that was replaced by its alternative.
+    /// The most recent failure that a fallback path caught.
     raised: Option<Outcome>,
     /// How the task is scheduled in its process.
     pub(crate) placement: Placement,
@@ -59,15 +59,15 @@ pub(crate) struct Task {
 /// How the task is scheduled in its process.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Placement {
-    /// It holds a worker, or waits for one.
+    /// The task holds a worker, or waits for one.
     Worker,
-    /// It waits for other tasks without holding a worker.
+    /// The task waits for other tasks without holding a worker.
     Parked,
-    /// A driver started it with one of its node's background programs. It sends no response.
+    /// A driver started the task with one of its node's background programs. It sends no response.
     Background(u16),
-    /// It runs a step list of another task, without holding a worker.
+    /// The task runs a step list of another task, without holding a worker.
     Subtask {
-        /// False if the client's request does not wait for it.
+        /// False if the client request does not wait for the subtask.
         is_awaited: bool,
     },
 }
@@ -93,10 +93,10 @@ impl Task {
             used_fallback: false,
             deadline: Deadline::NONE,
             answered: 0,
-            is_impatient: false,
+            accepts_partial_result: false,
             work: Span::ZERO,
             began: Instant::ZERO,
-            is_cut_off: false,
+            ends_at_deadline: false,
             value: 0,
             enclosed: 0,
             token: 0,
@@ -107,7 +107,7 @@ impl Task {
         }
     }
 
-    /// True if a driver or another task started it, so that it holds no thread and sends no response.
+    /// True if a driver or another task started this task, so that it holds no thread and sends no response.
     pub(crate) fn is_background(&self) -> bool {
         matches!(
             self.placement,
@@ -173,7 +173,7 @@ impl Task {
         self.kind == RequestKind::HEALTH_CHECK
     }
 
-    /// True if it is work for another replica, see [`crate::driver::Job`].
+    /// True if the task is work for another replica, see [`crate::driver::Job`].
     #[inline]
     pub(crate) fn is_job(&self) -> bool {
         matches!(
@@ -213,7 +213,7 @@ impl Task {
             Op::Transaction { number, verb, .. } => (*verb, self.transaction(*number, *verb)),
             Op::Lock(_) => (Verb::Write, Payload::NONE),
             Op::Unlock(_) => (Verb::Write, Payload::Unlock(self.token)),
-            Op::Put { what, .. } => (Verb::Write, self.value_to_keep(*what)),
+            Op::Put { what, .. } => (Verb::Write, self.cache_payload(*what)),
         };
         let (tag, value) = if verb == Verb::Read && self.seen > 0 {
             payload
@@ -251,7 +251,7 @@ impl Task {
     }
 
     /// The payload to put into a cache; its value is 0 if none was loaded.
-    fn value_to_keep(&self, what: Put) -> Payload {
+    fn cache_payload(&self, what: Put) -> Payload {
         match what {
             Put::Found => match self.request.payload() {
                 loaded @ Payload::Loaded(_) => loaded,
@@ -263,7 +263,7 @@ impl Task {
     }
 
     /// Takes the value or the failure of a completed call.
-    fn take_answer(&mut self, outcome: Outcome, value: u32, is_read: bool) {
+    fn apply_response(&mut self, outcome: Outcome, value: u32, is_read: bool) {
         self.waiting = self.waiting.saturating_sub(1);
         self.used_fallback |= outcome == Outcome::Fallback;
         // The value of an HTTP 429 response is its `Retry-After` delay, not data.
@@ -278,16 +278,16 @@ impl Task {
     }
 
     /// Completes a scatter-gather that has `need` successes, unless it is still waiting for all responses.
-    fn take_enough(&mut self, need: u16, at_once: bool) {
-        let may_go_on = at_once || self.is_impatient || self.waiting == 0;
-        if may_go_on && self.answered >= need {
+    fn complete_if_quorum(&mut self, need: u16, at_once: bool) {
+        let can_continue = at_once || self.accepts_partial_result || self.waiting == 0;
+        if can_continue && self.answered >= need {
             self.used_fallback |= self.waiting > 0 || self.failure.is_some();
             (self.waiting, self.failure) = (0, None);
         }
     }
 
     /// Records that a failed instruction takes its fallback path.
-    pub(crate) fn turn_to(&mut self, alternative: Alternative, failure: Outcome) {
+    pub(crate) fn take_fallback(&mut self, alternative: Alternative, failure: Outcome) {
         self.used_fallback |= alternative.is_partial;
         self.raised = Some(failure);
     }
@@ -295,8 +295,13 @@ impl Task {
     /// Records a failed call. Client errors pass through and other failures become errors, except in background tasks, which keep the
     /// outcome.
     fn fail(&mut self, outcome: Outcome) {
-        let is_told = outcome.is_of_asker() || matches!(self.placement, Placement::Background(_));
-        self.add_failure(if is_told { outcome } else { Outcome::Error });
+        let keeps_outcome =
+            outcome.is_of_asker() || matches!(self.placement, Placement::Background(_));
+        self.add_failure(if keeps_outcome {
+            outcome
+        } else {
+            Outcome::Error
+        });
     }
 
     /// Combines the failures of concurrent calls or subtasks. An error outweighs the caller's own mistakes; among those, the first
@@ -324,19 +329,19 @@ impl Task {
     #[inline]
     pub(crate) fn start_work(&mut self, now: Instant, span: Span, allowed: Span) {
         (self.work, self.began) = (allowed, now);
-        self.is_cut_off = allowed < span;
+        self.ends_at_deadline = allowed < span;
     }
 
-    /// Ends the current work with `undone` left over. Returns the time at which it began.
-    pub(crate) fn shorten_work(&mut self, undone: Span) -> Instant {
-        self.work = Span(self.work.0.saturating_sub(undone.0));
+    /// Ends the current work with `remaining` left over. Returns the time at which it began.
+    pub(crate) fn shorten_work(&mut self, remaining: Span) -> Instant {
+        self.work = Span(self.work.0.saturating_sub(remaining.0));
         self.began
     }
 
     /// True if the current work stops at the deadline, before it is done.
     #[inline]
-    pub(crate) fn is_cut_off(&self) -> bool {
-        self.is_cut_off
+    pub(crate) fn ends_at_deadline(&self) -> bool {
+        self.ends_at_deadline
     }
 
     /// Takes the duration of the work that has not been recorded yet.
@@ -358,7 +363,7 @@ impl Task {
     #[inline]
     pub(crate) fn await_calls(&mut self, count: u16) {
         (self.waiting, self.answered) = (count, 0);
-        self.is_impatient = false;
+        self.accepts_partial_result = false;
     }
 
     /// Starts waiting for the driver's reply.
@@ -373,7 +378,7 @@ impl Task {
         value: u32,
         alternative: Option<Alternative>,
     ) {
-        self.take_answer(outcome, value, false);
+        self.apply_response(outcome, value, false);
         self.place = match (self.failure, alternative) {
             (Some(_), Some(alternative)) => alternative.next,
             (Some(_), None) => u16::MAX,
@@ -382,7 +387,7 @@ impl Task {
         if let Some(alternative) = alternative
             && let Some(failure) = self.failure.take()
         {
-            self.turn_to(alternative, failure);
+            self.take_fallback(alternative, failure);
         }
     }
 
@@ -400,9 +405,9 @@ impl Task {
         } else {
             value
         };
-        self.take_answer(outcome, value, matches!(awaited, JoinPolicy::Read));
+        self.apply_response(outcome, value, matches!(awaited, JoinPolicy::Read));
         if let JoinPolicy::Quorum { need, at_once } = awaited {
-            self.take_enough(need, at_once);
+            self.complete_if_quorum(need, at_once);
         }
         (self.waiting == 0).then(|| self.failure.take().map_or(Ok(()), Err))
     }
@@ -412,8 +417,8 @@ impl Task {
         if self.place != place || self.waiting == 0 {
             return false;
         }
-        self.is_impatient = true;
-        self.take_enough(need, false);
+        self.accepts_partial_result = true;
+        self.complete_if_quorum(need, false);
         self.waiting == 0
     }
 
@@ -439,7 +444,7 @@ impl Task {
         self.request.answer(outcome, value, self.seen)
     }
 
-    /// The failure that the last alternative replaced.
+    /// The most recent failure that a fallback path caught.
     pub(crate) fn raised(&self) -> Option<Outcome> {
         self.raised
     }

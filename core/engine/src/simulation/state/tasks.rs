@@ -28,7 +28,7 @@ struct Workers {
 pub(crate) struct Tasks {
     all: SlotMap<TaskId, Task>,
     by_process: ProcessIndex<TaskId>,
-    /// By process.
+    /// The worker pool of each process.
     workers: Vec<Workers>,
     /// Tasks that can run their next instruction.
     ready: VecDeque<TaskId>,
@@ -203,7 +203,7 @@ impl Tasks {
     }
 
     /// Raises the log position that the response of a task reports.
-    pub(crate) fn see(&mut self, id: TaskId, position: u32) {
+    pub(crate) fn advance_session(&mut self, id: TaskId, position: u32) {
         if let Some(task) = self.all.get_mut(id) {
             task.seen = task.seen.max(position);
         }
@@ -212,10 +212,13 @@ impl Tasks {
     /// Adds a holder of a lock. Returns the latest other holder, if there is one.
     pub(crate) fn enter_lock(&mut self, lock: (u16, u32), id: TaskId) -> Option<Task> {
         let holders = self.lock_holders.entry(lock).or_default();
-        while holders.pop_if(|own| !self.all.contains_key(*own)).is_some() {}
-        let other = holders.last().map(|own| self.all[*own]);
+        while holders
+            .pop_if(|holder| !self.all.contains_key(*holder))
+            .is_some()
+        {}
+        let previous_holder = holders.last().map(|holder| self.all[*holder]);
         holders.push(id);
-        other
+        previous_holder
     }
 
     pub(crate) fn holds_lock(&self, lock: (u16, u32), id: TaskId) -> bool {
@@ -226,7 +229,7 @@ impl Tasks {
 
     pub(crate) fn leave_lock(&mut self, lock: (u16, u32), id: TaskId) {
         if let Some(holders) = self.lock_holders.get_mut(&lock) {
-            holders.retain(|own| *own != id);
+            holders.retain(|holder| *holder != id);
             if holders.is_empty() {
                 self.lock_holders.remove(&lock);
             }

@@ -12,7 +12,8 @@ use netsplit_base::time::Instant;
 
 use crate::driver::{Conversation, Way};
 use crate::kernel::{
-    Class, GIVE_UP, LinkCondition, LinkProfile, MessageLuck, Network, Queue, Streams, Transit,
+    Class, LinkCondition, LinkProfile, MessageLuck, Network, Queue, RETRANSMISSION_LIMIT, Streams,
+    Transit,
 };
 use crate::letters::{Letter, Letters};
 use crate::packet::{Body, Packet};
@@ -23,7 +24,7 @@ use crate::simulation::event::Event;
 use crate::vocabulary::MessageKind;
 
 /// The wire size of a message between replicas, in bytes.
-const PEER_SIZE: u64 = 500;
+const PEER_MESSAGE_BYTES: u64 = 500;
 
 impl Packet {
     fn note(&self) -> MessageNote {
@@ -48,7 +49,7 @@ impl Packet {
     }
 }
 
-/// The inputs that decide the fate of a packet on its link.
+/// The inputs that decide whether and when a packet arrives.
 #[derive(Clone, Copy)]
 pub(crate) struct Path<'a> {
     luck: Luck,
@@ -107,8 +108,8 @@ impl<'a> Output<'a> {
     }
 
     #[inline(always)]
-    fn travel(&mut self, packet: Packet, arrives: Instant) {
-        self.note_sent(&packet, arrives);
+    fn schedule_delivery(&mut self, packet: Packet, arrives: Instant) {
+        self.record_sent(&packet, arrives);
         self.schedule(arrives, Event::Deliver(packet));
     }
 
@@ -118,22 +119,22 @@ impl<'a> Output<'a> {
     }
 
     #[inline(always)]
-    fn note_sent(&mut self, packet: &Packet, arrives: Instant) {
+    fn record_sent(&mut self, packet: &Packet, arrives: Instant) {
         if packet.traced {
             self.recorder.sent(self.now, packet.note(), arrives);
-            self.note_failure(packet);
+            self.record_failure(packet);
         }
     }
 
-    fn note_lost(&mut self, packet: &Packet) {
+    fn record_lost(&mut self, packet: &Packet) {
         if packet.traced {
             self.recorder.lost(self.now, packet.note());
-            self.note_failure(packet);
+            self.record_failure(packet);
         }
     }
 
     #[inline(always)]
-    fn note_failure(&mut self, packet: &Packet) {
+    fn record_failure(&mut self, packet: &Packet) {
         if packet.kind == MessageKind::Failure
             && let Body::Response { outcome, .. } = packet.body
         {
@@ -144,7 +145,7 @@ impl<'a> Output<'a> {
     }
 
     #[inline(always)]
-    pub(crate) fn note_received(&mut self, packet: &Packet) {
+    pub(crate) fn record_received(&mut self, packet: &Packet) {
         if packet.traced {
             self.recorder.received(self.now, packet.note());
         }
@@ -156,7 +157,7 @@ pub(crate) struct Transport {
     shape: Arc<Shape>,
     network: Network<Packet>,
     streams: Streams<Packet>,
-    /// By link.
+    /// How each link shares connections.
     sharing: Vec<Sharing>,
     payloads: Letters,
     conversations: SortedMap<u64, Conversation>,
@@ -185,16 +186,16 @@ impl Transport {
         let (shape, link) = (&self.shape, packet.link);
         let (luck, condition) = path.of(&packet, shape);
         let profile = profile_of(shape, path.settings, link);
-        let size = || size_on(shape, path.settings, link);
+        let size = || message_size(shape, path.settings, link);
         let network = &mut self.network;
         match network.send(out.now, link, profile, condition, size, luck) {
             Transit::Arrives(at, second) => {
-                out.travel(packet, at);
+                out.schedule_delivery(packet, at);
                 if let Some(second) = second {
                     self.duplicate(packet, second, out);
                 }
             }
-            Transit::Lost => self.lose_for_good(packet, path.settings, out),
+            Transit::Lost => self.drop_permanently(packet, path.settings, out),
             Transit::Held => self.hold(packet, out),
         }
     }
@@ -207,8 +208,8 @@ impl Transport {
         if path.condition.cut || !profile.stream {
             return self.send(packet, path, out);
         }
-        let size = size_on(shape, path.settings, link);
-        out.travel(packet, self.network.occupy(out.now, link, profile, size));
+        let size = message_size(shape, path.settings, link);
+        out.schedule_delivery(packet, self.network.occupy(out.now, link, profile, size));
     }
 
     /// Handles a packet on a partitioned link: a stream keeps it for retransmission, other links lose it.
@@ -232,25 +233,25 @@ impl Transport {
             | Body::Close { .. } => Some(packet.body),
         };
         if let Some(body) = body {
-            out.travel(Packet { body, ..packet }, arrives);
+            out.schedule_delivery(Packet { body, ..packet }, arrives);
         }
     }
 
     pub(crate) fn lose(&mut self, packet: Packet, mut out: Output<'_>) {
-        out.note_lost(&packet);
+        out.record_lost(&packet);
         self.discard(&packet);
     }
 
     /// Loses a packet that no retransmission delivers.
     #[cold]
-    pub(crate) fn lose_for_good(
+    pub(crate) fn drop_permanently(
         &mut self,
         packet: Packet,
         settings: &Settings,
         mut out: Output<'_>,
     ) {
         if profile_of(&self.shape, settings, packet.link).stream {
-            self.time_out_attempt(&packet, out.now + GIVE_UP, &mut out);
+            self.time_out_attempt(&packet, out.now + RETRANSMISSION_LIMIT, &mut out);
         }
         self.lose(packet, out);
     }
@@ -265,10 +266,10 @@ impl Transport {
         }
     }
 
-    /// A stream keeps a packet that does not get through, and tries again.
+    /// Buffers an undeliverable stream packet for retransmission.
     fn hold(&mut self, packet: Packet, mut out: Output<'_>) {
-        self.time_out_attempt(&packet, out.now + GIVE_UP, &mut out);
-        out.note_lost(&packet);
+        self.time_out_attempt(&packet, out.now + RETRANSMISSION_LIMIT, &mut out);
+        out.record_lost(&packet);
         self.network.hold(packet.link, out.now, packet);
     }
 
@@ -346,9 +347,9 @@ impl Transport {
         };
         let count = &mut conversation.letters[usize::from(way.back)];
         *count += 1;
-        let place = u64::from(*count) << 1 | u64::from(way.back);
+        let message_ordinal = u64::from(*count) << 1 | u64::from(way.back);
         Some(Packet {
-            fortune: conversation.fortune.call(route.entity, place),
+            fortune: conversation.fortune.call(route.entity, message_ordinal),
             link: route.link(way.caller, callee) ^ u32::from(way.back),
             request: id as u32,
             attempt: conversation.attempt,
@@ -364,11 +365,11 @@ fn profile_of<'a>(shape: &Shape, settings: &'a Settings, link: u32) -> &'a LinkP
     &settings.profiles[shape.link_profiles[link as usize] as usize]
 }
 
-/// Size of what travels on a link, in bytes: requests go out on even links, responses come back on odd ones.
-fn size_on(shape: &Shape, settings: &Settings, link: u32) -> u64 {
+/// The size of a message on a link, in bytes: requests go out on even links, responses come back on odd ones.
+fn message_size(shape: &Shape, settings: &Settings, link: u32) -> u64 {
     let route = shape.topology.links[link as usize].route as usize;
     if shape.is_between_peers(route as u16) {
-        PEER_SIZE
+        PEER_MESSAGE_BYTES
     } else if link.is_multiple_of(2) {
         settings.routes[route].request_size
     } else {

@@ -14,7 +14,7 @@ use crate::plan::Plan;
 /// A client and the number of one of its users.
 type User = (u16, u32);
 
-/// Empty unless a store gives session guarantees by key version.
+/// The version vectors of sessions. Empty unless a store gives session guarantees by key version.
 #[derive(Default)]
 pub(crate) struct Versions {
     is_enabled: bool,
@@ -58,7 +58,9 @@ impl Versions {
     /// The version at a store; 0 if there is none.
     pub(crate) fn at(&self, versions: SessionVersions, store: u16) -> u64 {
         let vector = self.vectors.get(versions.0);
-        vector.and_then(|own| own.get(&store)).map_or(0, |own| *own)
+        vector
+            .and_then(|vector| vector.get(&store))
+            .map_or(0, |version| *version)
     }
 
     /// The same versions, raised to at least the given version at each given store.
@@ -76,17 +78,20 @@ impl Versions {
         SessionVersions(self.vectors.intern(Rc::new(vector)))
     }
 
-    /// The newer version at each store.
+    /// Merges two version vectors, keeping the newer version for each store.
     pub(crate) fn merged(
         &mut self,
-        one: SessionVersions,
-        other: SessionVersions,
+        left: SessionVersions,
+        right: SessionVersions,
     ) -> SessionVersions {
-        if one == other {
-            return one;
+        if left == right {
+            return left;
         }
-        let newer = self.vectors.get(other.0).map(Rc::clone).unwrap_or_default();
-        self.raised(one, newer.iter().map(|(store, version)| (*store, *version)))
+        let newer = self.vectors.get(right.0).map(Rc::clone).unwrap_or_default();
+        self.raised(
+            left,
+            newer.iter().map(|(store, version)| (*store, *version)),
+        )
     }
 
     /// The versions that a returning user sends with a new request.
@@ -94,18 +99,18 @@ impl Versions {
     pub(crate) fn begin(&mut self, request: u32, user: User, key: u32) -> SessionVersions {
         let remembered = self.remembered.get(&(user, key)).copied();
         let causes = self.dependencies.as_mut();
-        let causes = causes.map(|own| own.begin(request, user, key));
+        let causes = causes.map(|dependencies| dependencies.begin(request, user, key));
         self.raised(remembered.unwrap_or_default(), causes.unwrap_or_default())
     }
 
-    /// A user receives a successful response with these versions and this value.
+    /// Records the versions and value of a successful response in the user's session.
     #[inline(never)]
     pub(crate) fn remember(&mut self, user: User, key: u32, versions: SessionVersions, value: u32) {
         if let Some(dependencies) = &mut self.dependencies
             && let Some(vector) = self.vectors.get(versions.0)
         {
             for (store, version) in vector.as_ref() {
-                dependencies.see((user, key, *store), *version, value);
+                dependencies.advance_session((user, key, *store), *version, value);
             }
         }
         let before = self.remembered.get(&(user, key)).copied();
@@ -143,23 +148,23 @@ mod tests {
 
     #[test]
     fn a_packet_carries_the_versions_of_several_stores_beside_its_payload() {
-        let mut all = Versions::default();
-        let one = all.raised(SessionVersions::NONE, [(1, u64::MAX), (2, 5)]);
-        let other = all.raised(SessionVersions::NONE, [(1, 3), (2, 7)]);
-        let merged = all.merged(one, other);
+        let mut table = Versions::default();
+        let left = table.raised(SessionVersions::NONE, [(1, u64::MAX), (2, 5)]);
+        let right = table.raised(SessionVersions::NONE, [(1, 3), (2, 7)]);
+        let merged = table.merged(left, right);
         let fortune = Fortune::of_request(Entity::named("users"), 0, 0);
         let request = Request::internal(fortune).with_payload(Payload::Unlock(9));
         let mut packet = request.packet();
-        all.pack(&mut packet, merged);
+        table.pack(&mut packet, merged);
         let Body::Request { tag, value, .. } = packet.body else {
             panic!("expected a request");
         };
-        let (tag, value, arrived) = all.unpack(tag, value);
+        let (tag, value, arrived) = table.unpack(tag, value);
         assert_eq!(Payload::join(tag, value), Payload::Unlock(9));
         assert_eq!(
-            [1, 2, 3].map(|store| all.at(arrived, store)),
+            [1, 2, 3].map(|store| table.at(arrived, store)),
             [u64::MAX, 7, 0]
         );
-        assert_eq!(all.at(one, 2), 5, "messages in flight do not change");
+        assert_eq!(table.at(left, 2), 5, "messages in flight do not change");
     }
 }

@@ -16,7 +16,7 @@ struct Write {
 }
 
 pub(crate) struct Writes {
-    /// By node.
+    /// Whether each node has idempotency keys.
     has_keys: Vec<bool>,
     /// By request: the index of its last write.
     last: Vec<u32>,

@@ -7,7 +7,7 @@ use crate::simulation::run::Simulation;
 use crate::simulation::state::task::Task;
 use crate::vocabulary::NO_REQUEST;
 
-/// The source of the factor that all nodes share.
+/// The random entity of the common factor, which correlates a request's durations across nodes.
 const COMMON_FACTOR: Entity = Entity::named("common factor");
 
 impl Simulation {
@@ -24,16 +24,16 @@ impl Simulation {
     /// The duration of a `wait` step or a correlated step, under the slow faults of its process.
     pub(super) fn duration(&self, task: &Task, time: &Sampler, correlation: f64) -> Span {
         if correlation == 0.0 {
-            return self.work_of(task.process, task.draw_key(), time);
+            return self.sample_service_time(task.process, task.draw_key(), time);
         }
-        let own = self
+        let independent = self
             .luck
             .draw(self.entity_of(task), Purpose::Work, task.draw_key());
         let common = self
             .luck
             .draw(COMMON_FACTOR, Purpose::Work, task.origin_key());
         let slowness = self.faults.process(task.process).slowness;
-        time.sample_correlated(own, common, correlation)
+        time.sample_correlated(independent, common, correlation)
             .scaled(slowness)
     }
 

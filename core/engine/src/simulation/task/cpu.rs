@@ -42,21 +42,21 @@ impl Simulation {
         let Some(process) = self.tasks.get(id).map(|task| task.process) else {
             return false;
         };
-        let Some(undone) = self.change_cpu(process, |cpu| cpu.remove(id)).flatten() else {
+        let Some(remaining) = self.change_cpu(process, |cpu| cpu.remove(id)).flatten() else {
             return false;
         };
-        self.end_cpu_work(id, undone);
+        self.end_cpu_work(id, remaining);
         true
     }
 
-    fn end_cpu_work(&mut self, id: TaskId, undone: Span) {
+    fn end_cpu_work(&mut self, id: TaskId, remaining: Span) {
         let Some(task) = self.tasks.get_mut(id) else {
             return;
         };
-        let began = task.shorten_work(undone);
+        let began = task.shorten_work(remaining);
         let until = self.now;
-        let works = Stepped::Works { task: id, until };
-        self.recorder.step(began, task.request.request, works);
+        let step = Stepped::Works { task: id, until };
+        self.recorder.step(began, task.request.request, step);
     }
 
     pub(in crate::simulation) fn cpu_deadline(&mut self, id: TaskId) {
@@ -66,7 +66,7 @@ impl Simulation {
         }
     }
 
-    /// A thread may have finished, the quota may have run out, or a period may have ended.
+    /// Handles a CPU wake-up: a thread may have finished, the quota may have run out, or a period may have ended.
     pub(in crate::simulation) fn wake_cpu(&mut self, process: u32) {
         let now = self.now;
         let cpu = self.processes[process].cpu.as_mut();
@@ -81,7 +81,7 @@ impl Simulation {
         if let Some(cpu) = self.cpu(process) {
             cpu.wake_at = Instant::NEVER;
         }
-        self.plan_cpu(process);
+        self.reschedule_cpu(process);
     }
 
     /// Applies new settings to all CPUs.
@@ -119,7 +119,7 @@ impl Simulation {
     fn change_cpu<T>(&mut self, process: u32, change: impl FnOnce(&mut Cpu) -> T) -> Option<T> {
         self.advance_cpu(process, self.now);
         let result = change(self.cpu(process)?);
-        self.plan_cpu(process);
+        self.reschedule_cpu(process);
         Some(result)
     }
 
@@ -137,7 +137,7 @@ impl Simulation {
     }
 
     /// Starts or ends throttling, and schedules the next wake-up unless an earlier one is pending.
-    fn plan_cpu(&mut self, process: u32) {
+    fn reschedule_cpu(&mut self, process: u32) {
         let (node, now) = (self.processes[process].node, self.now);
         let Some(cpu) = self.cpu(process) else {
             return;

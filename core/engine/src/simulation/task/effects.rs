@@ -10,7 +10,7 @@ use crate::vocabulary::{NO_REQUEST, Observed, RequestKind, Verb};
 
 impl Simulation {
     /// Records that a task has finished handling its event.
-    pub(super) fn note_event(&mut self, task: &Task) {
+    pub(super) fn record_handled_event(&mut self, task: &Task) {
         if let Some(event) = task.request.event() {
             let change = EventChange::Handled;
             let what = Observed::Event { event, change };
@@ -19,7 +19,7 @@ impl Simulation {
     }
 
     /// Records a successful task if it was part of a forged request.
-    pub(super) fn note_forgery(&mut self, task: &Task) {
+    pub(super) fn record_forged_request(&mut self, task: &Task) {
         let node = self.processes[task.process].node;
         let forged = &self.settings.nodes[node as usize].forged;
         let request = task.request.request;
@@ -42,11 +42,11 @@ impl Simulation {
             && self.program_of(task).is_leaf()
             && machine
                 .as_ref()
-                .is_none_or(|own| own.changes_data(&task.request))
+                .is_none_or(|settings| settings.changes_data(&task.request))
     }
 
     /// Records a write that reaches the driver of a replicated store. A log also lists a failed compare-and-set, so those are left out.
-    pub(super) fn note_submission(&mut self, task: &Task) {
+    pub(super) fn record_submission(&mut self, task: &Task) {
         let store = self.processes[task.process].node;
         let node = usize::from(store);
         if self.shape.peer_routes[node].is_some()
@@ -60,7 +60,7 @@ impl Simulation {
     }
 
     /// Records a successful write. A node with idempotency keys reports its duplicates itself, since its success may be a replay.
-    pub(super) fn note_execution(&mut self, task: &Task) {
+    pub(super) fn record_execution(&mut self, task: &Task) {
         if !self.saga_steps.is_empty() && self.saga_steps.was_skipped(task.request.call) {
             return;
         }
@@ -83,7 +83,7 @@ impl Simulation {
         };
         task.enclose(topic);
         let next = task.place + 1;
-        self.go_to(id, next);
+        self.jump_to(id, next);
     }
 
     /// Records the work of a task's current step.

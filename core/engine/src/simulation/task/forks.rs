@@ -34,7 +34,7 @@ impl Simulation {
             self.start_subtask(id, task, number);
         }
         if !waits {
-            self.go_to(id, next);
+            self.jump_to(id, next);
         }
     }
 
@@ -75,8 +75,8 @@ impl Simulation {
         }
         let next = self.fork_of(&task).map_or(u16::MAX, |fork| fork.next);
         match self.tasks.get_mut(parent).and_then(Task::end_fork) {
-            None => self.go_to(parent, next),
-            failure => self.pass_or_fail(parent, failure),
+            None => self.jump_to(parent, next),
+            failure => self.continue_or_fail(parent, failure),
         }
     }
 

@@ -36,7 +36,7 @@ impl Simulation {
         match self.tasks.admit(task, self.now, priority, &pool) {
             (id, Admission::Started) => self.tasks.push_ready(id),
             (_, Admission::Queued) => {}
-            (_, Admission::Displaced(other)) => self.shed(other),
+            (_, Admission::Displaced(displaced)) => self.shed(displaced),
             (_, Admission::Rejected) => return false,
         }
         self.recorder.entered(process);

@@ -8,7 +8,7 @@ use crate::simulation::state::task::Task;
 use crate::vocabulary::Observed;
 
 impl Simulation {
-    /// A task has received its lock.
+    /// Registers a task as a lock holder, and records an overlap with an earlier holder.
     pub(super) fn enter_locked_step(&mut self, id: TaskId) {
         let Some(&task) = self.tasks.get(id) else {
             return;
@@ -17,15 +17,16 @@ impl Simulation {
             return;
         };
         let lock = (self.shape.routes[route as usize].to, task.request.key);
-        if let Some(other) = self.tasks.enter_lock(lock, id)
-            && !(self.is_fenced(&task) && self.is_fenced(&other))
+        if let Some(previous_holder) = self.tasks.enter_lock(lock, id)
+            && !(self.is_fenced(&task) && self.is_fenced(&previous_holder))
         {
             let overlap = Observed::Outdated {
-                request: other.request.request,
+                request: previous_holder.request.request,
                 newer: task.request.request,
                 refused: false,
             };
-            self.recorder.observe(self.now, other.process, overlap);
+            self.recorder
+                .observe(self.now, previous_holder.process, overlap);
         }
     }
 
@@ -56,7 +57,7 @@ impl Simulation {
             self.tasks.leave_lock(lock, id);
             let place = u64::from(task.request.attempt) << 32 | (place as u64) << 16;
             let context = task.context(&Op::Unlock(route));
-            self.call(Caller::Nobody, task.process, route, place, context);
+            self.call(Caller::Detached, task.process, route, place, context);
         }
     }
 

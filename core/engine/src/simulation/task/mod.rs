@@ -60,9 +60,9 @@ impl Simulation {
     #[inline(always)]
     pub(super) fn errs(&self, process: u32, key: DrawKey) -> bool {
         let ProcessPlan { node, entity, .. } = self.shape.processes[process as usize];
-        let usual = self.settings.nodes[node as usize].error_rate;
+        let base_rate = self.settings.nodes[node as usize].error_rate;
         let injected = self.faults.process(process).errors;
-        let share = injected + usual - injected * usual;
+        let share = injected + base_rate - injected * base_rate;
         share > 0.0 && self.luck.draw(entity, Purpose::Error, key).chance(share)
     }
 
@@ -79,7 +79,7 @@ impl Simulation {
         }
     }
 
-    /// Takes the next instruction of a task.
+    /// Executes the next instruction of a task.
     pub(super) fn advance_task(&mut self, id: TaskId) {
         let Some(&task) = self.tasks.get(id) else {
             return;
@@ -100,7 +100,7 @@ impl Simulation {
         }
         match op {
             Op::Work(sampler) => {
-                let demand = self.work_of(task.process, task.draw_key(), sampler);
+                let demand = self.sample_service_time(task.process, task.draw_key(), sampler);
                 self.compute(id, &task, demand);
             }
             Op::Timed {
@@ -130,21 +130,21 @@ impl Simulation {
             | Op::Put { .. } => self.call_all(id, &task),
             Op::Fail(failures) => {
                 let failure = self.draw_failure(&task, failures);
-                self.pass_or_fail(id, failure);
+                self.continue_or_fail(id, failure);
             }
-            Op::Raise => self.pass_or_fail(id, task.raised()),
+            Op::Raise => self.continue_or_fail(id, task.raised()),
             Op::Act => self.submit(id, &task),
             Op::Pass { reach, .. } => self.pass_on(task.process, id, *reach, &task.request),
             Op::Consult(deed) => self.consult(id, &task, *deed),
-            Op::Jump(place) | Op::EndArm(place) => self.go_to(id, *place),
+            Op::Jump(place) | Op::EndArm(place) => self.jump_to(id, *place),
             Op::Enclose(topic) => self.enclose(id, *topic),
-            Op::Branch(arms) => self.go_to(id, self.choose_arm(&task, arms)),
+            Op::Branch(arms) => self.jump_to(id, self.choose_arm(&task, arms)),
             Op::Fork(_) => self.fork(id, &task),
             Op::EndSubtask => self.finish_task(id, Outcome::Success, task.value),
             Op::Poison(ratio) if self.is_poison(&task, *ratio) => {
                 self.schedule_crash(task.process, CrashCause::Poison);
             }
-            Op::Poison(_) => self.go_to(id, task.place + 1),
+            Op::Poison(_) => self.jump_to(id, task.place + 1),
         }
     }
 
@@ -152,7 +152,7 @@ impl Simulation {
     #[inline(always)]
     fn submit(&mut self, id: TaskId, task: &Task) {
         if self.may_be_duplicate(task) {
-            self.note_submission(task);
+            self.record_submission(task);
         }
         self.act(task.process, id, &task.request);
     }
@@ -192,35 +192,35 @@ impl Simulation {
     /// Draws the outcome of a `fail` step. Permanent failures are the same for every attempt.
     fn draw_failure(&self, task: &Task, failures: &Failures) -> Option<Outcome> {
         let node = self.processes[task.process].node;
-        let find = |all: &[(Outcome, f64)], fortune, attempt| {
+        let find = |outcomes: &[(Outcome, f64)], fortune, attempt| {
             let key = DrawKey::leg(fortune, attempt, task.place);
             let entity = self.shape.entities[node as usize];
             let share = self.luck.draw(entity, Purpose::Fail, key).uniform();
-            let found = all.iter().find(|(_, up_to)| share < *up_to);
-            found.map(|(outcome, _)| *outcome)
+            let drawn = outcomes.iter().find(|(_, up_to)| share < *up_to);
+            drawn.map(|(outcome, _)| *outcome)
         };
         let fortune = task.request.fortune;
         // Key the draw by event, so that every redelivery has the same outcome.
-        let asked = task.request.event().map_or(fortune, |_| task.lineage);
-        let lasting = find(&failures.lasting, asked, 0);
+        let permanent_key = task.request.event().map_or(fortune, |_| task.lineage);
+        let lasting = find(&failures.lasting, permanent_key, 0);
         lasting.or_else(|| find(&failures.passing, fortune, task.request.attempt))
     }
 
     /// Continues after an instruction, or handles its failure.
-    fn pass_or_fail(&mut self, id: TaskId, failure: Option<Outcome>) {
+    fn continue_or_fail(&mut self, id: TaskId, failure: Option<Outcome>) {
         let Some(task) = self.tasks.get(id) else {
             return;
         };
         let alternative = self.program_of(task).on_failure(task.place);
         match (failure, alternative) {
-            (None, _) => self.go_to(id, task.place + 1),
-            (Some(failure), Some(alternative)) => self.turn_to(id, alternative, failure),
+            (None, _) => self.jump_to(id, task.place + 1),
+            (Some(failure), Some(alternative)) => self.take_fallback(id, alternative, failure),
             (Some(failure), None) => self.finish_task(id, failure, 0),
         }
     }
 
     /// Jumps to another instruction.
-    fn go_to(&mut self, id: TaskId, place: u16) {
+    fn jump_to(&mut self, id: TaskId, place: u16) {
         if let Some(task) = self.tasks.get_mut(id) {
             task.place = place;
             self.advance_task(id);
@@ -234,8 +234,8 @@ impl Simulation {
         if let Some(task) = self.tasks.get_mut(id) {
             task.start_work(self.now, span, worked);
             let (request, until) = (task.request.request, self.now + worked);
-            let works = Stepped::Works { task: id, until };
-            self.recorder.step(self.now, request, works);
+            let step = Stepped::Works { task: id, until };
+            self.recorder.step(self.now, request, step);
             self.schedule(until, Event::Worked(id));
         }
     }
@@ -252,13 +252,13 @@ impl Simulation {
     /// Starts CPU work, slowed by contention and warm-up.
     #[inline(always)]
     fn compute(&mut self, id: TaskId, task: &Task, work: Span) {
-        let own = &self.processes[task.process];
-        let pace = self.settings.nodes[own.node as usize].pace;
+        let process_state = &self.processes[task.process];
+        let pace = self.settings.nodes[process_state.node as usize].pace;
         let work = pace.map_or(work, |pace| {
             let (busy, ..) = self.tasks.load(task.process);
-            work.scaled(pace.factor(busy, self.now - own.up_since))
+            work.scaled(pace.factor(busy, self.now - process_state.up_since))
         });
-        if own.cpu.is_some() {
+        if process_state.cpu.is_some() {
             self.start_on_cpu(id, task, work);
         } else {
             self.work(id, task, work);
@@ -267,7 +267,12 @@ impl Simulation {
 
     /// Duration of a piece of work in a process.
     #[inline(always)]
-    pub(super) fn work_of(&self, process: u32, key: DrawKey, sampler: &Sampler) -> Span {
+    pub(super) fn sample_service_time(
+        &self,
+        process: u32,
+        key: DrawKey,
+        sampler: &Sampler,
+    ) -> Span {
         let node = self.processes[process].node;
         let draw = self
             .luck
@@ -287,10 +292,10 @@ impl Simulation {
         let Some(task) = self.tasks.get(id) else {
             return;
         };
-        if task.is_cut_off() {
+        if task.ends_at_deadline() {
             self.finish_task(id, Outcome::Timeout, 0);
         } else {
-            self.go_to(id, task.place + 1);
+            self.jump_to(id, task.place + 1);
         }
     }
 
@@ -342,7 +347,7 @@ impl Simulation {
                     place: task.place,
                 }
             } else {
-                Caller::Nobody
+                Caller::Detached
             };
             let call = self.call(caller, task.process, route, place | index as u64, context);
             if !self.saga_steps.is_empty() {
@@ -390,13 +395,13 @@ impl Simulation {
         }
         match (result, alternative) {
             (Ok(()), _) => self.worked(id),
-            (Err(failure), Some(alternative)) => self.turn_to(id, alternative, failure),
+            (Err(failure), Some(alternative)) => self.take_fallback(id, alternative, failure),
             (Err(failure), None) => self.finish_task(id, failure, 0),
         }
     }
 
     /// Ends a scatter-gather's wait for all responses, so that the required minimum suffices.
-    pub(super) fn waited_for_all(&mut self, id: TaskId, place: u16) {
+    pub(super) fn gather_timed_out(&mut self, id: TaskId, place: u16) {
         let Some(task) = self.tasks.get(id) else {
             return;
         };
@@ -413,10 +418,10 @@ impl Simulation {
     }
 
     /// Jumps to the fallback path of a failed instruction.
-    fn turn_to(&mut self, id: TaskId, alternative: Alternative, failure: Outcome) {
+    fn take_fallback(&mut self, id: TaskId, alternative: Alternative, failure: Outcome) {
         if let Some(task) = self.tasks.get_mut(id) {
-            task.turn_to(alternative, failure);
+            task.take_fallback(alternative, failure);
         }
-        self.go_to(id, alternative.next);
+        self.jump_to(id, alternative.next);
     }
 }

@@ -12,7 +12,7 @@ use crate::simulation::state::task::{Placement, Task};
 use crate::vocabulary::{Observed, Outcome, SagaChange, Verb};
 
 impl Simulation {
-    /// A task is about to start. Returns true if its saga step's idempotency key has answered it instead.
+    /// Checks a saga step's idempotency key before its task starts. Returns true if the task was answered without running.
     #[cold]
     pub(super) fn deduplicate_step(&mut self, id: TaskId, task: &Task) -> bool {
         if self.forwards(task) {
@@ -33,7 +33,7 @@ impl Simulation {
         self.hide_skipped_write(task);
         self.observe_step(&call, effect);
         self.remove_task(id);
-        self.note_left(id, task);
+        self.record_response(id, task);
         self.send(task.response(outcome, 0));
         true
     }
@@ -52,7 +52,7 @@ impl Simulation {
         traits.forwards || traits.is_router
     }
 
-    /// A task has made a call, which works for the task's saga step. Events leave the step.
+    /// Propagates a task's saga step to a call that the task makes. Published events do not inherit the step.
     #[cold]
     pub(in crate::simulation) fn propagate_step(&mut self, task: TaskId, id: CallId) {
         if let (Some(task), Some(call)) = (self.tasks.get(task), self.calls.get(id))
@@ -60,12 +60,12 @@ impl Simulation {
         {
             let is_forwarded = self.forwards(task);
             self.saga_steps.propagate(&task.request, id, is_forwarded);
-            self.note_step_transaction(id);
+            self.record_step_transaction(id);
         }
     }
 
     /// Registers a call of a saga step if it runs a transaction.
-    pub(in crate::simulation) fn note_step_transaction(&mut self, id: CallId) {
+    pub(in crate::simulation) fn record_step_transaction(&mut self, id: CallId) {
         if let Some(call) = self.calls.get(id)
             && let Payload::Transaction(order) = Payload::join(call.context.tag, call.context.value)
         {

@@ -18,7 +18,7 @@ impl Simulation {
     pub(in crate::simulation) fn accept(&mut self, request: Request) {
         let process = self.receiver(request.link);
         let key = DrawKey::leg(request.fortune, request.attempt, 0);
-        if self.errs(process, key) && !self.is_spared(process, &request, key) {
+        if self.errs(process, key) && !self.is_exempt_from_error_rate(process, &request, key) {
             return self.send(request.response(Outcome::Error, 0));
         }
         let mut task = self.task(process, request);
@@ -29,7 +29,7 @@ impl Simulation {
 
     /// True for a redirected request that no fault fails. It has already faced its node's error rate at the process that redirected it.
     #[cold]
-    fn is_spared(&self, process: u32, request: &Request, key: DrawKey) -> bool {
+    fn is_exempt_from_error_rate(&self, process: u32, request: &Request, key: DrawKey) -> bool {
         let call = self.calls.get(request.call);
         let entity = self.shape.processes[process as usize].entity;
         let draw = self.luck.draw(entity, Purpose::Error, key);
@@ -38,13 +38,13 @@ impl Simulation {
     }
 
     /// Queues a connection handshake like a request.
-    pub(in crate::simulation) fn greet(&mut self, request: Request) {
+    pub(in crate::simulation) fn queue_handshake(&mut self, request: Request) {
         let mut task = self.task(self.receiver(request.link), request);
         task.kind = RequestKind::CONNECTION;
         self.queue_task(task, 0);
     }
 
-    /// An HTTP health check or probe reached a process, which treats it like a request.
+    /// Accepts an HTTP health check or probe like an ordinary request.
     pub(in crate::simulation) fn accept_check(
         &mut self,
         process: u32,
@@ -74,7 +74,7 @@ impl Simulation {
         match admission {
             Admission::Started => self.begin(id),
             Admission::Queued => {}
-            Admission::Displaced(other) => self.shed(other),
+            Admission::Displaced(displaced) => self.shed(displaced),
             Admission::Rejected => return self.send(request.response(Outcome::Rejected, 0)),
         }
         if !request.is_probe() && self.cancels(self.route_of(request.link)) {
@@ -105,11 +105,11 @@ impl Simulation {
     fn begin(&mut self, id: TaskId) {
         self.tasks.push_ready(id);
         if self.tasks.may_be_tied() {
-            self.tell_begun(id);
+            self.notify_tied_caller(id);
         }
     }
 
-    fn tell_begun(&mut self, id: TaskId) {
+    fn notify_tied_caller(&mut self, id: TaskId) {
         let Some(task) = self
             .tasks
             .get(id)
@@ -134,7 +134,7 @@ impl Simulation {
             return;
         };
         self.forget_task(id, &task.request);
-        self.note_left(id, &task);
+        self.record_response(id, &task);
         self.record_departure(&task);
         self.send(task.request.response(Outcome::Rejected, 0));
     }
@@ -150,7 +150,7 @@ impl Simulation {
     }
 
     /// Records that a task has responded, for a followed request.
-    pub(super) fn note_left(&mut self, id: TaskId, task: &Task) {
+    pub(super) fn record_response(&mut self, id: TaskId, task: &Task) {
         let left = Stepped::Left { task: id };
         self.recorder.step(self.now, task.request.request, left);
     }
@@ -164,12 +164,12 @@ impl Simulation {
             return self.join(id, &task, outcome);
         }
         if self.recorder.follows(task.request.request) {
-            self.note_left(id, &task);
+            self.record_response(id, &task);
             let responded = Annotation::Responded(id, outcome, value);
             self.recorder.annotate(self.now, responded);
         }
         if self.may_be_duplicate(&task) && outcome.is_success() {
-            self.note_execution(&task);
+            self.record_execution(&task);
         }
         if task.is_job() {
             return self.end_job(&task, outcome);
@@ -180,7 +180,7 @@ impl Simulation {
             });
         }
         if outcome.is_success() {
-            self.note_event(&task);
+            self.record_handled_event(&task);
         }
         let outcome = if self.saga_steps.is_empty() {
             outcome
@@ -188,7 +188,7 @@ impl Simulation {
             self.finish_step(id, &task, outcome)
         };
         if outcome == Outcome::Success {
-            self.note_forgery(&task);
+            self.record_forged_request(&task);
         }
         self.send(task.response(outcome, value));
     }
@@ -249,7 +249,7 @@ impl Simulation {
     }
 
     /// Drops the tasks of a crashed process. If its host is up, their callers see a connection reset.
-    pub(in crate::simulation) fn drop_tasks_of(&mut self, process: u32, host_is_there: bool) {
+    pub(in crate::simulation) fn drop_tasks_of(&mut self, process: u32, host_is_up: bool) {
         for id in self.tasks.take_ids_of(process) {
             let Some(task) = self.tasks.remove(id) else {
                 continue;
@@ -260,7 +260,7 @@ impl Simulation {
             }
             self.forget_task(id, &task.request);
             self.record_departure(&task);
-            if host_is_there && !task.is_job() {
+            if host_is_up && !task.is_job() {
                 self.send(task.request.response(Outcome::Refused, CONNECTION_RESET));
             }
         }

@@ -38,7 +38,7 @@ impl Endpoint {
 }
 
 impl Replica {
-    /// True while callers send it requests.
+    /// True while callers send the replica requests.
     pub(crate) fn is_listed(&self) -> bool {
         self.endpoint.published == LISTED
     }

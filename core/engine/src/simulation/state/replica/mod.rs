@@ -28,11 +28,11 @@ use probes::Prober;
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Phase {
     Absent,
-    /// It exists, but its process has not been started yet.
+    /// The replica exists, but its process has not been started yet.
     Pending,
-    /// Its process has been started. A fault or the restart backoff may keep it down.
+    /// The replica's process has been started. A fault or the restart backoff may keep it down.
     Running,
-    /// It has been shutting down since this time.
+    /// The replica has been shutting down since this time.
     Terminating(Instant),
 }
 
@@ -41,13 +41,13 @@ enum Container {
     Down,
     Serving,
     Booting,
-    /// It has booted, opens its connections and awaits its startup probe.
+    /// The process has booted, opens its connections and awaits its startup probe.
     Connecting,
-    /// After SIGTERM: it refuses new requests and finishes the others.
+    /// After SIGTERM: the process refuses new requests and finishes the others.
     Draining,
 }
 
-/// An input of a [`Replica`]. One with `starts` is void if the process has started or stopped since.
+/// An input of a [`Replica`]. An input with `starts` is ignored if the process has started or stopped since.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Input {
     /// The run begins. `connected` is true if the process holds its initial connections.
@@ -121,7 +121,7 @@ pub(crate) enum Effect {
     NotifyControllers,
 }
 
-/// The surroundings of a replica during one step, and the buffer for its effects.
+/// The environment of a replica during one step, and the buffer for its effects.
 pub(crate) struct Context<'a> {
     pub(crate) now: Instant,
     pub(crate) node: &'a NodeSettings,
@@ -160,14 +160,14 @@ pub(crate) struct Replica {
     generation: u32,
     /// The number of starts and stops of the process.
     starts: u32,
-    /// True from its creation or replacement until its first completed startup.
+    /// True from the replica's creation or replacement until its first completed startup.
     is_new: bool,
     is_idle: bool,
-    /// While it shuts down to be replaced in place: the boot time of its successor.
+    /// While the replica shuts down to be replaced in place: the boot time of its successor.
     replacement: Option<Span>,
-    /// Time of its creation; `None` if that was before the run.
+    /// The replica's creation time; `None` if that was before the run.
     created: Option<Instant>,
-    /// Time at which its readiness last changed; `None` if that was before the run.
+    /// The time at which the replica's readiness last changed; `None` if that was before the run.
     changed: Option<Instant>,
     startup: StartupProbe,
     probers: [Prober; 2],
@@ -177,9 +177,9 @@ pub(crate) struct Replica {
 impl Replica {
     /// The replica at the start of a run: ready, or absent.
     pub(crate) fn new(plan: &Plan, process: u32) -> Self {
-        let own = plan.shape.processes[process as usize];
-        let deployment = plan.deployment_of(own.node);
-        let exists = deployment.is_none_or(|deployment| own.replica < deployment.replicas);
+        let process_plan = plan.shape.processes[process as usize];
+        let deployment = plan.deployment_of(process_plan.node);
+        let exists = deployment.is_none_or(|deployment| process_plan.replica < deployment.replicas);
         let (phase, container) = if exists {
             (Phase::Running, Container::Serving)
         } else {
@@ -187,8 +187,8 @@ impl Replica {
         };
         Self {
             process,
-            settings: plan.settings[0].lifecycle(own.node),
-            shutdown: deployment.and_then(|own| own.shutdown),
+            settings: plan.settings[0].lifecycle(process_plan.node),
+            shutdown: deployment.and_then(|deployment| deployment.shutdown),
             phase,
             container,
             version: 0,
@@ -264,7 +264,7 @@ impl Replica {
         self.version
     }
 
-    /// The version that answers its requests. Until a new replica has started, they were meant for its predecessor.
+    /// The version that answers the replica's requests. Until a new replica has started, they were meant for its predecessor.
     pub(crate) fn serving_version(&self) -> Option<u32> {
         (!self.is_new).then_some(self.version)
     }
@@ -289,34 +289,34 @@ impl Replica {
         matches!(self.phase, Phase::Terminating(_))
     }
 
-    /// True unless it is absent or pending.
+    /// True unless the replica is absent or pending.
     pub(crate) fn is_launched(&self) -> bool {
         !matches!(self.phase, Phase::Absent | Phase::Pending)
     }
 
-    /// True if it exists and is not being removed.
+    /// True if the replica exists and is not being removed.
     pub(crate) fn is_live(&self) -> bool {
         matches!(self.phase, Phase::Pending | Phase::Running) || self.replacement.is_some()
     }
 
-    /// True if its process runs but does not listen yet.
+    /// True if the replica's process runs but does not listen yet.
     #[inline]
     pub(crate) fn is_starting(&self) -> bool {
         matches!(self.container, Container::Booting | Container::Connecting)
     }
 
-    /// True if its process runs but does not listen, because it is starting or draining.
+    /// True if the replica's process runs but does not listen, because it is starting or draining.
     #[inline]
     pub(crate) fn refuses(&self) -> bool {
         !matches!(self.container, Container::Down | Container::Serving)
     }
 
-    /// True if its process runs and awaits no startup probe.
+    /// True if the replica's process runs and awaits no startup probe.
     fn has_started(&self) -> bool {
         self.container != Container::Down && !(self.is_starting() && self.settings.startup_probe)
     }
 
-    /// True if a controller counts it as available.
+    /// True if a controller counts the replica as available.
     pub(crate) fn is_ready(&self) -> bool {
         self.phase == Phase::Running
             && !self.is_new
@@ -324,7 +324,7 @@ impl Replica {
             && self.passes_readiness()
     }
 
-    /// The status to display while its process is in a condition.
+    /// The status to display, given the faults on the replica's process.
     pub(crate) fn status(&self, condition: &ProcessCondition, node: &NodeSettings) -> Status {
         let will_boot = self.container == Container::Down && node.startup.is_some();
         match condition.status() {

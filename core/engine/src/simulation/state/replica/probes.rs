@@ -91,7 +91,7 @@ impl Replica {
                 continue;
             };
             if kind == ProbeKind::Readiness {
-                self.note_health(HealthChange::Ready, cx);
+                self.record_health(HealthChange::Ready, cx);
             }
             let key = DrawKey::ordinal(kind as u64);
             let phase = cx.luck.draw(cx.entity, Purpose::Probe, key).uniform();
@@ -125,7 +125,7 @@ impl Replica {
         }
         prober.state = Probe::new(false);
         if was_ready {
-            self.note_health(HealthChange::Exited, cx);
+            self.record_health(HealthChange::Exited, cx);
         }
     }
 
@@ -161,7 +161,7 @@ impl Replica {
             if self.is_starting() || settings.endpoint.is_none() {
                 return self.finish_probe(id.kind, settings, !self.is_starting(), cx);
             }
-            // An event, because a paused process holds it.
+            // The arrival is an event, so that a paused process delays the probe.
             let arrival = Event::Kubelet(id, ProbeStage::Arrived);
             cx.emit(Effect::Schedule(Span::ZERO, arrival));
         }
@@ -184,19 +184,22 @@ impl Replica {
             return;
         }
         match kind {
-            ProbeKind::Readiness if passed => self.note_health(HealthChange::Ready, cx),
-            ProbeKind::Readiness => self.note_health(HealthChange::NotReady, cx),
+            ProbeKind::Readiness if passed => self.record_health(HealthChange::Ready, cx),
+            ProbeKind::Readiness => self.record_health(HealthChange::NotReady, cx),
             // The kubelet does not restart a pod that is shutting down.
             ProbeKind::Liveness if self.is_terminating() => {}
             ProbeKind::Liveness => {
-                self.note_health(HealthChange::Killed, cx);
+                self.record_health(HealthChange::Killed, cx);
                 self.kill(cx);
             }
         }
     }
 
-    fn note_health(&self, change: HealthChange, cx: &mut Context<'_>) {
-        let of = self.process;
-        cx.emit(Effect::Observe(Observed::Health { of, change }));
+    fn record_health(&self, change: HealthChange, cx: &mut Context<'_>) {
+        let checked = self.process;
+        cx.emit(Effect::Observe(Observed::Health {
+            of: checked,
+            change,
+        }));
     }
 }

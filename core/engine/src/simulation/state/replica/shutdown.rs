@@ -12,7 +12,7 @@ use crate::simulation::event::ReplicaTimer;
 use crate::vocabulary::{DeploymentChange, Status};
 
 /// Bounds of the interval at which a draining process looks for requests in flight. It doubles, as in Go's `http.Server.Shutdown`.
-const POLL: (Span, Span) = (Span::from_millis(1), Span::from_millis(100));
+const DRAIN_POLL_RANGE: (Span, Span) = (Span::from_millis(1), Span::from_millis(100));
 
 /// The time that the kubelet leaves between SIGTERM and SIGKILL when the preStop hook has used up the grace period.
 const MIN_DRAIN: Span = Span::from_millis(2_000);
@@ -79,7 +79,7 @@ impl Replica {
         }
         let wait = match cx.must_hand_over {
             Some(true) => HANDOVER.0,
-            Some(false) | None => (elapsed - sigterm).clamp(POLL.0, POLL.1),
+            Some(false) | None => (elapsed - sigterm).clamp(DRAIN_POLL_RANGE.0, DRAIN_POLL_RANGE.1),
         };
         let wait = wait.min(sigkill - elapsed);
         self.set_timer(wait, ReplicaTimer::Drain(self.generation), cx);

@@ -144,5 +144,5 @@ impl Replica {
 
 fn probe_settings(cx: &Context<'_>) -> ProbeSettings {
     let startup = cx.node.startup.as_ref();
-    startup.map_or(ProbeSettings::KUBERNETES, |own| own.probe)
+    startup.map_or(ProbeSettings::KUBERNETES, |startup| startup.probe)
 }

@@ -54,9 +54,10 @@ impl Write {
         self.commits.len() > self.lost
     }
 
-    /// True if it has not committed, but still may.
+    /// True if the transaction has not committed, but still may.
     fn is_in_doubt(&self, timelines: &Timelines) -> bool {
-        let is_current = |own: &InDoubt| timelines.get(&own.node) == Some(&own.timeline);
+        let is_current =
+            |attempt: &InDoubt| timelines.get(&attempt.node) == Some(&attempt.timeline);
         !self.is_committed() && self.in_doubt.iter().any(is_current)
     }
 }
@@ -76,10 +77,10 @@ impl Barrier {
     /// The number of selected transactions that have committed, and of those in doubt.
     fn count(&self, timelines: &Timelines, select: impl Fn(&WriteId) -> bool) -> (usize, usize) {
         let selected = self.writes.iter().filter(|(id, _)| select(id));
-        selected.fold((0, 0), |(committed, in_doubt), (_, own)| {
+        selected.fold((0, 0), |(committed, in_doubt), (_, write)| {
             (
-                committed + usize::from(own.is_committed()),
-                in_doubt + usize::from(own.is_in_doubt(timelines)),
+                committed + usize::from(write.is_committed()),
+                in_doubt + usize::from(write.is_in_doubt(timelines)),
             )
         })
     }
@@ -115,12 +116,12 @@ impl StepState {
             let is_inverse = id.compensates && undo.scope == Scope::Commit;
             is_inverse && pairing.compensations.get(&id.procedure) == Some(undo)
         };
-        let (done, doing) = self.barrier.count(timelines, is_action);
+        let (done, outputs) = self.barrier.count(timelines, is_action);
         let (undone, undoing) = self.barrier.count(timelines, is_equivalent);
-        if doing == 0 && done <= undone {
+        if outputs == 0 && done <= undone {
             Some(Outcome::Success)
         } else {
-            (doing > 0 || done <= undone + undoing).then_some(Outcome::Conflict)
+            (outputs > 0 || done <= undone + undoing).then_some(Outcome::Conflict)
         }
     }
 }
@@ -133,7 +134,11 @@ impl SagaSteps {
         procedure: Procedure,
         (plan, kind): (&Plan, RequestKind),
     ) {
-        let Some(context) = self.calls.get_mut(&id).filter(|own| own.write.is_none()) else {
+        let Some(context) = self
+            .calls
+            .get_mut(&id)
+            .filter(|context| context.write.is_none())
+        else {
             return;
         };
         let StepCall {
@@ -147,7 +152,7 @@ impl SagaSteps {
         let barrier = &mut self.steps.entry(key).or_default().barrier;
         let occurrence = context.execution.map_or(0, |execution| {
             let earlier = barrier.lineages.entry((execution, procedure)).or_default();
-            let known = earlier.iter().position(|own| *own == lineage);
+            let known = earlier.iter().position(|earlier| *earlier == lineage);
             known.unwrap_or_else(|| {
                 earlier.push(lineage);
                 earlier.len() - 1
@@ -168,14 +173,17 @@ impl SagaSteps {
         barrier.writes.get_mut(&context.write?)
     }
 
-    /// A primary begins a transaction, unless this returns the response to it.
+    /// Begins a transaction at a primary. Returns the response instead if the barrier forbids running it.
     pub(crate) fn begin_transaction(
         &mut self,
         (id, task): (CallId, TaskId),
         (node, timeline): (u16, u32),
         (plan, kind): (&Plan, RequestKind),
     ) -> Option<Outcome> {
-        let context = self.calls.get(&id).filter(|own| own.step.step.idempotent)?;
+        let context = self
+            .calls
+            .get(&id)
+            .filter(|context| context.step.step.idempotent)?;
         let pairing = self.pairings.get(plan, context.step.key, kind);
         let state = self.steps.get(&context.step.key)?;
         let response = state.check(context.write?, pairing, &self.timelines);
@@ -191,10 +199,10 @@ impl SagaSteps {
         response
     }
 
-    /// A task has ended. Only a deposed primary leaves its transaction in doubt.
+    /// Ends a task's transaction attempt. Only a deposed primary leaves its transaction in doubt.
     pub(crate) fn end_transaction(&mut self, id: CallId, task: TaskId, outcome: Outcome) {
         if let Some(write) = self.write_mut(id).filter(|_| outcome != Outcome::Deposed) {
-            write.in_doubt.retain(|own| own.task != task);
+            write.in_doubt.retain(|attempt| attempt.task != task);
         }
     }
 
@@ -209,7 +217,7 @@ impl SagaSteps {
         }
     }
 
-    /// A crash or failover has lost a commit, and the step's idempotency key with it.
+    /// Records that a crash or failover has lost a commit, and the step's idempotency key with it.
     pub(crate) fn lose_commit(&mut self, id: CallId) {
         let Some(write) = self.write_mut(id) else {
             return;
@@ -236,12 +244,14 @@ impl SagaSteps {
     /// True if a transaction of a step's action has committed, or still may.
     pub(crate) fn may_have_written(&self, call: &StepCall) -> bool {
         let state = self.steps.get(&call.key);
-        state.is_some_and(|own| own.barrier.count(&self.timelines, |id| !id.compensates) != (0, 0))
+        state.is_some_and(|state| {
+            state.barrier.count(&self.timelines, |id| !id.compensates) != (0, 0)
+        })
     }
 
     /// The commits of every step, for the recording.
     pub(crate) fn into_writes(self) -> Vec<SagaWrite> {
-        let all = self.steps.into_iter().flat_map(|(step, state)| {
+        let saga_writes = self.steps.into_iter().flat_map(|(step, state)| {
             let writes = state.barrier.writes.into_iter();
             writes.map(move |(id, write)| SagaWrite {
                 step,
@@ -250,6 +260,6 @@ impl SagaSteps {
                 commits: write.commits,
             })
         });
-        all.collect()
+        saga_writes.collect()
     }
 }

@@ -4,7 +4,7 @@ use netsplit_base::luck::Purpose;
 use netsplit_base::time::Instant;
 use slotmap::Key;
 
-use super::{Output, Path, Transport, profile_of, size_on};
+use super::{Output, Path, Transport, message_size, profile_of};
 use crate::kernel::{Expiry, SegmentId, StreamId};
 use crate::packet::{CallId, Packet};
 use crate::plan::{Plan, Settings};
@@ -13,7 +13,7 @@ use crate::simulation::event::{Event, TimerOwner};
 /// How the messages of a link share connections.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Sharing {
-    /// Not at all: they are datagrams, or each attempt has a connection to itself.
+    /// No sharing: the messages are datagrams, or each attempt has a dedicated connection.
     Exclusive,
     /// Each connection of the caller's pool carries several attempts.
     Multiplexed,
@@ -25,8 +25,11 @@ impl Sharing {
     pub(super) fn of_links(plan: &Plan) -> Vec<Self> {
         let shape = &plan.shape;
         let of_profile = |(profile, &(route, _)): (usize, &(u16, _))| {
-            let routes = plan.settings.iter().map(|all| &all.routes[route as usize]);
-            let mut gates = routes.flat_map(|own| own.gates.iter().flatten());
+            let routes = plan
+                .settings
+                .iter()
+                .map(|settings| &settings.routes[route as usize]);
+            let mut gates = routes.flat_map(|route| route.gates.iter().flatten());
             if !plan.settings[0].profiles[profile].stream {
                 Self::Exclusive
             } else if shape.is_between_peers(route) {
@@ -77,7 +80,7 @@ impl Transport {
     ) {
         match self.transmit(&packet, 0, path, out.now) {
             Some(at) if !self.streams.is_blocked(stream) => {
-                out.travel(packet, self.streams.in_order(stream, at));
+                out.schedule_delivery(packet, self.streams.in_order(stream, at));
             }
             None if self.is_broken(stream, path) => self.lose(packet, out),
             arrives => {
@@ -143,12 +146,12 @@ impl Transport {
         let (shape, link) = (&self.shape, packet.link);
         let (luck, condition) = path.of(packet, shape);
         let profile = profile_of(shape, path.settings, link);
-        let size = || size_on(shape, path.settings, link);
+        let size = || message_size(shape, path.settings, link);
         self.network
             .transmit(now, link, (profile, condition), size, (luck, losses))
     }
 
-    /// Acts on the fate of a transmission from the backlog.
+    /// Handles the arrival or loss of a transmission from the backlog.
     #[cold]
     fn track(
         &mut self,
@@ -161,7 +164,7 @@ impl Transport {
         let Some(arrives) = arrives else {
             return self.start_timeout(id, packet, path.settings, out);
         };
-        out.note_sent(packet, arrives);
+        out.record_sent(packet, arrives);
         let draw = path.of(packet, &self.shape).0.draw(Purpose::Latency, 1);
         let latency = &profile_of(&self.shape, path.settings, packet.link).latency;
         let acknowledged = arrives + path.condition.extra + latency.sample(draw);
@@ -178,7 +181,7 @@ impl Transport {
         settings: &Settings,
         out: &mut Output<'_>,
     ) {
-        out.note_lost(packet);
+        out.record_lost(packet);
         let timeout = profile_of(&self.shape, settings, packet.link).retransmit;
         if let Some(expires) = self.streams.lose(id, out.now, timeout) {
             out.schedule(expires, TimerOwner::Segment(id).into());
