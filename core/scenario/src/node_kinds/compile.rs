@@ -20,7 +20,7 @@ pub(crate) fn compile(resolver: &Resolver<'_>, steps: &[Step], writes: bool) -> 
     Program::compiled(builder.ops, builder.handlers, builder.tried).with_usage(builder.usage)
 }
 
-/// The parts of a program so far: see [`Program::compiled`].
+/// A program under construction; see [`Program::compiled`].
 #[derive(Default)]
 struct Builder {
     ops: Vec<Op>,
@@ -44,8 +44,8 @@ impl Builder {
 
     /// Sends the unhandled failures of these instructions to `alternative`.
     fn guard(&mut self, places: Range<usize>, alternative: u16) {
-        for place in places.filter(|place| !self.is_forked[*place]) {
-            self.handlers[place].get_or_insert(alternative);
+        for index in places.filter(|index| !self.is_forked[*index]) {
+            self.handlers[index].get_or_insert(alternative);
         }
     }
 
@@ -67,7 +67,12 @@ impl Builder {
         }
     }
 
-    fn add_fork(&mut self, compiler: &Compiler<'_>, lists: &Lists<'_>, on_failure: Option<u16>) {
+    fn add_fork(
+        &mut self,
+        compiler: &Compiler<'_>,
+        lists: &ForkedSteps<'_>,
+        on_failure: Option<u16>,
+    ) {
         let (fork, outer) = (self.add(Op::EndSubtask, on_failure), self.current);
         self.current = Usage {
             mean: outer.mean * f64::from(lists.times),
@@ -99,7 +104,7 @@ impl Builder {
                 Step::Locked(locked) => self.add_locked(compiler, locked, on_failure),
                 Step::Branch(arms) => self.add_branch(compiler, arms, on_failure),
                 _ => {
-                    if let Some(lists) = Lists::of(step) {
+                    if let Some(lists) = ForkedSteps::of(step) {
                         self.add_fork(compiler, &lists, on_failure);
                     } else if let Some(op) = compiler.op(step) {
                         self.add(op, on_failure);
@@ -138,9 +143,16 @@ impl Builder {
             self.add(Op::Raise, on_failure);
         }
         self.add_all(compiler, &cached.load.0, on_failure);
-        if let Some((what, waits)) = compiler.put(cached.on_write) {
-            let put = self.add(Op::Put { route, what, waits }, None);
-            // The request is done, whatever the cache says.
+        if let Some((update, waits)) = compiler.put(cached.on_write) {
+            let put = self.add(
+                Op::Put {
+                    route,
+                    what: update,
+                    waits,
+                },
+                None,
+            );
+            // A failed cache update does not fail the request.
             self.handlers[put] = Some(put as u16 + 1);
         }
         if let Some(jump) = lookup {
@@ -166,7 +178,7 @@ impl Builder {
 }
 
 /// Step lists that run as subtasks.
-struct Lists<'a> {
+struct ForkedSteps<'a> {
     steps: &'a [Steps],
     /// Number of times that each list runs.
     times: u32,
@@ -174,12 +186,16 @@ struct Lists<'a> {
     waits: bool,
 }
 
-impl<'a> Lists<'a> {
+impl<'a> ForkedSteps<'a> {
     fn of(step: &'a Step) -> Option<Self> {
         let (steps, times, concurrency) = match step {
-            Step::Repeat(own) => (std::slice::from_ref(&own.r#do), own.repeat, own.concurrency),
-            Step::ParallelSteps(own) => (&own.parallel.0[..], 1, u32::MAX),
-            Step::AsyncSteps(own) => (&own.r#async.0[..], 1, u32::MAX),
+            Step::Repeat(repeat) => (
+                std::slice::from_ref(&repeat.r#do),
+                repeat.repeat,
+                repeat.concurrency,
+            ),
+            Step::ParallelSteps(parallel) => (&parallel.parallel.0[..], 1, u32::MAX),
+            Step::AsyncSteps(background) => (&background.r#async.0[..], 1, u32::MAX),
             _ => return None,
         };
         Some(Self {
@@ -243,28 +259,32 @@ impl Compiler<'_> {
             Step::Async(_) => Some(Op::Async(routes.collect())),
             Step::Read(_) => routes.next().map(Op::Read),
             Step::CompareAndSet(_) => routes.next().map(Op::CompareAndSet),
-            Step::FanOut(own) => routes.next().map(|route| Op::Gather {
-                routes: vec![route; own.calls as usize],
-                need: own.need.unwrap_or(own.calls).min(own.calls) as u16,
-                within: own.within,
+            Step::FanOut(fan_out) => routes.next().map(|route| Op::Gather {
+                routes: vec![route; fan_out.calls as usize],
+                need: fan_out.need.unwrap_or(fan_out.calls).min(fan_out.calls) as u16,
+                within: fan_out.within,
             }),
-            Step::Transaction(own) => self.transaction(own),
+            Step::Transaction(transaction) => self.transaction(transaction),
             Step::Fail(shares) => Some(Op::Fail(failures(shares))),
-            Step::Publish(own) if own.transactional => {
-                Some(Op::Enclose(self.resolver.shape.topic(&own.publish)))
+            Step::Publish(publish) if publish.transactional => {
+                Some(Op::Enclose(self.resolver.shape.topic(&publish.publish)))
             }
-            Step::Publish(own) => routes.next().map(|route| Op::Publish {
+            Step::Publish(publish) => routes.next().map(|route| Op::Publish {
                 route,
-                topic: self.resolver.shape.topic(&own.publish),
-                waits: own.confirmed,
+                topic: self.resolver.shape.topic(&publish.publish),
+                waits: publish.confirmed,
             }),
-            Step::Endpoint(own) => Some(Op::Endpoint {
+            Step::Endpoint(call) => Some(Op::Endpoint {
                 route: routes.next()?,
-                endpoint: self.resolver.shape.endpoint(&own.endpoint)?,
+                endpoint: self.resolver.shape.endpoint(&call.endpoint)?,
             }),
             Step::Wait(time) => Some(timed(time, 0.0, false)),
-            Step::CorrelatedWork(own) => Some(timed(&own.work, own.correlation.0, true)),
-            Step::CorrelatedWait(own) => Some(timed(&own.wait, own.correlation.0, false)),
+            Step::CorrelatedWork(correlated) => {
+                Some(timed(&correlated.work, correlated.correlation.0, true))
+            }
+            Step::CorrelatedWait(correlated) => {
+                Some(timed(&correlated.wait, correlated.correlation.0, false))
+            }
             Step::Poison(ratio) => Some(Op::Poison(ratio.0)),
             Step::Try(_)
             | Step::Cached(_)
@@ -297,13 +317,13 @@ fn failures(shares: &BTreeMap<String, Share>) -> Failures {
         let Some(outcome) = status_outcome(status) else {
             continue;
         };
-        let all = if lasts(outcome) {
+        let outcomes = if lasts(outcome) {
             &mut failures.lasting
         } else {
             &mut failures.passing
         };
-        let before = all.last().map_or(0.0, |(_, up_to)| *up_to);
-        all.push((outcome, before + share.0));
+        let before = outcomes.last().map_or(0.0, |(_, up_to)| *up_to);
+        outcomes.push((outcome, before + share.0));
     }
     failures
 }

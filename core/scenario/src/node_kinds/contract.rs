@@ -30,10 +30,10 @@ pub struct Site<'a> {
 /// True if a value has a step that publishes events of a topic.
 fn publishes(value: &Value, topic: &str) -> bool {
     match value {
-        Value::Array(all) => all.iter().any(|one| publishes(one, topic)),
-        Value::Object(all) => {
-            let own = all.get("publish").and_then(Value::as_str);
-            own == Some(topic) || all.values().any(|one| publishes(one, topic))
+        Value::Array(elements) => elements.iter().any(|element| publishes(element, topic)),
+        Value::Object(fields) => {
+            let published = fields.get("publish").and_then(Value::as_str);
+            published == Some(topic) || fields.values().any(|field| publishes(field, topic))
         }
         _ => false,
     }
@@ -54,7 +54,10 @@ impl<'a> Site<'a> {
     pub fn callers_of(self, callee: &str) -> impl Iterator<Item = &'a str> {
         self.scenario.nodes.iter().filter_map(move |(name, node)| {
             let callees = (self.of)(node).callees(Self { name, ..self });
-            callees.iter().any(|one| one == callee).then_some(&**name)
+            callees
+                .iter()
+                .any(|called| called == callee)
+                .then_some(&**name)
         })
     }
 
@@ -78,7 +81,11 @@ impl<'a> Site<'a> {
     }
 
     fn may_be_published(&self, topic: &str) -> bool {
-        let options = self.scenario.controls.iter().flat_map(|one| &one.options);
+        let options = self
+            .scenario
+            .controls
+            .iter()
+            .flat_map(|control| &control.options);
         let mut values = options.flat_map(|option| option.set.values());
         values.any(|value| publishes(value, topic))
     }
@@ -122,7 +129,7 @@ impl<'a> Site<'a> {
         Some((self.of)(node).transactions())
     }
 
-    /// Reports a transaction, named in that field of a step, that its database does not have.
+    /// Reports a step that names a transaction which its database does not declare.
     pub(crate) fn check_transaction(
         &self,
         database: &str,
@@ -160,17 +167,18 @@ impl<'a> Site<'a> {
     /// Counts the request handler steps in the scenario that call this node, as `(transaction steps, other steps)`.
     pub fn steps_calling(&self) -> (usize, usize) {
         fn transactions(step: &Step, name: &str) -> usize {
-            let own = matches!(step, Step::Transaction(own) if own.at == name);
+            let is_at_node =
+                matches!(step, Step::Transaction(transaction) if transaction.at == name);
             let within = step.within().map(|step| transactions(step, name));
-            usize::from(own) + within.sum::<usize>()
+            usize::from(is_at_node) + within.sum::<usize>()
         }
         let nodes = self.scenario.nodes.values();
         let handlers = nodes.filter_map(|node| (self.of)(node).handlers());
         let steps = handlers.flat_map(BTreeMap::values).flatten();
         let callees = steps.clone().flat_map(Step::callees);
-        let all = callees.filter(|callee| *callee == self.name).count();
+        let calls = callees.filter(|callee| *callee == self.name).count();
         let transactions = steps.map(|step| transactions(step, self.name)).sum();
-        (transactions, all.saturating_sub(transactions))
+        (transactions, calls.saturating_sub(transactions))
     }
 
     /// The zones of the node `name`; empty if there is no such node.
@@ -250,7 +258,7 @@ pub struct Resolver<'a> {
     pub scenario: &'a Scenario,
     /// The system's structure (nodes, processes and edges), which does not change during a run.
     pub shape: &'a Shape,
-    /// Tables of keys, shared by all nodes.
+    /// The key distributions, shared by all nodes.
     pub(crate) tables: &'a mut Tables,
     /// Index of the node.
     pub node: u16,
@@ -270,8 +278,8 @@ impl Resolver<'_> {
     /// Looks up a request type by name. Returns `RequestKind(0)`, which means "no type", for an unknown name.
     pub fn kind_of(&self, name: &str) -> RequestKind {
         let mut names = self.scenario.requests.keys();
-        let place = names.position(|known| known == name);
-        RequestKind(place.map_or(0, |place| place as u8 + 1))
+        let index = names.position(|known| known == name);
+        RequestKind(index.map_or(0, |index| index as u8 + 1))
     }
 
     /// The Zipf distribution over `keys` keys with this skew.
@@ -447,7 +455,7 @@ pub trait NodeKind: SharedFields {
 
     /// The kinds of message that other nodes exchange with this node.
     fn messages(&self) -> &'static [MessageKind] {
-        CALL
+        CALL_MESSAGES
     }
 
     /// The message kinds that the node's own processes exchange.
@@ -497,7 +505,7 @@ pub fn slots(count: u32) -> String {
 }
 
 /// Kinds of messages between a caller and a callee.
-const CALL: &[MessageKind] = &[
+const CALL_MESSAGES: &[MessageKind] = &[
     MessageKind::Read,
     MessageKind::Write,
     MessageKind::CompareAndSet,
@@ -517,9 +525,9 @@ pub fn pool(slots: u32, queue: Option<u32>, queueing: &Queueing) -> PoolSettings
             Order::Priority => traffic::Order::Priority,
             Order::Shares => traffic::Order::Shares,
         },
-        codel: queueing.codel.as_ref().map(|own| CoDelSettings {
-            target: own.target,
-            interval: own.interval,
+        codel: queueing.codel.as_ref().map(|codel| CoDelSettings {
+            target: codel.target,
+            interval: codel.interval,
         }),
     }
 }
@@ -534,7 +542,7 @@ pub struct Tables {
 }
 
 /// The maximum number of keys that the tables of a plan have together, at 12 bytes each.
-const KEYS: u32 = 4_000_000;
+const MAX_KEYS: u32 = 4_000_000;
 
 impl Tables {
     /// The Zipf distribution over `keys` keys with this skew.
@@ -546,10 +554,10 @@ impl Tables {
         if let Some(known) = self.popularity.get(&name) {
             return Ok(known.clone());
         }
-        let all = keys + self.popularity.keys().map(|(keys, _)| keys).sum::<u32>();
-        if all > KEYS {
+        let total_keys = keys + self.popularity.keys().map(|(keys, _)| keys).sum::<u32>();
+        if total_keys > MAX_KEYS {
             return Err(format!(
-                "expected at most {KEYS} keys in total, found {all}"
+                "expected at most {MAX_KEYS} keys in total, found {total_keys}"
             ));
         }
         let keys = Zipf::new(keys, skew)?;

@@ -12,10 +12,10 @@ use crate::node_kinds::contract::{NodeKind, Site};
 use crate::scenario::{EndpointCall, Scenario, Step};
 
 /// The maximum number of distinct endpoint names in a scenario.
-const ENDPOINTS: usize = 10_000;
+const MAX_ENDPOINTS: usize = 10_000;
 
 /// The maximum number of nested calls in one chain.
-const CHAIN: usize = 256;
+const MAX_CALL_DEPTH: usize = 256;
 
 /// The endpoint of every step that names one, in handlers and in sagas.
 pub(crate) fn called(scenario: &Scenario) -> impl Iterator<Item = &String> {
@@ -51,7 +51,7 @@ pub(crate) fn check_call(caller: Site<'_>, step: &EndpointCall, path: &Path, iss
     );
 }
 
-/// The same for an endpoint that is named at `path`.
+/// Like [`check_call`], for an endpoint that is named at `path`.
 pub(crate) fn check_endpoint(
     caller: Site<'_>,
     callee: &str,
@@ -93,11 +93,11 @@ type Target = (String, Option<String>);
 /// Reports calls in a cycle, which would never end. Services may call each other as long as their endpoints do not.
 pub(crate) fn check_cycles(scenario: &Scenario, issues: &mut Issues) {
     let found = names(scenario).len();
-    if found > ENDPOINTS {
-        let problem = format!("expected at most {ENDPOINTS} endpoint names, found {found}");
+    if found > MAX_ENDPOINTS {
+        let problem = format!("expected at most {MAX_ENDPOINTS} endpoint names, found {found}");
         return issues.add(&Path::root().child("nodes"), problem);
     }
-    let mut search = Search {
+    let mut search = CycleSearch {
         scenario,
         stack: Vec::new(),
         heights: SortedMap::new(),
@@ -114,13 +114,13 @@ pub(crate) fn check_cycles(scenario: &Scenario, issues: &mut Issues) {
 }
 
 /// A depth-first search of the call graph.
-struct Search<'a> {
+struct CycleSearch<'a> {
     scenario: &'a Scenario,
     stack: Vec<Target>,
     heights: SortedMap<Target, usize>,
 }
 
-impl Search<'_> {
+impl CycleSearch<'_> {
     /// The length of the longest call chain that starts at a target.
     fn height(&mut self, target: Target) -> Result<usize, String> {
         if let Some(start) = self.stack.iter().position(|passed| *passed == target) {
@@ -131,9 +131,9 @@ impl Search<'_> {
             ));
         }
         let known = self.heights.get(&target).copied();
-        if self.stack.len() + known.unwrap_or(1) > CHAIN {
+        if self.stack.len() + known.unwrap_or(1) > MAX_CALL_DEPTH {
             return Err(format!(
-                "expected call chains of at most {CHAIN} endpoints, found a longer one"
+                "expected call chains of at most {MAX_CALL_DEPTH} endpoints, found a longer one"
             ));
         }
         if let Some(height) = known {

@@ -8,31 +8,31 @@ use netsplit_machines::detection::ProbeSettings;
 use crate::node_kinds;
 use crate::scenario::{CheckType, HealthCheck, Kind, Probe, Scenario};
 
-pub(crate) fn health_check(own: &HealthCheck, shape: &Shape) -> HealthCheckSettings {
+pub(crate) fn health_check(params: &HealthCheck, shape: &Shape) -> HealthCheckSettings {
     HealthCheckSettings {
         check: CheckSettings {
-            endpoint: endpoint(own.check, own.endpoint.as_deref(), shape),
-            interval: own.interval,
+            endpoint: endpoint(params.check, params.endpoint.as_deref(), shape),
+            interval: params.interval,
             delay: Span::ZERO,
             probe: ProbeSettings {
-                timeout: own.check_timeout.unwrap_or(own.interval),
-                failures: own.fall,
-                successes: own.rise,
+                timeout: params.check_timeout.unwrap_or(params.interval),
+                failures: params.fall,
+                successes: params.rise,
             },
         },
-        panic_threshold: own.panic.thousandths(),
+        panic_threshold: params.panic.thousandths(),
     }
 }
 
-pub(crate) fn probe(own: &Probe, shape: &Shape) -> CheckSettings {
+pub(crate) fn probe(params: &Probe, shape: &Shape) -> CheckSettings {
     CheckSettings {
-        endpoint: endpoint(own.check, own.endpoint.as_deref(), shape),
-        interval: own.period,
-        delay: own.delay,
+        endpoint: endpoint(params.check, params.endpoint.as_deref(), shape),
+        interval: params.period,
+        delay: params.delay,
         probe: ProbeSettings {
-            timeout: own.timeout,
-            failures: own.failures,
-            successes: own.successes,
+            timeout: params.timeout,
+            failures: params.failures,
+            successes: params.successes,
         },
     }
 }
@@ -47,7 +47,7 @@ pub(crate) fn endpoints(scenario: &Scenario) -> impl Iterator<Item = &String> {
     let checks = scenario.calls.values();
     let checks = checks.filter_map(|call| call.health_check.as_ref()?.endpoint.as_ref());
     let probes = scenario.nodes.values().flat_map(|node| match &node.kind {
-        Kind::Service(own) => [own.readiness.as_ref(), own.liveness.as_ref()],
+        Kind::Service(service) => [service.readiness.as_ref(), service.liveness.as_ref()],
         _ => [None, None],
     });
     checks.chain(probes.filter_map(|probe| probe?.endpoint.as_ref()))

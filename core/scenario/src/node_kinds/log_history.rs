@@ -66,7 +66,11 @@ impl LogHistory {
     }
 
     pub fn add(&mut self, subscription: SubscriptionHistory) {
-        for &(at, lag) in subscription.partitions.iter().flat_map(|one| &one.lag.0) {
+        for &(at, lag) in subscription
+            .partitions
+            .iter()
+            .flat_map(|partition| &partition.lag.0)
+        {
             self.peak_lag = self.peak_lag.max(lag);
             for level in (0..).take_while(|level| u64::from(lag) > scale(*level)) {
                 match self.outgrown.get_mut(level) {
@@ -115,7 +119,7 @@ pub struct SubscriptionHistory {
     /// The route between the log and the subscriber, unless they are one process.
     pub route: Option<u16>,
     pub assignment: Assignment,
-    /// True if an event blocks those behind it.
+    /// True if an unfinished event blocks later events (head-of-line blocking).
     pub is_ordered: bool,
     /// The polling interval of a projection.
     pub poll: Option<Span>,
@@ -183,8 +187,8 @@ impl PartitionHistory {
 
     /// Deliveries so far of the event at an offset.
     pub fn attempts(&self, offset: u32, at: Instant) -> u32 {
-        let all = &self.deliveries;
-        let until = all.partition_point(|one| *one <= (offset, at));
-        (until - all.partition_point(|one| one.0 < offset)) as u32
+        let deliveries = &self.deliveries;
+        let until = deliveries.partition_point(|delivery| *delivery <= (offset, at));
+        (until - deliveries.partition_point(|&(delivered, _)| delivered < offset)) as u32
     }
 }

@@ -99,12 +99,12 @@ pub fn of(node: &Node) -> &dyn NodeKind {
     }
 }
 
-/// A node in its scenario.
+/// The validation context of the node `name`.
 pub(crate) fn site<'a>(scenario: &'a Scenario, name: &'a str) -> Site<'a> {
     Site::new(scenario, name, of)
 }
 
-/// How the instances of a node start, stop and are watched.
+/// Resolves the startup, shutdown and failover monitor settings of a node.
 pub(crate) fn lifecycle(
     scenario: &Scenario,
     shape: &Shape,
@@ -112,19 +112,19 @@ pub(crate) fn lifecycle(
     keys: &NodeKeys,
     issues: &mut Issues,
 ) -> LifecycleSettings {
-    let own = &shape.topology.nodes[usize::from(node)];
-    let declared = &scenario.nodes[&own.name];
+    let node_shape = &shape.topology.nodes[usize::from(node)];
+    let declared = &scenario.nodes[&node_shape.name];
     if let Kind::Service(service) = &declared.kind {
         return service::lifecycle::resolve(service, keys, (scenario, shape, node), issues);
     }
     let mut settings = LifecycleSettings::default();
     if of(declared).has_failover_monitor() {
-        settings.monitor = own.processes().next_back();
+        settings.monitor = node_shape.processes().next_back();
     }
     settings
 }
 
-/// The functions that split the metrics of node kinds into parts.
+/// The functions that attribute the metrics of node kinds to their causes.
 pub(crate) mod parts {
     pub(crate) use super::broker::observer::causes::{lost_events, peak_backlog, repeated_events};
     pub(crate) use super::database::observer::{aborts, anomalies, partial_requests};

@@ -93,7 +93,7 @@ macro_rules! node {
         ] $($rest)*);
 
         impl $name {
-            /// The zones of its processes, in turn.
+            /// The zones, which are assigned to the processes round robin.
             pub(crate) fn zones(&self) -> &[String] {
                 if self.zones.is_empty() {
                     std::slice::from_ref(&self.zone)

@@ -8,8 +8,8 @@ use crate::node_kinds::compile::compile;
 use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site};
 use crate::scenario::{Arm, Step, Steps};
 
-/// The callees of its entries in `calls`, apart from registries that it asks for them.
-fn behind(site: Site<'_>) -> impl Iterator<Item = &str> {
+/// The balancer's callees, excluding service registries.
+fn backends(site: Site<'_>) -> impl Iterator<Item = &str> {
     let pairs = site.scenario.calls.keys();
     pairs
         .filter_map(|key| key.split_once("->"))
@@ -41,7 +41,7 @@ impl NodeKind for Balancer {
 
     fn callees(&self, site: Site<'_>) -> Vec<String> {
         if self.to.is_empty() {
-            behind(site).map(str::to_owned).collect()
+            backends(site).map(str::to_owned).collect()
         } else {
             self.to.keys().cloned().collect()
         }
@@ -52,7 +52,7 @@ impl NodeKind for Balancer {
             return self.check_pools(site, &path.child("to"), issues);
         }
         let path = Path::root().child("calls");
-        let callees: Vec<_> = behind(site).collect();
+        let callees: Vec<_> = backends(site).collect();
         if callees.len() != 1 {
             let (found, name) = (callees.len(), site.name);
             let mut problem = format!(
@@ -98,7 +98,9 @@ impl Balancer {
     /// The step that forwards a request. A pool with weight 0 keeps its arm, so that new weights leave requests in flight valid.
     fn step(&self, site: Site<'_>) -> Option<Step> {
         if self.to.is_empty() {
-            return behind(site).next().map(|only| Step::Call(only.to_owned()));
+            return backends(site)
+                .next()
+                .map(|only| Step::Call(only.to_owned()));
         }
         let arm = |(pool, weight): (&String, &Weight)| Arm {
             weight: weight.0,

@@ -9,19 +9,19 @@ use netsplit_engine::vocabulary::{EventId, RequestKind};
 use super::plan::SubscriptionPlan;
 
 /// The minimum delay of a retention check, because a drifting clock may fire slightly early.
-const SOON: Span = Span(1_000);
+const MIN_CHECK_DELAY: Span = Span(1_000);
 
 /// The events that are subject to retention, by topic.
-pub(super) struct Ages(SortedMap<RequestKind, Topic>);
+pub(super) struct RetentionTracker(SortedMap<RequestKind, Topic>);
 
 /// The events of a topic.
 struct Topic {
     /// The retention period.
-    keeps: Span,
+    period: Span,
     /// The arrival time and number of each event, oldest first. Some may be finished.
     events: VecDeque<(Instant, u32)>,
     /// True if a retention check is scheduled.
-    is_watched: bool,
+    is_check_scheduled: bool,
 }
 
 impl Topic {
@@ -34,19 +34,19 @@ impl Topic {
     /// The time until the oldest event expires.
     fn next(&self, now: Instant) -> Option<Span> {
         let (since, _) = self.events.front()?;
-        let left = self.keeps.0.saturating_sub((now - *since).0);
-        Some(Span(left).max(SOON))
+        let left = self.period.0.saturating_sub((now - *since).0);
+        Some(Span(left).max(MIN_CHECK_DELAY))
     }
 }
 
-impl Ages {
+impl RetentionTracker {
     pub(super) fn new(plans: &[SubscriptionPlan]) -> Self {
         let kept = plans.iter().filter_map(|plan| {
-            let keeps = plan.retention?;
+            let period = plan.retention?;
             let topic = Topic {
-                keeps,
+                period,
                 events: VecDeque::new(),
-                is_watched: false,
+                is_check_scheduled: false,
             };
             Some((plan.topic, topic))
         });
@@ -54,9 +54,9 @@ impl Ages {
     }
 
     /// True if an event has outlived its retention period.
-    pub(super) fn is_old(&self, event: EventId, since: Instant, now: Instant) -> bool {
+    pub(super) fn is_expired(&self, event: EventId, since: Instant, now: Instant) -> bool {
         let topic = self.0.get(&event.topic());
-        topic.is_some_and(|topic| now - since >= topic.keeps)
+        topic.is_some_and(|topic| now - since >= topic.period)
     }
 
     /// Tracks an event. Returns the delay of a retention check to schedule, unless one is pending. `is_open` tests whether an event is
@@ -70,12 +70,12 @@ impl Ages {
         let topic = self.0.get_mut(&event.topic())?;
         topic.take(|(_, event)| !is_open(*event));
         topic.events.push_back((since, event.number()));
-        let is_watched = std::mem::replace(&mut topic.is_watched, true);
-        topic.next(now).filter(|_| !is_watched)
+        let is_check_scheduled = std::mem::replace(&mut topic.is_check_scheduled, true);
+        topic.next(now).filter(|_| !is_check_scheduled)
     }
 
     /// Removes and returns a topic's expired events, with the delay until the next check, if any.
-    pub(super) fn take_old(
+    pub(super) fn take_expired(
         &mut self,
         topic: RequestKind,
         now: Instant,
@@ -83,10 +83,10 @@ impl Ages {
         let Some(topic) = self.0.get_mut(&topic) else {
             return (Vec::new(), None);
         };
-        let keeps = topic.keeps;
-        let old = topic.take(|(since, _)| now - *since >= keeps);
+        let period = topic.period;
+        let old = topic.take(|(since, _)| now - *since >= period);
         let next = topic.next(now);
-        topic.is_watched = next.is_some();
+        topic.is_check_scheduled = next.is_some();
         (old, next)
     }
 
@@ -94,7 +94,7 @@ impl Ages {
     pub(super) fn clear(&mut self) {
         for topic in self.0.values_mut() {
             topic.events.clear();
-            topic.is_watched = false;
+            topic.is_check_scheduled = false;
         }
     }
 }

@@ -16,7 +16,7 @@ use super::replicated::ReplicatedLog;
 const ENCLOSED: Entity = Entity::named("enclosed");
 
 /// The log is first compacted at this many records, then whenever it has doubled in size.
-const CLEAN: u64 = 10_000;
+const FIRST_COMPACTION: u64 = 10_000;
 
 /// A record of the log.
 #[derive(Clone, Copy, Debug)]
@@ -43,14 +43,14 @@ pub(super) struct Published {
     pub(super) since: Instant,
 }
 
-/// Events that a subscriber has published with its acknowledgement of another one.
+/// The events that a subscriber published atomically with the acknowledgement of a consumed event.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Enclosed {
     /// The event that was acknowledged.
     pub(super) cause: Request,
-    /// Their topics, a byte each; 0 is none.
+    /// The topics of the events, one byte each; 0 means no event.
     pub(super) topics: u32,
-    /// The number of the first, and the distance from each to the next.
+    /// The first event number, and the stride between numbers.
     pub(super) numbers: (u32, u32),
 }
 
@@ -60,9 +60,9 @@ impl Enclosed {
         let topics = (0..).zip(self.topics.to_be_bytes());
         let topics = topics.filter(|(_, topic)| *topic != 0);
         let (first, distance) = self.numbers;
-        (0..).zip(topics).map(move |(count, (place, topic))| {
+        (0..).zip(topics).map(move |(count, (index, topic))| {
             let cause = Request {
-                fortune: self.cause.fortune.call(ENCLOSED, place),
+                fortune: self.cause.fortune.call(ENCLOSED, index),
                 ..self.cause
             };
             event(&cause, RequestKind(topic), first + count * distance)
@@ -81,12 +81,12 @@ pub(super) fn event(request: &Request, topic: RequestKind, number: u32) -> Reque
 impl Record {
     /// The events that this record publishes.
     pub(super) fn published(&self) -> impl Iterator<Item = Request> + use<> {
-        let (one, others) = match self {
-            Self::Published(own) => (Some(own.event), None),
+        let (single, others) = match self {
+            Self::Published(published) => (Some(published.event), None),
             Self::Committed { .. } => (None, None),
             Self::Handled { enclosed, .. } => (None, Some(enclosed.events())),
         };
-        one.into_iter().chain(others.into_iter().flatten())
+        single.into_iter().chain(others.into_iter().flatten())
     }
 
     /// The arrival time of the record's events.
@@ -100,7 +100,7 @@ impl Record {
     /// The publish call, for a `Published` record.
     pub(super) fn call(&self) -> Option<CallId> {
         match self {
-            Self::Published(own) => Some(own.call),
+            Self::Published(published) => Some(published.call),
             Self::Committed { .. } | Self::Handled { .. } => None,
         }
     }
@@ -143,7 +143,7 @@ pub(super) enum Log {
 pub(super) struct DiskLog {
     pub(super) disk: Disk<Record, (TaskId, Option<Request>)>,
     /// The number of records that triggers the next compaction.
-    full: u64,
+    compact_at: u64,
 }
 
 impl DiskLog {
@@ -154,30 +154,30 @@ impl DiskLog {
     }
 
     /// Compacts away finished events once the log is large enough. `is_open` tests whether an event is unfinished.
-    pub(super) fn clean_up(&mut self, is_open: impl Fn(u32) -> bool) {
-        if self.disk.records() < self.full {
+    pub(super) fn compact(&mut self, is_open: impl Fn(u32) -> bool) {
+        if self.disk.records() < self.compact_at {
             return;
         }
-        // What says that an event is done must be durable before the event may go.
+        // An event may be removed only after its commit record is durable.
         let fresh = self.disk.fresh().iter().filter_map(Record::committed);
         let fresh: SortedSet<_> = fresh.map(|(_, event)| event).collect();
         let is_open = |event| is_open(event) || fresh.contains(&event);
         self.disk.compact(|record| record.is_needed(is_open));
-        self.full = CLEAN.max(self.disk.records() * 2);
+        self.compact_at = FIRST_COMPACTION.max(self.disk.records() * 2);
     }
 }
 
 impl Log {
-    /// The log of the process of that number.
+    /// Creates the log of process `number`.
     pub(super) fn new(settings: &Settings, number: u32) -> Self {
         match settings.replicated {
-            Some(own) => {
-                let log = ReplicatedLog::new(own, settings.idempotent, number);
+            Some(replication) => {
+                let log = ReplicatedLog::new(replication, settings.idempotent, number);
                 Self::Replicated(Box::new(log))
             }
             None if settings.durable => Self::Disk(DiskLog {
                 disk: Disk::default(),
-                full: CLEAN,
+                compact_at: FIRST_COMPACTION,
             }),
             None => Self::Memory,
         }
@@ -203,7 +203,7 @@ impl Log {
         }
     }
 
-    /// The disk of the process is replaced by an empty one.
+    /// Replaces the disk with an empty one.
     pub(super) fn lose_disk(&mut self) {
         match self {
             Self::Memory => {}

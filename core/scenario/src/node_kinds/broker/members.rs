@@ -32,7 +32,7 @@ pub(super) type DeliveryId = (u32, u16);
 
 #[derive(Clone, Copy)]
 struct Consumer {
-    /// Its restarts, as its heartbeats report them. Unknown to a broker that has just taken over.
+    /// The restart count from the consumer's heartbeats. Unknown to a broker that has just taken over.
     restarts: Option<u32>,
     /// True from a restart until its previous session expires.
     awaits_expiry: bool,
@@ -44,14 +44,14 @@ struct Consumer {
 
 /// An input of a consumer group.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum Sign {
-    /// The broker is up, for the first time or again.
+pub(super) enum GroupInput {
+    /// The broker has started or restarted.
     Up { first: bool },
     /// A heartbeat from a process, with its restart count.
     Heard { process: u32, restarts: u32 },
     /// The poll interval of a delivery is over.
     PollDue(DeliveryId),
-    /// A process leaves the group, by its index.
+    /// The process with this index leaves the group.
     Left(u32),
     /// A session timer has expired.
     Woken(Wake),
@@ -59,7 +59,7 @@ pub(super) enum Sign {
 
 /// The outputs of one step of a consumer group.
 #[derive(Debug, Default)]
-pub(super) struct Consequences {
+pub(super) struct GroupOutputs {
     /// The session timers to start.
     pub(super) wakes: Vec<(Wake, Span)>,
     pub(super) changes: Vec<GroupChange>,
@@ -94,54 +94,54 @@ impl Members {
         self.listener.configure(Span::ZERO, plan.session);
     }
 
-    /// The process that has a partition, by its number among those of the subscriber.
+    /// The replica number of the consumer that owns a partition.
     pub(super) fn owner(&self, partition: u32) -> Option<u32> {
         self.group.owner(partition).map(u32::from)
     }
 
-    pub(super) fn step(&mut self, now: Instant, sign: Sign) -> Consequences {
-        let (mut doing, mut changes) = (Vec::<Output<Infallible>>::new(), Vec::new());
+    pub(super) fn step(&mut self, now: Instant, sign: GroupInput) -> GroupOutputs {
+        let (mut outputs, mut changes) = (Vec::<Output<Infallible>>::new(), Vec::new());
         let mut stalled = None;
         match sign {
-            Sign::Up { first } => {
-                let all = 0..u32::from(self.plan.members);
-                self.listener.go_on(now, all, &mut doing);
+            GroupInput::Up { first } => {
+                let members = 0..u32::from(self.plan.members);
+                self.listener.go_on(now, members, &mut outputs);
                 if first {
                     self.group.start(&mut changes);
                 }
             }
-            Sign::Heard { process, restarts } => {
+            GroupInput::Heard { process, restarts } => {
                 if let Some(member) = self.member(process) {
                     self.check_restart(member, restarts, &mut changes);
-                    self.heard(now, member, &mut doing, &mut changes);
+                    self.renew_session(now, member, &mut outputs, &mut changes);
                 }
             }
-            Sign::PollDue(delivery) => stalled = self.check_poll(delivery, &mut changes),
-            Sign::Left(process) => {
+            GroupInput::PollDue(delivery) => stalled = self.check_poll(delivery, &mut changes),
+            GroupInput::Left(process) => {
                 if let Some(member) = self.member(process) {
                     self.consumers[usize::from(member)].awaits_expiry = false;
-                    self.listener.left(u32::from(member), &mut doing);
+                    self.listener.left(u32::from(member), &mut outputs);
                 }
             }
-            Sign::Woken(wake) => self.listener.woken(now, wake, &mut doing),
+            GroupInput::Woken(wake) => self.listener.woken(now, wake, &mut outputs),
         }
-        let expired = doing.iter().filter_map(|output| match output {
+        let expired = outputs.iter().filter_map(|output| match output {
             Output::Thinks { of, opinion } => (*opinion == Opinion::Failed).then_some(*of as u16),
             Output::Wake { .. } | Output::Send { .. } => None,
         });
         for member in expired.collect::<Vec<_>>() {
             self.forget_deliveries(member);
             if std::mem::take(&mut self.consumers[usize::from(member)].awaits_expiry) {
-                self.heard(now, member, &mut doing, &mut changes);
+                self.renew_session(now, member, &mut outputs, &mut changes);
             } else {
                 self.group.failed(member, &mut changes);
             }
         }
-        let wakes = doing.into_iter().filter_map(|output| match output {
+        let wakes = outputs.into_iter().filter_map(|output| match output {
             Output::Wake { wake, min, .. } => Some((wake, min)),
             Output::Thinks { .. } | Output::Send { .. } => None,
         });
-        Consequences {
+        GroupOutputs {
             wakes: wakes.collect(),
             changes,
             stalled,
@@ -149,18 +149,18 @@ impl Members {
     }
 
     /// Renews the session of a member, and lets it join if it polls.
-    fn heard(
+    fn renew_session(
         &mut self,
         now: Instant,
         member: u16,
-        doing: &mut Vec<Output<Infallible>>,
+        outputs: &mut Vec<Output<Infallible>>,
         changes: &mut Vec<GroupChange>,
     ) {
         let consumer = self.consumers[usize::from(member)];
         if consumer.awaits_expiry {
             return;
         }
-        self.listener.heard(now, u32::from(member), doing);
+        self.listener.heard(now, u32::from(member), outputs);
         if !consumer.is_stalled {
             self.group.heard(member, changes);
         }
@@ -220,7 +220,7 @@ impl Members {
         }
     }
 
-    /// The broker has crashed or taken over: it knows no deliveries and no restarts.
+    /// Clears the in-flight deliveries and restart counts after a broker crash or failover.
     pub(super) fn forget_consumers(&mut self) {
         self.in_flight.clear();
         for consumer in &mut self.consumers {
@@ -230,16 +230,16 @@ impl Members {
     }
 
     fn member(&self, process: u32) -> Option<u16> {
-        let place = process.checked_sub(self.plan.first)?;
-        (place < u32::from(self.plan.members)).then_some(place as u16)
+        let index = process.checked_sub(self.plan.first)?;
+        (index < u32::from(self.plan.members)).then_some(index as u16)
     }
 
-    /// The input of its subscription that follows from a change of the group.
+    /// Converts a group change to an input for the group's subscription.
     pub(super) fn input(&self, change: GroupChange) -> Option<Input> {
         match change {
             GroupChange::Rebalances => None,
             GroupChange::Owned { partition, .. } => {
-                (!self.plan.asks).then_some(Input::Opened(partition.into()))
+                (!self.plan.short_polls).then_some(Input::Opened(partition.into()))
             }
             GroupChange::GivenUp { partition } => Some(Input::Closed(partition.into())),
             GroupChange::Orphaned { partition } => Some(Input::TakenBack(partition.into())),
@@ -247,10 +247,10 @@ impl Members {
     }
 
     /// The subscription inputs for a consumer's heartbeat: a poll, or a retry of deliveries that did not reach it.
-    pub(super) fn asked(&self, process: u32) -> Vec<Input> {
+    pub(super) fn heartbeat_inputs(&self, process: u32) -> Vec<Input> {
         let member = self.member(process).into_iter();
         let partitions = member.flat_map(|member| self.group.partitions_of(member));
-        let input = if self.plan.asks {
+        let input = if self.plan.short_polls {
             Input::Asked
         } else {
             Input::Opened
@@ -261,7 +261,7 @@ impl Members {
 
     /// The inputs that close unassigned and short-polled partitions when a broker starts.
     pub(super) fn closed(&self, partitions: u32) -> Vec<Input> {
-        let is_closed = |lane: &u32| self.plan.asks || self.owner(*lane).is_none();
+        let is_closed = |lane: &u32| self.plan.short_polls || self.owner(*lane).is_none();
         let closed = (0..partitions).filter(is_closed);
         closed.map(Input::Closed).collect()
     }

@@ -29,8 +29,11 @@ pub(super) use observer::{EVENTS, GROUPS, REPLICAS, TRANSFORMS, is_pending};
 
 /// True for a broker with a consumer group that has a maximum poll interval.
 pub(crate) fn limits_poll_interval(node: &netsplit_engine::plan::NodeSettings) -> bool {
-    node.machine_as::<plan::Settings>().is_some_and(|own| {
-        let mut groups = own.subscriptions.iter().filter_map(|own| own.group);
+    node.machine_as::<plan::Settings>().is_some_and(|broker| {
+        let mut groups = broker
+            .subscriptions
+            .iter()
+            .filter_map(|subscription| subscription.group);
         groups.any(|group| group.max_poll_interval.is_some())
     })
 }
@@ -56,9 +59,11 @@ pub(crate) fn guards_minimum_isr(node: &netsplit_engine::plan::NodeSettings) -> 
 
 /// True if a broker delivers to a consumer group on a route.
 pub(crate) fn feeds_group(node: &netsplit_engine::plan::NodeSettings, route: usize) -> bool {
-    node.machine_as::<plan::Settings>().is_some_and(|own| {
-        let mut all = own.subscriptions.iter();
-        all.any(|own| usize::from(own.route) == route && own.group.is_some())
+    node.machine_as::<plan::Settings>().is_some_and(|broker| {
+        let mut subscriptions = broker.subscriptions.iter();
+        subscriptions.any(|subscription| {
+            usize::from(subscription.route) == route && subscription.group.is_some()
+        })
     })
 }
 
@@ -67,10 +72,11 @@ pub(super) fn subscriber_routes(
     node: &netsplit_engine::plan::NodeSettings,
     topic: netsplit_engine::vocabulary::RequestKind,
 ) -> impl Iterator<Item = u16> {
-    let all = node
+    let subscriptions = node
         .machine_as::<plan::Settings>()
         .into_iter()
         .flat_map(|broker| &broker.subscriptions);
-    all.filter(move |subscription| subscription.topic == topic)
+    subscriptions
+        .filter(move |subscription| subscription.topic == topic)
         .map(|subscription| subscription.route)
 }

@@ -10,19 +10,19 @@ use crate::scenario::Step;
 use netsplit_base::params::counted;
 
 /// The amplification from which an event cycle never ends: 1, less a rounding tolerance.
-const ENDLESS: f64 = 0.999_999;
+const ENDLESS_AMPLIFICATION: f64 = 0.999_999;
 
 impl Broker {
-    pub(super) fn look_at_topics(&self, site: Site<'_>, path: &Path) -> Vec<Notice> {
+    pub(super) fn topic_notices(&self, site: Site<'_>, path: &Path) -> Vec<Notice> {
         let path = path.child("topics");
         let topics = self.topics.iter();
         let notices = topics.flat_map(|(name, topic)| {
             let path = path.child(name);
-            let circle = self.circle(site, name).map(|(ways, events)| {
+            let event_cycle = self.event_cycle(site, name).map(|(cycle, events)| {
                 let problem = format!(
                     "{} in an endless cycle: {}",
-                    leads(events),
-                    ways.join(" -> ")
+                    describe_amplification(events),
+                    cycle.join(" -> ")
                 );
                 Notice::new(
                     &path,
@@ -30,32 +30,35 @@ impl Broker {
                     "remove the `publish` step from one of the handlers",
                 )
             });
-            let found = [
-                silent(site, name, &path),
-                circle,
-                idle(site, topic, &path),
-                hasty(topic, &path),
+            let warnings = [
+                no_publisher_notice(site, name, &path),
+                event_cycle,
+                idle_consumers_notice(site, topic, &path),
+                short_retention_notice(topic, &path),
             ];
-            found.into_iter().flatten()
+            warnings.into_iter().flatten()
         });
         notices.collect()
     }
 
     /// Finds an endless event cycle through `topic`. Returns its topics and the number of events that each event causes.
-    fn circle(&self, site: Site<'_>, topic: &str) -> Option<(Vec<String>, f64)> {
-        let mut ways = vec![(vec![topic.to_owned()], 1.0)];
+    fn event_cycle(&self, site: Site<'_>, topic: &str) -> Option<(Vec<String>, f64)> {
+        let mut chains = vec![(vec![topic.to_owned()], 1.0)];
         let mut seen = Vec::new();
-        while let Some((way, events)) = ways.pop() {
-            let last = &way[way.len() - 1];
-            let own = self.topics.get(last);
-            for (next, more) in own.into_iter().flat_map(|own| follow(site, own, last)) {
-                let (longer, events) = ([&way[..], &[next.to_owned()]].concat(), events * more);
-                if next == topic && events >= ENDLESS {
+        while let Some((chain, events)) = chains.pop() {
+            let last = &chain[chain.len() - 1];
+            let last_topic = self.topics.get(last);
+            for (next, more) in last_topic
+                .into_iter()
+                .flat_map(|declared| caused_events(site, declared, last))
+            {
+                let (longer, events) = ([&chain[..], &[next.to_owned()]].concat(), events * more);
+                if next == topic && events >= ENDLESS_AMPLIFICATION {
                     return Some((longer, events));
                 }
                 if next != topic && !seen.contains(&next) {
                     seen.push(next);
-                    ways.push((longer, events));
+                    chains.push((longer, events));
                 }
             }
         }
@@ -64,62 +67,62 @@ impl Broker {
 }
 
 /// Describes the amplification of an event cycle.
-fn leads(events: f64) -> String {
+fn describe_amplification(events: f64) -> String {
     if events < 1.05 {
         return "each event triggers another event".to_owned();
     }
     format!("each event triggers {events:.1} more events")
 }
 
-/// Topics of the events that follow from an event of a topic, with their number on average.
-fn follow<'a>(site: Site<'a>, topic: &Topic, name: &str) -> Vec<(&'a str, f64)> {
+/// The topics to which the subscribers of a topic publish, each with the mean number of events per consumed event.
+fn caused_events<'a>(site: Site<'a>, topic: &Topic, name: &str) -> Vec<(&'a str, f64)> {
     let subscribers = topic.to.iter();
     let subscribers = subscribers.filter_map(|to| site.kind_of(to)?.handlers());
-    let mut all: Vec<(&str, f64)> = Vec::new();
+    let mut caused: Vec<(&str, f64)> = Vec::new();
     for steps in subscribers.filter_map(|handlers| handlers.get(name)) {
-        let mut reached = Reached::default();
+        let mut reached = ReachProbability::default();
         for step in steps {
             reached.pass(step);
             let events = step.events().into_iter();
             for event in events.filter(|event| event.to == site.name) {
                 let (next, share) = (event.publish.as_str(), reached.share(topic));
-                match all.iter_mut().find(|(known, _)| *known == next) {
+                match caused.iter_mut().find(|(known, _)| *known == next) {
                     Some((_, events)) => *events += share,
-                    None => all.push((next, share)),
+                    None => caused.push((next, share)),
                 }
             }
         }
     }
-    all
+    caused
 }
 
 /// The probability that an event reaches a step of its handler.
-struct Reached {
+struct ReachProbability {
     /// The fraction of events without a permanent failure before the step.
-    ever: f64,
+    not_failed: f64,
     /// The probability that one delivery of such an event reaches the step.
-    each: f64,
+    per_delivery: f64,
 }
 
-impl Default for Reached {
+impl Default for ReachProbability {
     fn default() -> Self {
         Self {
-            ever: 1.0,
-            each: 1.0,
+            not_failed: 1.0,
+            per_delivery: 1.0,
         }
     }
 }
 
-impl Reached {
+impl ReachProbability {
     fn pass(&mut self, step: &Step) {
         let Step::Fail(shares) = step else {
             return;
         };
         for (status, share) in shares {
             let passes = if status_outcome(status).is_some_and(lasts) {
-                &mut self.ever
+                &mut self.not_failed
             } else {
-                &mut self.each
+                &mut self.per_delivery
             };
             *passes *= 1.0 - share.0;
         }
@@ -131,13 +134,15 @@ impl Reached {
             Acknowledge::Before => Some(1),
             Acknowledge::After => topic.deliveries,
         };
-        let never = deliveries.map_or(0.0, |most| libm::pow(1.0 - self.each, f64::from(most)));
-        self.ever * (1.0 - never)
+        let never = deliveries.map_or(0.0, |max| {
+            libm::pow(1.0 - self.per_delivery, f64::from(max))
+        });
+        self.not_failed * (1.0 - never)
     }
 }
 
 /// Warns about a topic without a publisher.
-fn silent(site: Site<'_>, name: &str, path: &Path) -> Option<Notice> {
+fn no_publisher_notice(site: Site<'_>, name: &str, path: &Path) -> Option<Notice> {
     let is_silent = !site.is_published(name);
     is_silent.then(|| {
         let problem = "no handler publishes to this topic, so its subscribers receive no events";
@@ -147,7 +152,7 @@ fn silent(site: Site<'_>, name: &str, path: &Path) -> Option<Notice> {
 }
 
 /// Warns about a consumer group with more members than partitions.
-fn idle(site: Site<'_>, topic: &Topic, path: &Path) -> Option<Notice> {
+fn idle_consumers_notice(site: Site<'_>, topic: &Topic, path: &Path) -> Option<Notice> {
     topic.group.as_ref()?;
     let partitions = topic.parallel;
     let mut subscribers = topic.to.iter();
@@ -165,7 +170,7 @@ fn idle(site: Site<'_>, topic: &Topic, path: &Path) -> Option<Notice> {
 }
 
 /// Warns if events expire before they can be redelivered.
-fn hasty(topic: &Topic, path: &Path) -> Option<Notice> {
+fn short_retention_notice(topic: &Topic, path: &Path) -> Option<Notice> {
     let retention = topic.retention?;
     let comes_again = topic.acknowledge == Acknowledge::After && topic.deliveries != Some(1);
     let pause = comes_again.then_some((topic.pause, "a failed event is redelivered"));
@@ -173,9 +178,9 @@ fn hasty(topic: &Topic, path: &Path) -> Option<Notice> {
     let session =
         session.map(|session| (session, "a crashed consumer's partitions are reassigned"));
     let mut lags = session.into_iter().chain(pause);
-    let (lag, what) = lags.find(|(lag, _)| *lag >= retention)?;
+    let (lag, setting) = lags.find(|(lag, _)| *lag >= retention)?;
     let problem = format!(
-        "the retention period is {retention}, but {what} only after {lag}, so events expire first"
+        "the retention period is {retention}, but {setting} only after {lag}, so events expire first"
     );
     Some(Notice::new(
         &path.child("retention"),

@@ -23,12 +23,12 @@ use crate::node_kinds::contract::{Hosting, NodeKind, Promise, Resolver, Site, We
 use crate::scenario::Call;
 
 /// The maximum number of topics and request types of a scenario together: a message tells them apart by a byte.
-const TOPICS: usize = 200;
+const MAX_TOPICS: usize = 200;
 
 /// The resolved settings of a broker.
 #[derive(Clone, Debug)]
 pub(super) struct Settings {
-    /// True if an event is confirmed only when the disk has it.
+    /// True if an event is acknowledged only after the fsync.
     pub(super) durable: bool,
     /// True if retried publishes are deduplicated.
     pub(super) idempotent: bool,
@@ -58,16 +58,16 @@ pub(super) struct GroupPlan {
     pub(super) first: u32,
     /// Number of members.
     pub(super) members: u16,
-    /// Number of those that exist at the start of the run.
+    /// The number of members at the start of the run.
     pub(super) initial: u16,
     /// The session timeout.
     pub(super) session: Span,
     pub(super) rebalance: Rebalance,
     /// True for short polling.
-    pub(super) asks: bool,
+    pub(super) short_polls: bool,
     /// True if a restart within the session causes no rebalance.
     pub(super) is_static: bool,
-    /// The longest that a member may take for one event.
+    /// The maximum time that a member may spend on one event.
     pub(super) max_poll_interval: Option<Span>,
 }
 
@@ -85,7 +85,7 @@ impl Group {
                 Stops::All => Rebalance::Eager,
                 Stops::Moved => Rebalance::Cooperative,
             },
-            asks: self.sends == Sends::Asked,
+            short_polls: self.sends == Sends::Asked,
             is_static: self.static_membership,
             max_poll_interval: self.max_poll_interval,
         }
@@ -172,7 +172,10 @@ impl Broker {
                 route,
                 settings: topic.subscription(),
                 retention: topic.retention,
-                group: topic.group.as_ref().map(|own| own.plan(route, resolver)),
+                group: topic
+                    .group
+                    .as_ref()
+                    .map(|group| group.plan(route, resolver)),
             };
             routes.map(plan).collect::<Vec<_>>()
         };
@@ -193,20 +196,20 @@ impl NodeKind for Broker {
     }
 
     fn hosting(&self) -> Hosting<'_> {
-        let Some(own) = &self.replicated else {
+        let Some(replication) = &self.replicated else {
             return Hosting::of(1, self.zones(), self.price);
         };
         Hosting {
-            replicas: own.replicas,
+            replicas: replication.replicas,
             auxiliaries: Auxiliaries {
                 role: "controller".to_owned(),
                 count: 1,
                 take_calls: false,
             },
-            zones: if own.zones.is_empty() {
+            zones: if replication.zones.is_empty() {
                 self.zones()
             } else {
-                &own.zones
+                &replication.zones
             },
             price: self.price,
         }
@@ -259,21 +262,21 @@ impl NodeKind for Broker {
     }
 
     fn check(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
-        if let Some(own) = &self.replicated {
-            own.check(self.keeps, &path.child("replicated"), issues);
+        if let Some(replication) = &self.replicated {
+            replication.check(self.keeps, &path.child("replicated"), issues);
         }
         let path = path.child("topics");
-        let (all, types) = (site.topics(), &site.scenario.requests);
-        if self.topics.is_empty() || all.len() + types.len() > TOPICS {
-            let found = all.len();
+        let (topics, types) = (site.topics(), &site.scenario.requests);
+        if self.topics.is_empty() || topics.len() + types.len() > MAX_TOPICS {
+            let found = topics.len();
             let problem = format!(
-                "expected at least 1 topic, and at most {TOPICS} topics and request types in total, found {found} topics"
+                "expected at least 1 topic, and at most {MAX_TOPICS} topics and request types in total, found {found} topics"
             );
             issues.add(&path, problem);
         }
         for (name, topic) in &self.topics {
             let path = path.child(name);
-            check_name(name, &all, &path, issues);
+            check_name(name, &topics, &path, issues);
             if types.contains_key(name) {
                 issues.add(&path, "expected a unique topic name, found the name of a request type; rename the topic");
             }
@@ -285,7 +288,7 @@ impl NodeKind for Broker {
     }
 
     fn notices(&self, site: Site<'_>, path: &Path) -> Vec<Notice> {
-        self.look_at_topics(site, path)
+        self.topic_notices(site, path)
     }
 
     fn weaknesses(&self) -> Vec<Weakness> {
@@ -307,7 +310,8 @@ impl NodeKind for Broker {
     fn settings(&self, resolver: &mut Resolver<'_>) -> Result<NodeSettings, Issues> {
         let program = Program::of(vec![Op::Work(self.work.sampler()), Op::Act]);
         let subscriptions = self.subscriptions(resolver);
-        let deliver = |own: &SubscriptionPlan| Program::of(vec![Op::HandOn(own.route)]);
+        let deliver =
+            |subscription: &SubscriptionPlan| Program::of(vec![Op::HandOn(subscription.route)]);
         let mut handlers = NodeSettings::handled_by(&program);
         handlers.background = subscriptions.iter().map(deliver).collect();
         Ok(NodeSettings {
@@ -325,14 +329,14 @@ impl NodeKind for Broker {
     }
 }
 
-fn check_name(name: &str, all: &[&str], path: &Path, issues: &mut Issues) {
+fn check_name(name: &str, topics: &[&str], path: &Path, issues: &mut Issues) {
     if !is_name(name) || OPERATIONS.contains(&name) {
         issues.add(
             path,
             "expected a topic name of 1 to 40 characters from a-z, 0-9, - and _, other than read, write and any",
         );
     }
-    if all.iter().filter(|other| **other == name).count() > 1 {
+    if topics.iter().filter(|other| **other == name).count() > 1 {
         issues.add(
             path,
             "expected a unique topic name, found the same topic in another broker; rename one of them",
@@ -342,7 +346,10 @@ fn check_name(name: &str, all: &[&str], path: &Path, issues: &mut Issues) {
 
 fn check_subscribers(site: Site<'_>, names: &[String], path: &Path, issues: &mut Issues) {
     let nodes = &site.scenario.nodes;
-    let takes = |name: &str| site.traits_of(name).is_some_and(|own| own.takes_events);
+    let takes = |name: &str| {
+        site.traits_of(name)
+            .is_some_and(|traits| traits.takes_events)
+    };
     let known = || listed(nodes.keys().map(String::as_str).filter(|name| takes(name)));
     if names.is_empty() {
         let problem = format!("expected at least one subscriber ({}), found none", known());
@@ -388,7 +395,12 @@ fn check_group(site: Site<'_>, topic: &Topic, path: &Path, issues: &mut Issues) 
             issues.add(path, problem);
         }
         let route = format!("{}->{name}", site.name);
-        if site.scenario.calls.get(&route).is_some_and(chooses) {
+        if site
+            .scenario
+            .calls
+            .get(&route)
+            .is_some_and(picks_instance_or_retries)
+        {
             let path = Path::root().child("calls").child(&route);
             let problem = "`dns`, `hedge`, `outlier_detection`, `health_check`, `discovery` and `retry` are not supported on a call to a consumer group, because the broker redelivers each event to its partition's owner; remove them";
             issues.add(&path, problem);
@@ -397,7 +409,7 @@ fn check_group(site: Site<'_>, topic: &Topic, path: &Path, issues: &mut Issues) 
 }
 
 /// True if the policies of a call choose the process, or send more than one attempt.
-fn chooses(call: &Call) -> bool {
+fn picks_instance_or_retries(call: &Call) -> bool {
     call.dns.is_some()
         || call.hedge.is_some()
         || call.eject.is_some()
@@ -413,13 +425,15 @@ impl MachineSettings for Settings {
 
     /// Two events for the syncs, plus six for each additional replica.
     fn expected_events(&self) -> f64 {
-        let others = self.replicated.map_or(0, |own| own.replicas - 1);
+        let others = self
+            .replicated
+            .map_or(0, |replication| replication.replicas - 1);
         2.0 + 6.0 * f64::from(others)
     }
 
     fn repeats(&self) -> bool {
-        let mut all = self.subscriptions.iter();
-        all.any(|own| !own.settings.commits_first)
+        let mut subscriptions = self.subscriptions.iter();
+        subscriptions.any(|subscription| !subscription.settings.commits_first)
     }
 
     fn changes_data(&self, write: &Request) -> bool {

@@ -1,8 +1,8 @@
 //! Adapts a replicated log, [`netsplit_machines::replication::in_sync`], for a broker's driver.
 //!
 //! ```text
-//! leads --> told, told, ... --> gathered --> kept, kept, ... --> deposed
-//!           publishers know      earlier entries are committed: it delivers
+//! Elected --> Acknowledged, ... --> Recovered --> Committed, ... --> Deposed
+//!                                   entries of earlier terms are committed, so delivery starts
 //! ```
 
 use netsplit_base::internal::SortedSet;
@@ -24,7 +24,7 @@ use super::plan::Settings;
 /// A replica of the log, and how far its broker has processed it.
 pub(super) struct ReplicatedLog {
     pub(super) replica: Replica<LogProcess>,
-    /// The term in which it leads, as far as the broker knows.
+    /// The term in which this replica leads, as last reported to the broker.
     term: Option<u64>,
     /// The last index observed as acknowledged to its publisher.
     told: u64,
@@ -33,29 +33,29 @@ pub(super) struct ReplicatedLog {
 }
 
 /// A change of the log that the broker must handle.
-pub(super) enum News {
+pub(super) enum LogEvent {
     /// This process is no longer the leader, and must stop delivering.
     Deposed,
     /// This process has become the leader.
-    Leads {
+    Elected {
         /// The last event in its log. Any later event is lost.
         last: EventId,
         /// The events that may be unfinished.
         open: Vec<Request>,
     },
     /// An event was acknowledged to its publisher.
-    Told(Request),
+    Acknowledged(Request),
     /// The entries of earlier terms are committed, so delivery can resume from these records.
-    Gathered(Vec<Record>),
+    Recovered(Vec<Record>),
     /// An event is committed.
-    Kept(Request),
+    Committed(Request),
 }
 
 impl ReplicatedLog {
-    /// Creates the log of process `number`. If `remembers` is true, it deduplicates retried publishes.
-    pub(super) fn new(settings: InSyncSettings, remembers: bool, number: u32) -> Self {
+    /// Creates the log of process `number`. If `is_idempotent` is true, it deduplicates retried publishes.
+    pub(super) fn new(settings: InSyncSettings, is_idempotent: bool, number: u32) -> Self {
         Self {
-            replica: Replica::new(number, LogProcess::new(number, settings, remembers)),
+            replica: Replica::new(number, LogProcess::new(number, settings, is_idempotent)),
             term: None,
             told: 0,
             delivered: None,
@@ -65,7 +65,9 @@ impl ReplicatedLog {
     /// The number of the last known leader, from 1; 0 if it is unknown.
     pub(super) fn hint(&self) -> u32 {
         match &self.replica.protocol.machine {
-            InSync::Replica(own) if own.election().term > 0 => own.election().leader + 1,
+            InSync::Replica(replica) if replica.election().term > 0 => {
+                replica.election().leader + 1
+            }
             InSync::Replica(_) | InSync::Controller(_) => 0,
         }
     }
@@ -91,29 +93,35 @@ impl ReplicatedLog {
     }
 
     /// Appends a record that needs no acknowledgement.
-    pub(super) fn append(&mut self, what: Record, run: &mut dyn Runtime) {
+    pub(super) fn append(&mut self, record: Record, run: &mut dyn Runtime) {
         let request = None;
-        self.replica.step(Input::Append { request, what }, run);
+        self.replica.step(
+            Input::Append {
+                request,
+                what: record,
+            },
+            run,
+        );
     }
 
     /// The changes since the last call.
-    pub(super) fn news(&mut self) -> Vec<News> {
+    pub(super) fn log_events(&mut self) -> Vec<LogEvent> {
         let InSync::Replica(log) = &self.replica.protocol.machine else {
             return Vec::new();
         };
         let term = log.leads().then(|| log.election().term);
-        let mut news = Vec::new();
+        let mut log_events = Vec::new();
         if term != self.term {
             if self.term.is_some() {
-                news.push(News::Deposed);
+                log_events.push(LogEvent::Deposed);
             }
             (self.term, self.delivered) = (term, None);
             if term.is_some() {
                 self.told = log.length();
                 let entries = log.entries(0, self.told).iter();
-                let all: Vec<_> = entries.map(|entry| entry.what).collect();
-                let (last, open) = (last_event(&all), unfinished(&all));
-                news.push(News::Leads { last, open });
+                let log_records: Vec<_> = entries.map(|entry| entry.what).collect();
+                let (last, open) = (last_event(&log_records), unfinished(&log_records));
+                log_events.push(LogEvent::Elected { last, open });
             }
         }
         // Below the minimum ISR size, new events are neither acknowledged nor delivered (KIP-966).
@@ -126,24 +134,26 @@ impl ReplicatedLog {
         if self.told < confirmed {
             let entries = log.entries(self.told, confirmed).iter();
             let published = entries.flat_map(|entry| entry.what.published());
-            news.extend(published.map(News::Told));
+            log_events.extend(published.map(LogEvent::Acknowledged));
             self.told = confirmed;
         }
-        let Some(committed) = log.committed().map(|own| own.min(limit)) else {
-            return news;
+        let Some(committed) = log.committed().map(|index| index.min(limit)) else {
+            return log_events;
         };
         match self.delivered.replace(committed) {
             None => {
                 let entries = log.entries(0, committed).iter();
-                news.push(News::Gathered(entries.map(|entry| entry.what).collect()));
+                log_events.push(LogEvent::Recovered(
+                    entries.map(|entry| entry.what).collect(),
+                ));
             }
             Some(delivered) => {
                 let entries = log.entries(delivered, committed).iter();
                 let published = entries.flat_map(|entry| entry.what.published());
-                news.extend(published.map(News::Kept));
+                log_events.extend(published.map(LogEvent::Committed));
             }
         }
-        news
+        log_events
     }
 }
 
@@ -170,38 +180,38 @@ pub(super) struct LogProcess {
     settings: InSyncSettings,
     timers: Timers<3>,
     /// The last event number that it assigned, across restarts.
-    numbered: u32,
+    last_event_number: u32,
     /// The publish calls in its log, if the producer is idempotent.
-    known: Option<Known>,
-    /// Its role and term, and how many replicas are in sync, as they were observed last.
-    noted: Option<(ReplicaRole, u32, u32)>,
+    published_calls: Option<PublishedCalls>,
+    /// The last observed role, term and ISR size.
+    last_observed: Option<(ReplicaRole, u32, u32)>,
     /// True from a controlled shutdown until the restart, at which it registers with the controller again.
     has_left: bool,
 }
 
-/// Calls that have published an event, as a leader knows them.
+/// The publish calls in a leader's log, for deduplication.
 #[derive(Default)]
-struct Known {
-    /// The term in which it has gathered them from its log.
+struct PublishedCalls {
+    /// The term in which the calls were read from the log.
     term: u64,
     calls: SortedSet<CallId>,
 }
 
 impl LogProcess {
-    fn new(number: u32, settings: InSyncSettings, remembers: bool) -> Self {
+    fn new(number: u32, settings: InSyncSettings, is_idempotent: bool) -> Self {
         Self {
             machine: InSync::recover(settings, number, &[], &mut Vec::new()),
             number,
             settings,
             timers: Timers::default(),
-            numbered: 0,
-            known: remembers.then(Known::default),
-            noted: None,
+            last_event_number: 0,
+            published_calls: is_idempotent.then(PublishedCalls::default),
+            last_observed: None,
             has_left: false,
         }
     }
 
-    /// The next number of an event: greater than those of all events before it in the log, and one that no other process gives.
+    /// The next event number. It exceeds all numbers in the log, and is unique across replicas.
     fn next_number(&self) -> u32 {
         let last = match &self.machine {
             InSync::Replica(log) => {
@@ -212,19 +222,19 @@ impl LogProcess {
         };
         let last = last.map_or(0, |event| event.event_id().number());
         let replicas = self.settings.replicas;
-        (last.max(self.numbered) / replicas + 1) * replicas + self.number
+        (last.max(self.last_event_number) / replicas + 1) * replicas + self.number
     }
 
     /// Gives new events their numbers.
     fn number(&mut self, record: Record, since: Instant) -> Record {
         match record {
-            Record::Published(own) => {
-                self.numbered = self.next_number();
-                let topic = own.event.event_id().topic();
+            Record::Published(published) => {
+                self.last_event_number = self.next_number();
+                let topic = published.event.event_id().topic();
                 Record::Published(Published {
-                    event: event(&own.event, topic, self.numbered),
+                    event: event(&published.event, topic, self.last_event_number),
                     since,
-                    ..own
+                    ..published
                 })
             }
             Record::Handled {
@@ -238,7 +248,8 @@ impl LogProcess {
                     ..enclosed
                 };
                 let last = enclosed.events().last();
-                self.numbered = last.map_or(self.numbered, |event| event.event_id().number());
+                self.last_event_number =
+                    last.map_or(self.last_event_number, |event| event.event_id().number());
                 Record::Handled {
                     subscription,
                     enclosed,
@@ -250,8 +261,8 @@ impl LogProcess {
     }
 
     /// True if the log has an event of the same call.
-    fn has_taken(&mut self, call: CallId) -> bool {
-        let (Some(known), InSync::Replica(log)) = (&mut self.known, &self.machine) else {
+    fn is_duplicate(&mut self, call: CallId) -> bool {
+        let (Some(known), InSync::Replica(log)) = (&mut self.published_calls, &self.machine) else {
             return false;
         };
         if !log.leads() {
@@ -261,7 +272,7 @@ impl LogProcess {
         if known.term != term {
             let entries = log.entries(0, log.length()).iter();
             let calls = entries.filter_map(|entry| entry.what.call()).collect();
-            *known = Known { term, calls };
+            *known = PublishedCalls { term, calls };
         }
         known.calls.contains(&call)
     }
@@ -273,29 +284,29 @@ impl LogProcess {
         }
     }
 
-    /// Appends an event for a publisher who waits, unless it is there already.
+    /// Appends a publisher's event, unless it is a duplicate.
     fn publish(
         &mut self,
         now: Instant,
         task: TaskId,
         published: Published,
-        doing: &mut Vec<Effect<Self>>,
+        outputs: &mut Vec<Effect<Self>>,
     ) {
         let call = published.call;
-        if self.has_taken(call) {
+        if self.is_duplicate(call) {
             return self
                 .machine
-                .step(now, Input::Confirm { request: task }, doing);
+                .step(now, Input::Confirm { request: task }, outputs);
         }
         let before = self.length();
         let input = Input::Append {
             request: Some(task),
             what: self.number(Record::Published(published), now),
         };
-        self.machine.step(now, input, doing);
-        // It may have been refused.
-        let is_there = self.length() > before;
-        if let Some(known) = self.known.as_mut().filter(|_| is_there) {
+        self.machine.step(now, input, outputs);
+        // The log may have rejected the event.
+        let is_appended = self.length() > before;
+        if let Some(known) = self.published_calls.as_mut().filter(|_| is_appended) {
             known.calls.insert(call);
         }
     }
@@ -310,35 +321,41 @@ impl Protocol for LogProcess {
 
     const USES_MONOTONIC_CLOCK: bool = true;
 
-    fn recover(&mut self, _: u32, log: &[Self::Record], doing: &mut Vec<Effect<Self>>) {
-        self.machine = InSync::recover(self.settings, self.number, log, doing);
+    fn recover(&mut self, _: u32, log: &[Self::Record], outputs: &mut Vec<Effect<Self>>) {
+        self.machine = InSync::recover(self.settings, self.number, log, outputs);
         if std::mem::take(&mut self.has_left)
             && let InSync::Replica(log) = &self.machine
         {
-            log.report_to_controller(doing);
+            log.report_to_controller(outputs);
         }
     }
 
-    fn step(&mut self, now: Instant, input: Self::Input, doing: &mut Vec<Effect<Self>>) {
+    fn step(&mut self, now: Instant, input: Self::Input, outputs: &mut Vec<Effect<Self>>) {
         match input {
             Input::Append {
                 request: Some(task),
                 what: Record::Published(published),
-            } => self.publish(now, task, published, doing),
+            } => self.publish(now, task, published, outputs),
             Input::Append { request, what } => {
-                let what = self.number(what, now);
-                self.machine
-                    .step(now, Input::Append { request, what }, doing);
+                let record = self.number(what, now);
+                self.machine.step(
+                    now,
+                    Input::Append {
+                        request,
+                        what: record,
+                    },
+                    outputs,
+                );
             }
-            input => self.machine.step(now, input, doing),
+            input => self.machine.step(now, input, outputs),
         }
     }
 
     fn stop(&mut self, log: &[Self::Record], _: &mut dyn Runtime) {
         self.timers.stop();
-        self.noted = None;
-        if let Some(known) = &mut self.known {
-            *known = Known::default();
+        self.last_observed = None;
+        if let Some(known) = &mut self.published_calls {
+            *known = PublishedCalls::default();
         }
         self.machine = InSync::recover(self.settings, self.number, log, &mut Vec::new());
     }
@@ -346,7 +363,7 @@ impl Protocol for LogProcess {
     fn requested(task: TaskId, request: &Request, _: u64) -> Result<Self::Input, Outcome> {
         Ok(Input::Append {
             request: Some(task),
-            // The time and the number follow when it is appended.
+            // The time and the event number are assigned on append.
             what: Record::Published(Published {
                 event: *request,
                 call: request.call,
@@ -417,7 +434,7 @@ impl Protocol for LogProcess {
 
     fn configure(&mut self, settings: &dyn MachineSettings) {
         let settings = settings.as_any().downcast_ref::<Settings>();
-        if let Some(settings) = settings.and_then(|own| own.replicated) {
+        if let Some(settings) = settings.and_then(|broker| broker.replicated) {
             self.settings = settings;
             self.machine.configure(settings);
         }
@@ -434,18 +451,18 @@ impl Protocol for LogProcess {
         } else {
             (ReplicaRole::Follower, 0)
         };
-        let (term, before) = (election.term as u32, self.noted);
-        self.noted = Some((role, term, in_sync));
+        let (term, before) = (election.term as u32, self.last_observed);
+        self.last_observed = Some((role, term, in_sync));
         if before.map(|(role, term, _)| (role, term)) != Some((role, term)) {
             run.observe(Observed::Became { role, term });
         }
-        if log.leads() && before != self.noted {
+        if log.leads() && before != self.last_observed {
             run.observe(Observed::InSync { replicas: in_sync });
         }
     }
 
     fn report(&mut self, run: &mut dyn Runtime) {
-        if let (InSync::Replica(log), Some((role, term, _))) = (&self.machine, self.noted) {
+        if let (InSync::Replica(log), Some((role, term, _))) = (&self.machine, self.last_observed) {
             run.report(&[
                 (ReportName::Role, role as u64),
                 (ReportName::Term, term.into()),

@@ -17,15 +17,15 @@ use super::plan::Settings;
 /// A cache, and the writes that the store behind it does not have yet.
 pub(super) struct CacheDriver {
     settings: Settings,
-    /// Its number among the instances.
+    /// The instance number.
     number: u32,
     cache: Cache<TaskId>,
-    /// By key: the last write.
-    unsaved: SortedMap<u32, Unsaved>,
+    /// The last unflushed write of each key.
+    buffered: SortedMap<u32, BufferedWrite>,
     /// The purpose of each running timer, by generation.
-    timers: SortedMap<u32, Alarm>,
-    /// Timers and draws so far.
-    settings_so_far: u32,
+    timers: SortedMap<u32, TimerPurpose>,
+    /// A counter that numbers timers and random draws.
+    sequence: u32,
     draws: u64,
     /// True until a crash or a flush. With a stated hit ratio, a key without an entry then still has its initial value.
     is_intact: bool,
@@ -33,17 +33,17 @@ pub(super) struct CacheDriver {
 
 /// A write that the store does not have yet.
 #[derive(Clone, Copy)]
-struct Unsaved {
+struct BufferedWrite {
     request: Request,
-    /// True if it is on its way.
+    /// True while the flush is in flight.
     sent: bool,
 }
 
 #[derive(Clone, Copy)]
-enum Alarm {
+enum TimerPurpose {
     /// The lease on a key's load has expired.
     Lease { key: u32, load: u32 },
-    /// The last write of a key goes to the store.
+    /// A key's buffered write is due to be flushed.
     Save(u32),
 }
 
@@ -53,16 +53,16 @@ impl CacheDriver {
             cache: Cache::new(settings.cache),
             settings,
             number,
-            unsaved: SortedMap::new(),
+            buffered: SortedMap::new(),
             timers: SortedMap::new(),
-            settings_so_far: 0,
+            sequence: 0,
             draws: 0,
             is_intact: false,
         }
     }
 
     /// Draws a uniform random number.
-    fn luck(&mut self, run: &dyn Runtime) -> f64 {
+    fn draw_uniform(&mut self, run: &dyn Runtime) -> f64 {
         self.draws += 1;
         let key = DrawKey::ordinal(self.draws);
         run.draw(Purpose::Timer, key).uniform()
@@ -73,37 +73,41 @@ impl CacheDriver {
         let lists = Arc::clone(&self.settings.warm);
         let keys = lists.get(self.number as usize).or(lists.first());
         for key in keys.into_iter().flatten().rev() {
-            let age = self.luck(run);
+            let age = self.draw_uniform(run);
             self.cache.preload(run.local_now(), *key, 0, age);
         }
     }
 
-    fn wake_after(&mut self, span: Span, alarm: Alarm, run: &mut dyn Runtime) {
-        self.settings_so_far += 1;
-        let setting = self.settings_so_far;
+    fn wake_after(&mut self, span: Span, alarm: TimerPurpose, run: &mut dyn Runtime) {
+        self.sequence += 1;
+        let setting = self.sequence;
         self.timers.insert(setting, alarm);
         run.wake_after(span, TimerKey { timer: 0, setting });
     }
 
     /// Responds with a hit or a miss. A coalesced request gets its response later.
     fn recall(&mut self, task: TaskId, key: u32, run: &mut dyn Runtime) {
-        let luck = self.luck(run);
-        let unsaved = self.unsaved.get(&key).map(|own| own.request.written());
-        let found = match (unsaved, self.settings.hit_ratio) {
+        let luck = self.draw_uniform(run);
+        let buffered = self.buffered.get(&key).map(|write| write.request.written());
+        let lookup = match (buffered, self.settings.hit_ratio) {
             (Some(value), _) => Lookup::Hit(value),
             (None, Some(ratio)) if luck >= ratio => Lookup::Load,
             (None, ratio) => match self.cache.look_up(run.local_now(), key, luck, task) {
                 Lookup::Load if ratio.is_some() && self.is_intact => Lookup::Hit(0),
-                found => found,
+                lookup => lookup,
             },
         };
-        let hit = matches!(found, Lookup::Hit(_));
+        let hit = matches!(lookup, Lookup::Hit(_));
         run.observe(Observed::Lookup { hit });
-        match found {
+        match lookup {
             Lookup::Hit(value) => run.reply(task, Outcome::Success, value),
             Lookup::Load => {
                 if let (true, Some(load)) = (self.settings.cache.coalesce, self.cache.load(key)) {
-                    self.wake_after(self.settings.cache.lease, Alarm::Lease { key, load }, run);
+                    self.wake_after(
+                        self.settings.cache.lease,
+                        TimerPurpose::Lease { key, load },
+                        run,
+                    );
                 }
                 run.reply(task, Outcome::Miss, 0);
             }
@@ -112,7 +116,7 @@ impl CacheDriver {
     }
 
     /// Repeats the lookup for requests whose coalesced load did not complete.
-    fn recall_all(&mut self, key: u32, waiting: Vec<TaskId>, run: &mut dyn Runtime) {
+    fn repeat_lookups(&mut self, key: u32, waiting: Vec<TaskId>, run: &mut dyn Runtime) {
         for task in waiting {
             self.recall(task, key, run);
         }
@@ -127,12 +131,12 @@ impl CacheDriver {
                 .replace(run.local_now(), key, written_by(request.request), 0.0),
             None => self.cache.drop(key),
         };
-        self.recall_all(key, waiting, run);
+        self.repeat_lookups(key, waiting, run);
     }
 
     /// Stores a value. A written value replaces the entry; a loaded one fills it.
     fn keep(&mut self, request: &Request, run: &mut dyn Runtime) {
-        let (now, luck) = (run.local_now(), self.luck(run));
+        let (now, luck) = (run.local_now(), self.draw_uniform(run));
         let (key, value) = (request.key, request.value);
         let waiting = if request.payload() == Payload::Value(written_by(request.request)) {
             self.cache.replace(now, key, value, luck)
@@ -144,32 +148,32 @@ impl CacheDriver {
         }
     }
 
-    /// Keeps a write that the store gets later.
+    /// Buffers a write and schedules its flush.
     fn write_behind(&mut self, request: &Request, delay: Span, run: &mut dyn Runtime) {
         self.keep(request, run);
-        let unsaved = Unsaved {
+        let buffered = BufferedWrite {
             request: *request,
             sent: false,
         };
-        let before = self.unsaved.insert(request.key, unsaved);
-        // One that waits already takes the new value along.
+        let before = self.buffered.insert(request.key, buffered);
+        // A flush that is already scheduled will send the new value.
         if before.is_none_or(|before| before.sent) {
-            self.wake_after(delay, Alarm::Save(request.key), run);
+            self.wake_after(delay, TimerPurpose::Save(request.key), run);
         }
     }
 
     fn report(&self, run: &mut dyn Runtime) {
         run.report(&[(ReportName::Keys, self.cache.len() as u64)]);
         if self.settings.delay.is_some() {
-            run.report(&[(ReportName::Unsynced, self.unsaved.len() as u64)]);
+            run.report(&[(ReportName::Unsynced, self.buffered.len() as u64)]);
         }
     }
 }
 
 impl Driver for CacheDriver {
-    fn recover(&mut self, life: u32, run: &mut dyn Runtime) {
-        self.is_intact = life == 0;
-        if life == 0 {
+    fn recover(&mut self, incarnation: u32, run: &mut dyn Runtime) {
+        self.is_intact = incarnation == 0;
+        if incarnation == 0 {
             self.preload(run);
         }
         self.report(run);
@@ -210,17 +214,17 @@ impl Driver for CacheDriver {
         run: &mut dyn Runtime,
     ) {
         let key = request.key;
-        let Some(unsaved) = self.unsaved.get_mut(&key) else {
+        let Some(buffered) = self.buffered.get_mut(&key) else {
             return;
         };
-        if unsaved.request.request != request.request {
+        if buffered.request.request != request.request {
             return;
         }
         if outcome.is_success() {
-            self.unsaved.remove(&key);
+            self.buffered.remove(&key);
         } else if let Some(delay) = self.settings.delay {
-            unsaved.sent = false;
-            self.wake_after(delay, Alarm::Save(key), run);
+            buffered.sent = false;
+            self.wake_after(delay, TimerPurpose::Save(key), run);
         }
         self.report(run);
     }
@@ -234,17 +238,17 @@ impl Driver for CacheDriver {
 
     fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
         match self.timers.remove(&key.setting) {
-            Some(Alarm::Lease { key, load }) if self.cache.load(key) == Some(load) => {
+            Some(TimerPurpose::Lease { key, load }) if self.cache.load(key) == Some(load) => {
                 let waiting = self.cache.give_up_load(key);
-                self.recall_all(key, waiting, run);
+                self.repeat_lookups(key, waiting, run);
             }
-            Some(Alarm::Save(key)) => {
-                if let Some(unsaved) = self.unsaved.get_mut(&key) {
-                    unsaved.sent = true;
-                    run.start_with(0, &unsaved.request, unsaved.request.payload());
+            Some(TimerPurpose::Save(key)) => {
+                if let Some(buffered) = self.buffered.get_mut(&key) {
+                    buffered.sent = true;
+                    run.start_with(0, &buffered.request, buffered.request.payload());
                 }
             }
-            Some(Alarm::Lease { .. }) | None => {}
+            Some(TimerPurpose::Lease { .. }) | None => {}
         }
     }
 
@@ -252,9 +256,9 @@ impl Driver for CacheDriver {
 
     /// Empties the cache, and records unsent write-behind writes as lost.
     fn crash(&mut self, run: &mut dyn Runtime) {
-        for (key, unsaved) in std::mem::take(&mut self.unsaved) {
-            if !unsaved.sent {
-                let value = unsaved.request.written();
+        for (key, buffered) in std::mem::take(&mut self.buffered) {
+            if !buffered.sent {
+                let value = buffered.request.written();
                 run.observe(Observed::Lost { key, value });
             }
         }

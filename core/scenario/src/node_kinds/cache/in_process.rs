@@ -9,13 +9,13 @@ use crate::scenario::{Kind, defaults};
 impl Cache {
     /// Reports callers other than one service, and the settings that only a cache server has.
     pub(super) fn check_in_process(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
-        let usual: Self = defaults();
+        let default: Self = defaults();
         for (field, is_set) in [
-            ("replicas", self.replicas != usual.replicas),
+            ("replicas", self.replicas != default.replicas),
             ("store", self.store.is_some()),
-            ("zone", self.zone != usual.zone),
+            ("zone", self.zone != default.zone),
             ("zones", !self.zones.is_empty()),
-            ("price", self.price != usual.price),
+            ("price", self.price != default.price),
             ("connections", self.connections.is_some()),
         ] {
             if is_set {

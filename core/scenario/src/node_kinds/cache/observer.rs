@@ -36,7 +36,7 @@ pub(in crate::node_kinds) const CACHES: Observer = Observer {
             let course = Course::of(facts.recording);
             let count = |only_hits: bool| {
                 let wanted = look_ups(facts).filter(|(_, hit)| *hit || !only_hits);
-                course.count(wanted.map(|(seen, _)| seen.at))
+                course.count(wanted.map(|(observation, _)| observation.at))
             };
             vec![Line::new(
                 "hits",
@@ -62,20 +62,20 @@ fn writes_behind(plan: &Plan) -> bool {
 
 /// Every look-up, and whether it hit.
 fn look_ups<'a>(facts: &Facts<'a>) -> impl Iterator<Item = (&'a Observation, bool)> {
-    let all = facts.recording.observations.iter();
-    all.filter_map(|seen| match seen.what {
-        Observed::Lookup { hit } => Some((seen, hit)),
+    let observations = facts.recording.observations.iter();
+    observations.filter_map(|observation| match observation.what {
+        Observed::Lookup { hit } => Some((observation, hit)),
         _ => None,
     })
 }
 
 fn hit_ratio(facts: &Facts<'_>) -> Option<f64> {
     let (from, to) = facts.window();
-    let measured = look_ups(facts).filter(|(seen, _)| (from..to).contains(&seen.at));
-    let (hits, all) = measured.fold((0, 0), |(hits, all), (_, hit)| {
-        (hits + u64::from(hit), all + 1)
+    let measured = look_ups(facts).filter(|(observation, _)| (from..to).contains(&observation.at));
+    let (hits, lookups) = measured.fold((0, 0), |(hits, lookups), (_, hit)| {
+        (hits + u64::from(hit), lookups + 1)
     });
-    share(hits, all)
+    share(hits, lookups)
 }
 
 /// The flushes of write-behind caches that may never reach the store: interrupted by a crash, or failed and not repeated with success.
@@ -103,15 +103,15 @@ pub(crate) fn unconfirmed_flushes(facts: &Facts<'_>) -> usize {
 
 fn losses(facts: &Facts<'_>) -> Vec<Loss> {
     let caches = facts.plan.nodes_with::<Settings>();
-    let all = caches.flat_map(|(node, _)| facts.observations_of(node));
-    let loss = |seen: &Observation| match seen.what {
+    let observations = caches.flat_map(|(node, _)| facts.observations_of(node));
+    let loss = |observation: &Observation| match observation.what {
         Observed::Lost { key, value } => Some(Loss {
-            at: seen.at,
-            process: seen.process,
+            at: observation.at,
+            process: observation.process,
             key,
             value,
         }),
         _ => None,
     };
-    all.filter_map(loss).collect()
+    observations.filter_map(loss).collect()
 }

@@ -24,7 +24,7 @@ const MAX_KEYS: u32 = 2_000_000;
 #[derive(Clone, PartialEq, Debug)]
 pub struct Settings {
     pub cache: CacheSettings,
-    /// Time that writes wait for the store, if they are written behind.
+    /// The flush delay of a write-behind cache.
     pub delay: Option<Span>,
     /// The keys that the instances start with, see `Cache::warm_keys`.
     pub warm: Arc<[Vec<u32>]>,
@@ -34,7 +34,7 @@ pub struct Settings {
 
 /// The settings of a node's cache, if the node is a cache.
 pub fn cache_of(node: &NodeSettings) -> Option<CacheSettings> {
-    node.machine_as::<Settings>().map(|own| own.cache)
+    node.machine_as::<Settings>().map(|settings| settings.cache)
 }
 
 impl Cache {
@@ -52,16 +52,16 @@ impl Cache {
             ttl: None,
             ..defaults()
         });
-        let own = unlimited.as_ref().unwrap_or(self);
-        let warm = warm.or_insert_with(|| own.warm_keys(resolver.site).into());
+        let effective = unlimited.as_ref().unwrap_or(self);
+        let warm = warm.or_insert_with(|| effective.warm_keys(resolver.site).into());
         Settings {
             cache: CacheSettings {
-                capacity: own.capacity,
-                ttl: own.ttl,
-                jitter: own.jitter.0,
-                coalesce: own.coalesce,
-                lease: own.lease,
-                eagerness: own.eagerness,
+                capacity: effective.capacity,
+                ttl: effective.ttl,
+                jitter: effective.jitter.0,
+                coalesce: effective.coalesce,
+                lease: effective.lease,
+                eagerness: effective.eagerness,
             },
             hit_ratio: hit_ratio.map(|ratio| ratio.0),
             delay: self.writes_behind().then_some(self.delay),
@@ -78,7 +78,7 @@ impl Cache {
         };
         let load = || Op::Calls(vec![store]);
         let (recall, keep) = (Op::Consult(Deed::Recall), Op::Consult(Deed::Keep));
-        // A miss goes on at the load.
+        // A miss skips the jump and continues at the load.
         let read = Program::of(vec![work(), recall, Op::Jump(5), load(), keep.clone()]);
         let write = match self.write {
             WriteMode::Through => vec![work(), load(), keep],

@@ -40,7 +40,10 @@ impl Cache {
 fn key_ranges(site: Site<'_>) -> Vec<Range<u32>> {
     let (mut callers, mut next) = (SortedSet::new(), vec![site.name]);
     while let Some(callee) = next.pop() {
-        next.extend(site.callers_of(callee).filter(|one| callers.insert(*one)));
+        next.extend(
+            site.callers_of(callee)
+                .filter(|caller| callers.insert(*caller)),
+        );
     }
     let workloads = site.scenario.workload.iter();
     let mut ranges = Vec::new();
@@ -49,7 +52,7 @@ fn key_ranges(site: Site<'_>) -> Vec<Range<u32>> {
         let types = mix.requests.iter();
         let types = types.filter_map(|name| site.scenario.requests.get(name));
         let keys = types
-            .map(|one| mix.keys_of(one).0)
+            .map(|request_type| mix.keys_of(request_type).0)
             .max()
             .unwrap_or(mix.keys);
         ranges.push(mix.first..mix.first + keys);

@@ -12,7 +12,7 @@ use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site};
 use crate::scenario::{Arrivals, Deed, Mix, Open, Workload};
 
 /// The maximum number of operations of a journey.
-const JOURNEY: usize = 1000;
+const MAX_JOURNEY_LENGTH: usize = 1000;
 
 impl NodeKind for Client {
     fn traits(&self) -> Traits {
@@ -48,14 +48,15 @@ impl NodeKind for Client {
             );
         };
         site.check_calls(&[workload.target()], &path.child("to"), issues);
-        check_shape_of_rate(workload, &path, issues);
+        check_rate_curve(workload, &path, issues);
         check_types(&workload.mix().requests, site, &path, issues);
         if let Workload::Closed(closed) = workload
-            && closed.journey.len() > JOURNEY
+            && closed.journey.len() > MAX_JOURNEY_LENGTH
         {
             let found = closed.journey.len();
-            let problem =
-                format!("expected a user journey of at most {JOURNEY} operations, found {found}");
+            let problem = format!(
+                "expected a user journey of at most {MAX_JOURNEY_LENGTH} operations, found {found}"
+            );
             issues.add(&path.child("journey"), problem);
         }
     }
@@ -91,7 +92,7 @@ fn check_types(sent: &[String], site: Site<'_>, path: &Path, issues: &mut Issues
         issues.add(&path, problem);
     }
     let shares = sent.iter().filter_map(|name| types.get(name));
-    if !sent.is_empty() && shares.map(|one| one.share).sum::<f64>() == 0.0 {
+    if !sent.is_empty() && shares.map(|request_type| request_type.share).sum::<f64>() == 0.0 {
         issues.add(
             &path,
             "expected at least one request type with a `weight` above 0, found none",
@@ -109,23 +110,23 @@ fn mix(mix: &Mix, resolver: &mut Resolver<'_>) -> Result<MixSettings, String> {
     }
     let types = &resolver.scenario.requests;
     let sent = || types.iter().filter(|(name, _)| mix.requests.contains(name));
-    let all: f64 = sent().map(|(_, one)| one.share).sum();
+    let total_weight: f64 = sent().map(|(_, request_type)| request_type.share).sum();
     let mut up_to = 0.0;
     let mut settings = Vec::new();
-    for (name, one) in sent() {
-        up_to += one.share / all;
-        let (keys, skew) = mix.keys_of(one);
+    for (name, request_type) in sent() {
+        up_to += request_type.share / total_weight;
+        let (keys, skew) = mix.keys_of(request_type);
         settings.push(TypeSettings {
             kind: resolver.kind_of(name),
             up_to,
-            verb: verb(one.does),
+            verb: verb(request_type.does),
             keys: resolver.keys(keys, skew)?,
         });
     }
     Ok(MixSettings::Types(settings))
 }
 
-fn check_shape_of_rate(workload: &Workload, path: &Path, issues: &mut Issues) {
+fn check_rate_curve(workload: &Workload, path: &Path, issues: &mut Issues) {
     let Workload::Open(open) = workload else {
         return;
     };

@@ -12,22 +12,22 @@ use netsplit_machines::detection::{
 use super::plan::Settings;
 
 /// A failure detector that can be reconfigured during a run.
-pub(super) trait Watch: Detector<Message: Worded> {
+pub(super) trait ConfigurableDetector: Detector<Message: TracedMessage> {
     fn configure(&mut self, settings: &Settings);
 }
 
 /// A message with a kind for the trace.
-pub(super) trait Worded {
+pub(super) trait TracedMessage {
     fn kind(&self) -> MessageKind;
 }
 
-impl Worded for Heartbeat {
+impl TracedMessage for Heartbeat {
     fn kind(&self) -> MessageKind {
         MessageKind::Heartbeat
     }
 }
 
-impl Worded for ProbeMessage {
+impl TracedMessage for ProbeMessage {
     fn kind(&self) -> MessageKind {
         match self {
             Self::Ping(_) => MessageKind::Ping,
@@ -36,7 +36,7 @@ impl Worded for ProbeMessage {
     }
 }
 
-impl Worded for SwimMessage {
+impl TracedMessage for SwimMessage {
     fn kind(&self) -> MessageKind {
         match self {
             Self::Ping(..) => MessageKind::Ping,
@@ -49,10 +49,10 @@ impl Worded for SwimMessage {
 /// A process with its detector.
 pub(super) struct ClusterDriver<D> {
     detector: D,
-    /// Its number among the processes.
-    own: u32,
+    /// The member number within the cluster.
+    number: u32,
     size: u32,
-    /// Index of the first of them among all processes.
+    /// The process index of the cluster's first member.
     first: u32,
     /// The incarnation: the number of crashes so far.
     life: u32,
@@ -62,13 +62,13 @@ pub(super) struct ClusterDriver<D> {
 }
 
 /// Number of low bits of a timer number that hold its purpose. The higher bits hold the incarnation.
-const REASON: u32 = 16;
+const PURPOSE_BITS: u32 = 16;
 
-impl<D: Watch> ClusterDriver<D> {
-    pub(super) fn new(detector: D, first: u32, own: u32, size: u32) -> Self {
+impl<D: ConfigurableDetector> ClusterDriver<D> {
+    pub(super) fn new(detector: D, first: u32, number: u32, size: u32) -> Self {
         Self {
             detector,
-            own,
+            number,
             size,
             first,
             life: 0,
@@ -80,10 +80,10 @@ impl<D: Watch> ClusterDriver<D> {
     fn step(&mut self, input: Input<D::Message>, run: &mut dyn Runtime) {
         self.steps += 1;
         let draw = run.draw(Purpose::Probe, DrawKey::ordinal(self.steps));
-        let mut doing = Vec::new();
+        let mut outputs = Vec::new();
         self.detector
-            .step(run.monotonic_now(), input, draw, &mut doing);
-        for output in doing {
+            .step(run.monotonic_now(), input, draw, &mut outputs);
+        for output in outputs {
             match output {
                 Output::Send { to, message } => {
                     self.sent += 1;
@@ -93,7 +93,7 @@ impl<D: Watch> ClusterDriver<D> {
                 }
                 Output::Wake { wake, min, max } => {
                     let key = TimerKey {
-                        timer: self.life << REASON | wake.reason,
+                        timer: self.life << PURPOSE_BITS | wake.reason,
                         setting: wake.setting,
                     };
                     run.set_timer(key, min, max);
@@ -108,9 +108,9 @@ impl<D: Watch> ClusterDriver<D> {
 
     /// The lowest-numbered member that this process does not consider failed.
     fn leader(&self) -> u32 {
-        let mut before = 0..self.own;
+        let mut before = 0..self.number;
         let up = before.find(|other| self.detector.opinion(*other) != Opinion::Failed);
-        up.unwrap_or(self.own)
+        up.unwrap_or(self.number)
     }
 
     fn report(&self, run: &mut dyn Runtime) {
@@ -127,11 +127,11 @@ impl<D: Watch> ClusterDriver<D> {
     }
 }
 
-impl<D: Watch> Driver for ClusterDriver<D> {
-    fn recover(&mut self, life: u32, run: &mut dyn Runtime) {
-        self.life = life;
-        if life > 0 {
-            self.observe(self.own, Opinion::Up, run);
+impl<D: ConfigurableDetector> Driver for ClusterDriver<D> {
+    fn recover(&mut self, incarnation: u32, run: &mut dyn Runtime) {
+        self.life = incarnation;
+        if incarnation > 0 {
+            self.observe(self.number, Opinion::Up, run);
         }
         self.step(Input::Started, run);
         self.report(run);
@@ -139,22 +139,22 @@ impl<D: Watch> Driver for ClusterDriver<D> {
 
     fn act(&mut self, task: TaskId, _: &Request, run: &mut dyn Runtime) {
         match self.leader() {
-            leader if leader == self.own => run.reply(task, Outcome::Success, 0),
+            leader if leader == self.number => run.reply(task, Outcome::Success, 0),
             leader => run.reply(task, Outcome::NotLeader, leader + 1),
         }
     }
 
-    fn receive(&mut self, from: u32, _: &Packet, letter: Letter, run: &mut dyn Runtime) {
-        if let Some(message) = run.letters().open(letter) {
+    fn receive(&mut self, from: u32, _: &Packet, payload: Letter, run: &mut dyn Runtime) {
+        if let Some(message) = run.letters().open(payload) {
             self.step(Input::Received { from, message }, run);
         }
     }
 
     fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
-        // What was set before a crash is void.
-        if key.timer >> REASON == self.life {
+        // Ignore timers from before a crash.
+        if key.timer >> PURPOSE_BITS == self.life {
             let wake = Wake {
-                reason: key.timer & ((1 << REASON) - 1),
+                reason: key.timer & ((1 << PURPOSE_BITS) - 1),
                 setting: key.setting,
             };
             self.step(Input::Woken(wake), run);
@@ -166,7 +166,7 @@ impl<D: Watch> Driver for ClusterDriver<D> {
     /// Starts a new incarnation, which invalidates the running timers.
     fn crash(&mut self, run: &mut dyn Runtime) {
         self.life += 1;
-        self.observe(self.own, Opinion::Failed, run);
+        self.observe(self.number, Opinion::Failed, run);
     }
 
     fn lose_disk(&mut self) {}
@@ -177,7 +177,7 @@ impl<D: Watch> Driver for ClusterDriver<D> {
 
     fn configure(&mut self, settings: &dyn MachineSettings) {
         if let Some(settings) = settings.as_any().downcast_ref() {
-            Watch::configure(&mut self.detector, settings);
+            ConfigurableDetector::configure(&mut self.detector, settings);
         }
     }
 }

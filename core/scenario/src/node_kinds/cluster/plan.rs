@@ -13,7 +13,7 @@ use netsplit_machines::detection::{
     SwimSettings,
 };
 
-use super::driver::{ClusterDriver, Watch};
+use super::driver::{ClusterDriver, ConfigurableDetector};
 use super::params::{Cluster, Detector};
 use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site};
 
@@ -23,12 +23,12 @@ pub(super) struct Settings {
     /// Index of its first process.
     first: u32,
     pub(super) pace: Pace,
-    pub(super) by: By,
+    pub(super) by: DetectorSettings,
 }
 
 /// The detector, with its settings.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(super) enum By {
+pub(super) enum DetectorSettings {
     Timeout(Span),
     Phi(PhiSettings),
     Probe(ProbeSettings),
@@ -50,9 +50,9 @@ impl NodeKind for Cluster {
 
     fn detail(&self, processes: &str) -> String {
         let by = match &self.detector {
-            Detector::Timeout(own) => format!("timeout {}", own.timeout),
-            Detector::Phi(own) => format!("phi {}", own.phi),
-            Detector::Probe(own) => format!("probes, threshold {}", own.failures),
+            Detector::Timeout(detector) => format!("timeout {}", detector.timeout),
+            Detector::Phi(detector) => format!("phi {}", detector.phi),
+            Detector::Probe(detector) => format!("probes, threshold {}", detector.failures),
             Detector::Swim(_) => "SWIM".to_owned(),
         };
         format!("{processes}{by}")
@@ -77,8 +77,8 @@ impl NodeKind for Cluster {
     fn check(&self, _: Site<'_>, path: &Path, issues: &mut Issues) {
         let timeout = match &self.detector {
             Detector::Timeout(_) | Detector::Phi(_) => return,
-            Detector::Probe(own) => own.timeout,
-            Detector::Swim(own) => own.timeout,
+            Detector::Probe(detector) => detector.timeout,
+            Detector::Swim(detector) => detector.timeout,
         };
         if timeout > self.interval {
             let interval = self.interval;
@@ -96,14 +96,14 @@ impl NodeKind for Cluster {
         Ok(NodeSettings {
             pool: self.pool(),
             handlers: NodeSettings::handled_by(&program),
-            machine: Some(Arc::new(self.live(first))),
+            machine: Some(Arc::new(self.detector_settings(first))),
             ..NodeSettings::default()
         })
     }
 }
 
 impl Cluster {
-    fn live(&self, first: u32) -> Settings {
+    fn detector_settings(&self, first: u32) -> Settings {
         Settings {
             first,
             pace: Pace {
@@ -112,79 +112,79 @@ impl Cluster {
                 together: self.together,
             },
             by: match &self.detector {
-                Detector::Timeout(own) => By::Timeout(own.timeout),
-                Detector::Phi(own) => By::Phi(PhiSettings {
-                    threshold: (own.phi * 1000.0) as u32,
-                    window: own.window,
-                    least_deviation: own.least_deviation,
+                Detector::Timeout(detector) => DetectorSettings::Timeout(detector.timeout),
+                Detector::Phi(detector) => DetectorSettings::Phi(PhiSettings {
+                    threshold: (detector.phi * 1000.0) as u32,
+                    window: detector.window,
+                    least_deviation: detector.least_deviation,
                     expected: self.interval,
                 }),
-                Detector::Probe(own) => By::Probe(ProbeSettings {
-                    timeout: own.timeout,
-                    failures: own.failures,
-                    successes: own.successes,
+                Detector::Probe(detector) => DetectorSettings::Probe(ProbeSettings {
+                    timeout: detector.timeout,
+                    failures: detector.failures,
+                    successes: detector.successes,
                 }),
-                Detector::Swim(own) => By::Swim(SwimSettings {
-                    timeout: own.timeout,
-                    helpers: own.helpers,
-                    in_turn: own.in_turn,
+                Detector::Swim(detector) => DetectorSettings::Swim(SwimSettings {
+                    timeout: detector.timeout,
+                    helpers: detector.helpers,
+                    in_turn: detector.in_turn,
                 }),
             },
         }
     }
 }
 
-impl Watch for Heartbeats<FixedTimeout> {
+impl ConfigurableDetector for Heartbeats<FixedTimeout> {
     fn configure(&mut self, settings: &Settings) {
-        if let By::Timeout(own) = settings.by {
-            self.configure(settings.pace, own);
+        if let DetectorSettings::Timeout(timeout) = settings.by {
+            self.configure(settings.pace, timeout);
         }
     }
 }
 
-impl Watch for Heartbeats<PhiAccrual> {
+impl ConfigurableDetector for Heartbeats<PhiAccrual> {
     fn configure(&mut self, settings: &Settings) {
-        if let By::Phi(own) = settings.by {
-            self.configure(settings.pace, own);
+        if let DetectorSettings::Phi(phi) = settings.by {
+            self.configure(settings.pace, phi);
         }
     }
 }
 
-impl Watch for Probes {
+impl ConfigurableDetector for Probes {
     fn configure(&mut self, settings: &Settings) {
-        if let By::Probe(own) = settings.by {
-            self.configure(settings.pace, own);
+        if let DetectorSettings::Probe(probe) = settings.by {
+            self.configure(settings.pace, probe);
         }
     }
 }
 
-impl Watch for Swim {
+impl ConfigurableDetector for Swim {
     fn configure(&mut self, settings: &Settings) {
-        if let By::Swim(own) = settings.by {
-            self.configure(settings.pace, own);
+        if let DetectorSettings::Swim(swim) = settings.by {
+            self.configure(settings.pace, swim);
         }
     }
 }
 
 impl MachineSettings for Settings {
-    fn driver(&self, own: u32, size: u32) -> Box<dyn Driver> {
+    fn driver(&self, number: u32, size: u32) -> Box<dyn Driver> {
         let Self { first, pace, by } = *self;
         match by {
-            By::Timeout(settings) => {
-                let detector = Heartbeats::<FixedTimeout>::new(pace, settings, own, size);
-                Box::new(ClusterDriver::new(detector, first, own, size))
+            DetectorSettings::Timeout(settings) => {
+                let detector = Heartbeats::<FixedTimeout>::new(pace, settings, number, size);
+                Box::new(ClusterDriver::new(detector, first, number, size))
             }
-            By::Phi(settings) => {
-                let detector = Heartbeats::<PhiAccrual>::new(pace, settings, own, size);
-                Box::new(ClusterDriver::new(detector, first, own, size))
+            DetectorSettings::Phi(settings) => {
+                let detector = Heartbeats::<PhiAccrual>::new(pace, settings, number, size);
+                Box::new(ClusterDriver::new(detector, first, number, size))
             }
-            By::Probe(settings) => {
-                let detector = Probes::new(pace, settings, own, size);
-                Box::new(ClusterDriver::new(detector, first, own, size))
+            DetectorSettings::Probe(settings) => {
+                let detector = Probes::new(pace, settings, number, size);
+                Box::new(ClusterDriver::new(detector, first, number, size))
             }
-            By::Swim(settings) => {
-                let detector = Swim::new(pace, settings, own, size);
-                Box::new(ClusterDriver::new(detector, first, own, size))
+            DetectorSettings::Swim(settings) => {
+                let detector = Swim::new(pace, settings, number, size);
+                Box::new(ClusterDriver::new(detector, first, number, size))
             }
         }
     }

@@ -7,7 +7,7 @@ use super::params::{Condition, Database, Statement};
 use crate::scenario::Replication;
 
 /// The maximum number of columns, transactions, rules, and statements of a transaction.
-const MOST: usize = 100;
+const MAX_ITEMS: usize = 100;
 
 pub(super) fn check(database: &Database, path: &Path, issues: &mut Issues) {
     check_replication(database, path, issues);
@@ -59,11 +59,11 @@ fn check_replication(database: &Database, path: &Path, issues: &mut Issues) {
     }
 }
 
-fn check_length(found: usize, what: &str, path: &Path, issues: &mut Issues) {
-    if found > MOST {
+fn check_length(found: usize, noun: &str, path: &Path, issues: &mut Issues) {
+    if found > MAX_ITEMS {
         issues.add(
             path,
-            format!("expected at most {MOST} {what}, found {found}"),
+            format!("expected at most {MAX_ITEMS} {noun}, found {found}"),
         );
     }
 }
@@ -85,11 +85,14 @@ fn check_conditions(
 
 fn check_columns(database: &Database, path: &Path, issues: &mut Issues) {
     let found = database.values.len();
-    if found > MOST || found == 0 && !database.transactions.is_empty() {
-        issues.add(path, format!("expected 1 to {MOST} columns, found {found}"));
+    if found > MAX_ITEMS || found == 0 && !database.transactions.is_empty() {
+        issues.add(
+            path,
+            format!("expected 1 to {MAX_ITEMS} columns, found {found}"),
+        );
     }
     for name in database.values.keys() {
-        // As a sum that is a name and nothing else reads it.
+        // A column name is valid if it parses as an expression of only that name.
         let read = Expression::sum(name);
         if !read.is_ok_and(|read| read.names() == [name.as_str()]) {
             issues.add(

@@ -28,31 +28,33 @@ pub(super) use settings::{nodes_with_rows, outboxes};
 /// True for a database with serializable snapshot isolation, which real databases implement with predicate locks.
 pub(crate) fn needs_predicate_locks(node: &NodeSettings) -> bool {
     node.machine_as::<settings::Settings>()
-        .is_some_and(|own| own.isolation == Isolation::SerializableSnapshot)
+        .is_some_and(|database| database.isolation == Isolation::SerializableSnapshot)
 }
 
 /// True for a database that an orchestrator calls.
 pub(crate) fn has_coordinators(node: &NodeSettings) -> bool {
     node.machine_as::<settings::Settings>()
-        .is_some_and(|own| !own.coordinators.is_empty())
+        .is_some_and(|database| !database.coordinators.is_empty())
 }
 
 /// True for a database with transactions, which lock rows.
 pub(crate) fn locks_rows(node: &NodeSettings) -> bool {
     node.machine_as::<settings::Settings>()
-        .is_some_and(|own| !own.transactions.is_empty())
+        .is_some_and(|database| !database.transactions.is_empty())
 }
 
 /// True if two transactions of a database leave the same row in either order, as increments do.
-pub(super) fn commute(node: &NodeSettings, one: u32, other: u32) -> bool {
+pub(super) fn commute(node: &NodeSettings, first: u32, second: u32) -> bool {
     node.machine_as::<settings::Settings>()
-        .is_none_or(|own| own.dry_run(&[one, other]).0 == own.dry_run(&[other, one]).0)
+        .is_none_or(|database| {
+            database.dry_run(&[first, second]).0 == database.dry_run(&[second, first]).0
+        })
 }
 
 /// True for a database whose outbox uses change data capture.
 pub(crate) fn has_cdc(node: &NodeSettings) -> bool {
     let outbox = node
         .machine_as::<settings::Settings>()
-        .and_then(|own| own.outbox);
-    outbox.is_some_and(|own| own.checkpoint.is_some())
+        .and_then(|database| database.outbox);
+    outbox.is_some_and(|outbox| outbox.checkpoint.is_some())
 }

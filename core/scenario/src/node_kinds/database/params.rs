@@ -117,14 +117,14 @@ one_entry! {
 
     fn find(&self, path: &[&str]) -> Option<netsplit_base::params::Param> {
         match self {
-            Self::Work(own) => own.find(path),
+            Self::Work(work) => work.find(path),
             Self::Read(_) | Self::Require(_) | Self::Write(_) => None,
         }
     }
 
     fn list(&self, prefix: &str, into: &mut Vec<(String, netsplit_base::params::Param)>) {
-        if let Self::Work(own) = self {
-            own.list(prefix, into);
+        if let Self::Work(work) = self {
+            work.list(prefix, into);
         }
     }
 }

@@ -50,7 +50,10 @@ impl Database {
             ("idempotency", self.idempotency.is_some()),
             ("outbox", self.outbox.is_some()),
         ];
-        options.iter().find(|(_, is_set)| *is_set).map(|own| own.0)
+        options
+            .iter()
+            .find(|(_, is_set)| *is_set)
+            .map(|&(option, _)| option)
     }
 
     /// Its idempotency keys, which mode `single` may also declare.
@@ -69,7 +72,7 @@ impl Database {
         transaction: &str,
     ) -> impl Iterator<Item = &str> {
         let statements = self.transactions.get(transaction).into_iter().flatten();
-        let writes = statements.filter_map(|own| match own {
+        let writes = statements.filter_map(|statement| match statement {
             Statement::Write(sets) => Some(sets.keys()),
             _ => None,
         });
@@ -99,8 +102,8 @@ impl Database {
         });
         settings.handlers.background = publish.collect();
         let store = settings.machine.take().filter(|_| self.is_replicated());
-        let own = Settings::new(resolver, self, store, observes_rows);
-        settings.machine = Some(Arc::new(own));
+        let database = Settings::new(resolver, self, store, observes_rows);
+        settings.machine = Some(Arc::new(database));
         Ok(settings)
     }
 }
@@ -124,7 +127,8 @@ impl NodeKind for Database {
                 .filter_map(|name| site.kind_of(name));
             let (_, plain_steps) = site.steps_calling();
             plain_steps > 0
-                || callers.any(|own| own.handlers().is_none() && !own.traits().has_protocol)
+                || callers
+                    .any(|caller| caller.handlers().is_none() && !caller.traits().has_protocol)
         };
         Traits {
             is_store: self.transactions.is_empty() || self.is_replicated() || has_plain_callers(),

@@ -34,11 +34,11 @@ pub(super) struct Settings {
     pub(super) deadlock_timeout: Span,
     /// Names of the columns.
     pub(super) columns: Vec<String>,
-    /// A row at the start.
+    /// The initial values of a row.
     pub(super) start: Vec<i64>,
     pub(super) rows: u32,
     /// The statements of each transaction, by index.
-    pub(super) transactions: Vec<Vec<Planned>>,
+    pub(super) transactions: Vec<Vec<TimedStatement>>,
     pub(super) rules: Vec<Formula>,
     /// Conditions that rows should meet at the end.
     pub(super) at_rest: Vec<Formula>,
@@ -103,14 +103,16 @@ pub(super) fn transactional(plan: &Plan) -> impl Iterator<Item = (&NodeShape, &S
 fn storage(node: &Database, store: Option<Arc<dyn MachineSettings>>) -> Storage {
     match (store, &node.replication) {
         (Some(store), _) => Storage::Replicated(store),
-        (None, Replication::Single(own)) if own.durability == Durability::Memory => Storage::Memory,
+        (None, Replication::Single(single)) if single.durability == Durability::Memory => {
+            Storage::Memory
+        }
         (None, _) => Storage::Disk,
     }
 }
 
 /// A statement, and the time that it takes.
 #[derive(Clone, Debug)]
-pub(super) struct Planned {
+pub(super) struct TimedStatement {
     pub(super) statement: Statement,
     pub(super) time: Sampler,
 }
@@ -126,12 +128,12 @@ impl Settings {
         let columns: Vec<_> = node.values.keys().map(String::as_str).collect();
         let planned = |statement: &params::Statement| {
             let time = match statement {
-                params::Statement::Work(own) => &own.work,
+                params::Statement::Work(think_time) => &think_time.work,
                 params::Statement::Read(_)
                 | params::Statement::Require(_)
                 | params::Statement::Write(_) => &node.statement,
             };
-            Some(Planned {
+            Some(TimedStatement {
                 statement: resolve(statement, &columns)?,
                 time: time.sampler(),
             })
@@ -155,7 +157,7 @@ impl Settings {
             outbox: node.outbox.as_ref().map(|outbox| OutboxSettings {
                 topic: resolver.shape.topic(&outbox.publish),
                 poll: outbox.poll,
-                checkpoint: outbox.capture.as_ref().map(|own| own.checkpoint),
+                checkpoint: outbox.capture.as_ref().map(|capture| capture.checkpoint),
             }),
             observes_rows,
             coordinators: Coordinators::new(resolver),
@@ -177,7 +179,7 @@ impl Settings {
         }
     }
 
-    /// An item by its column, and by its row if there are several.
+    /// The display name of an item: its column, and its row if there are several rows.
     pub(super) fn name_of(&self, item: u32) -> String {
         let columns = self.columns.len() as u32;
         let column = &self.columns[(item % columns) as usize];
@@ -194,8 +196,8 @@ fn formula(expression: &Expression, columns: &[&str]) -> Option<Formula> {
 
 fn resolve(statement: &params::Statement, columns: &[&str]) -> Option<Statement> {
     let place = |name: &String| {
-        let place = columns.iter().position(|column| column == name);
-        place.map(|place| place as u32)
+        let index = columns.iter().position(|column| column == name);
+        index.map(|index| index as u32)
     };
     Some(match statement {
         params::Statement::Read(names) => Statement::Read(names.iter().filter_map(place).collect()),
@@ -215,9 +217,9 @@ impl Settings {
     /// The initial row after the writes of these transactions, and the columns that they write.
     pub(super) fn dry_run(&self, transactions: &[u32]) -> (Vec<i64>, SortedSet<usize>) {
         let (mut row, mut written) = (self.start.clone(), SortedSet::new());
-        let all = transactions.iter();
-        let all = all.filter_map(|index| self.transactions.get(*index as usize));
-        for planned in all.flatten() {
+        let indices = transactions.iter();
+        let procedures = indices.filter_map(|index| self.transactions.get(*index as usize));
+        for planned in procedures.flatten() {
             let Statement::Write(assignments) = &planned.statement else {
                 continue;
             };
@@ -237,7 +239,7 @@ impl MachineSettings for Settings {
         Box::new(DatabaseDriver::new(self.clone(), number, processes))
     }
 
-    /// Each statement ends, and the log is synced or replicated. Rows add a poll and a sync for their events.
+    /// One event per statement, plus the fsync or replication. Observed rows add an outbox poll and an fsync.
     fn expected_events(&self) -> f64 {
         let longest = self.transactions.iter().map(Vec::len).max();
         let log = self
@@ -270,9 +272,10 @@ impl MachineSettings for Settings {
             return true;
         };
         let statements = self.transactions.get(order.transaction as usize);
-        statements.is_some_and(|all| {
-            all.iter()
-                .any(|own| matches!(own.statement, Statement::Write(_)))
+        statements.is_some_and(|statements| {
+            statements
+                .iter()
+                .any(|planned| matches!(planned.statement, Statement::Write(_)))
         })
     }
 

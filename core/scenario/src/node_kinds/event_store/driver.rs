@@ -15,11 +15,11 @@ use netsplit_machines::events::{Appended, EntityEvent, EventStore, Expected, Sou
 use super::plan::Settings;
 
 /// The maximum amount that an event adds to a balance.
-const MOST: u32 = 100;
+const MAX_AMOUNT: u32 = 100;
 
 /// A projection's poll request.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Question {
+pub(super) struct PollRequest {
     /// The conversation between the projection and its event store.
     pub(super) conversation: u64,
     /// The projection's offset in the log.
@@ -45,7 +45,7 @@ pub(super) struct EventStoreDriver {
     disk: Disk<EntityEvent, Waiting>,
     stage: Stage,
     /// The generation of its timer.
-    timers: u32,
+    timer_generation: u32,
     /// The current code version.
     code: u32,
     /// The balance of each entity as it was observed last.
@@ -54,12 +54,12 @@ pub(super) struct EventStoreDriver {
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Stage {
-    /// Events go to the disk as they come.
+    /// Events are written to disk as they arrive.
     Open,
-    /// The disk has a snapshot to write first.
-    Saves,
-    /// It replays its log and serves no requests. Projections can still poll the log.
-    Replays { events: u32, took: Span },
+    /// A snapshot is being written, which blocks other disk writes.
+    Snapshotting,
+    /// The store is replaying its log and serves no requests. Projections can still poll the log.
+    Replaying { events: u32, took: Span },
 }
 
 /// An entry that waits for the disk.
@@ -67,7 +67,7 @@ enum Stage {
 enum Waiting {
     /// An event and the task that waits for it.
     Event(TaskId, EntityEvent),
-    /// An answer that follows from events that may not be durable.
+    /// A response that depends on events which may not be durable yet.
     Answer(TaskId, Outcome),
 }
 
@@ -78,7 +78,7 @@ impl EventStoreDriver {
             machine: EventStore::default(),
             disk: Disk::default(),
             stage: Stage::Open,
-            timers: 0,
+            timer_generation: 0,
             code: 0,
             observed: SortedMap::new(),
         }
@@ -92,7 +92,7 @@ impl EventStoreDriver {
         run: &mut dyn Runtime,
     ) {
         let key = DrawKey::ordinal(u64::from(request.request));
-        let amount = run.draw(Purpose::Operation, key).below(MOST) + 1;
+        let amount = run.draw(Purpose::Operation, key).below(MAX_AMOUNT) + 1;
         let event = EntityEvent {
             entity: request.key,
             id: request.written(),
@@ -101,7 +101,7 @@ impl EventStoreDriver {
         match self.machine.append(event, expected) {
             Appended::New => {
                 self.disk.append(event);
-                // It cannot be durable yet.
+                // The event was just appended, so it always waits for the next fsync.
                 self.disk.wait(Waiting::Event(task, event));
                 self.sync(run);
             }
@@ -122,7 +122,7 @@ impl EventStoreDriver {
         }
     }
 
-    /// Begins to make events durable, unless the disk has something else to do.
+    /// Starts an fsync, unless the disk is busy.
     fn sync(&mut self, run: &mut dyn Runtime) {
         if self.stage == Stage::Open {
             begin_sync(&mut self.disk, run);
@@ -157,22 +157,26 @@ impl EventStoreDriver {
         let is_due = |after: u32| since >= u64::from(after);
         if self.stage == Stage::Open && self.settings.snapshots.is_some_and(is_due) {
             let entities = self.machine.begin_snapshot();
-            self.enter(Stage::Saves, self.settings.save * entities as u64, run);
+            self.enter(
+                Stage::Snapshotting,
+                self.settings.save * entities as u64,
+                run,
+            );
         }
     }
 
-    /// Enters a stage that lasts for `takes`.
-    fn enter(&mut self, stage: Stage, takes: Span, run: &mut dyn Runtime) {
+    /// Enters a stage and schedules its end.
+    fn enter(&mut self, stage: Stage, duration: Span, run: &mut dyn Runtime) {
         self.stage = stage;
-        self.timers += 1;
-        let setting = self.timers;
-        run.wake_after(takes, TimerKey { timer: 0, setting });
+        self.timer_generation += 1;
+        let setting = self.timer_generation;
+        run.wake_after(duration, TimerKey { timer: 0, setting });
     }
 
-    /// Reports the balances that it has read after a restart, where they differ from those before.
+    /// Observes the balances that a restart has changed.
     fn observe_restored(&mut self, run: &mut dyn Runtime) {
-        for (entity, own) in self.machine.entities() {
-            let balance = own.balance;
+        for (entity, state) in self.machine.entities() {
+            let balance = state.balance;
             if self.observed.insert(entity, balance) != Some(balance) {
                 let change = SourceChange::Restored { entity, balance };
                 run.observe(Observed::Source(change));
@@ -196,23 +200,23 @@ impl EventStoreDriver {
 
 impl Driver for EventStoreDriver {
     /// Loads the last snapshot and replays the later events, which takes time for each.
-    fn recover(&mut self, life: u32, run: &mut dyn Runtime) {
+    fn recover(&mut self, incarnation: u32, run: &mut dyn Runtime) {
         if !self.settings.trusts_any {
             self.machine.distrust(self.code);
         }
         let (mut machine, log) = (std::mem::take(&mut self.machine), self.disk.durable());
         let (read, replayed) = machine.recover(log, |event| self.times(event, &*run));
         self.machine = machine;
-        if life > 0 {
+        if incarnation > 0 {
             let took = self.settings.save * read as u64 + self.settings.replay * replayed as u64;
             let events = replayed as u32;
-            self.enter(Stage::Replays { events, took }, took, run);
+            self.enter(Stage::Replaying { events, took }, took, run);
         }
         self.report(run);
     }
 
     fn is_recovering(&self) -> bool {
-        matches!(self.stage, Stage::Replays { .. })
+        matches!(self.stage, Stage::Replaying { .. })
     }
 
     fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {
@@ -221,8 +225,12 @@ impl Driver for EventStoreDriver {
         }
         match request.verb {
             Verb::Read => {
-                let own = self.machine.entity(request.key);
-                run.reply(task, Outcome::Success, own.map_or(0, |own| own.newest));
+                let entity = self.machine.entity(request.key);
+                run.reply(
+                    task,
+                    Outcome::Success,
+                    entity.map_or(0, |entity| entity.newest),
+                );
             }
             Verb::Write | Verb::Event => self.append(task, request, Expected::Any, run),
             Verb::CompareAndSet => {
@@ -232,38 +240,43 @@ impl Driver for EventStoreDriver {
         }
     }
 
-    /// A projection asks for events: it gets those that are durable.
-    fn receive(&mut self, from: u32, packet: &Packet, letter: Letter, run: &mut dyn Runtime) {
-        let Some(question) = run.letters().open::<Question>(letter) else {
+    /// Responds to a projection's poll with a batch of durable events.
+    fn receive(&mut self, from: u32, packet: &Packet, payload: Letter, run: &mut dyn Runtime) {
+        let Some(poll_request) = run.letters().open::<PollRequest>(payload) else {
             return;
         };
         let log = self.disk.durable();
-        let rest = log.get(question.after as usize..).unwrap_or_default();
+        let rest = log.get(poll_request.after as usize..).unwrap_or_default();
         let batch = Batch {
-            after: question.after,
-            events: rest[..rest.len().min(question.most as usize)].to_vec(),
+            after: poll_request.after,
+            events: rest[..rest.len().min(poll_request.most as usize)].to_vec(),
             all: log.len() as u32,
         };
-        let way = Way {
+        let address = Way {
             route: run.route_of(packet),
             back: true,
             caller: from,
         };
         let letter = run.letters().post(batch);
-        run.converse(question.conversation, way, MessageKind::Entries, letter);
+        run.converse(
+            poll_request.conversation,
+            address,
+            MessageKind::Entries,
+            letter,
+        );
     }
 
     fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
-        if key.setting != self.timers {
+        if key.setting != self.timer_generation {
             return;
         }
         match std::mem::replace(&mut self.stage, Stage::Open) {
             Stage::Open => {}
-            Stage::Saves => {
+            Stage::Snapshotting => {
                 let events = self.machine.end_snapshot() as u32;
                 run.observe(Observed::Source(SourceChange::Snapshot { events }));
             }
-            Stage::Replays { events, took } => {
+            Stage::Replaying { events, took } => {
                 run.observe(Observed::Source(SourceChange::Replayed {
                     events,
                     took: took.into(),
@@ -295,7 +308,7 @@ impl Driver for EventStoreDriver {
         self.disk.crash();
         self.machine.crash();
         self.stage = Stage::Open;
-        self.timers += 1;
+        self.timer_generation += 1;
         self.report(run);
     }
 

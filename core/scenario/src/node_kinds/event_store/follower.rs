@@ -9,20 +9,20 @@ use netsplit_engine::packet::{Packet, Request, Token};
 use netsplit_engine::vocabulary::{MessageKind, NO_REQUEST, Observed, Outcome, ReportName};
 use netsplit_machines::events::{EntityEvent, LogReader, ReaderInput, ReaderOutput, SourceChange};
 
-use super::driver::{Batch, Question};
+use super::driver::{Batch, PollRequest};
 use super::plan::ProjectionSettings;
 
-/// A projection: its state, and its position among the events.
+/// A projection's state and log offset.
 pub(super) struct ProjectionDriver {
     settings: ProjectionSettings,
-    /// Its number among the processes of its node.
+    /// The replica number.
     number: u32,
     reader: LogReader,
     /// The newest event of each entity that it has seen.
     newest: SortedMap<u32, u32>,
     /// All events that it has seen.
     seen: SortedSet<u32>,
-    /// The events that it works on.
+    /// The batch that is being applied.
     batch: Vec<EntityEvent>,
     checkpoint: Option<Checkpoint>,
     readiness: Readiness,
@@ -31,10 +31,10 @@ pub(super) struct ProjectionDriver {
     /// Reads that wait for an event, by its number.
     waiting: SortedMap<u32, Vec<(TaskId, u32)>>,
     /// True while a poll is in flight.
-    asks: bool,
+    is_polling: bool,
     has_slept: bool,
     /// The generation of its timer.
-    timers: u32,
+    timer_generation: u32,
 }
 
 /// The state of a projection at one moment, on its disk.
@@ -49,10 +49,10 @@ struct Checkpoint {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Readiness {
     Ready,
-    /// It is rebuilding, and does not know the log's length yet.
-    Begins,
-    /// It is rebuilding, and must reach this offset.
-    Until(u32),
+    /// The projection is rebuilding, and does not know the log's length yet.
+    Starting,
+    /// The projection is rebuilding, and must reach this offset.
+    CatchingUp(u32),
 }
 
 impl ProjectionDriver {
@@ -68,13 +68,13 @@ impl ProjectionDriver {
             readiness: Readiness::Ready,
             since: None,
             waiting: SortedMap::new(),
-            asks: false,
+            is_polling: false,
             has_slept: false,
-            timers: 0,
+            timer_generation: 0,
         }
     }
 
-    /// The number of the conversation with its event store: no client's request has part in it.
+    /// The trace id of the polls, which belong to no client request.
     fn conversation(&self) -> u64 {
         let name = u64::from(self.settings.node) << 16 | u64::from(self.number);
         name << 32 | u64::from(NO_REQUEST)
@@ -84,10 +84,10 @@ impl ProjectionDriver {
     fn step(&mut self, input: ReaderInput, events: Vec<EntityEvent>, run: &mut dyn Runtime) {
         match self.reader.step(input) {
             None => {}
-            Some(ReaderOutput::Ask(after)) => self.ask(after, run),
+            Some(ReaderOutput::Ask(after)) => self.send_poll(after, run),
             Some(ReaderOutput::Work) => {
                 self.batch = events;
-                let span = self.time_of_work(run);
+                let span = self.apply_time(run);
                 self.wake_after(span, run);
             }
             Some(ReaderOutput::Sleep) => self.sleep(run),
@@ -122,11 +122,11 @@ impl ProjectionDriver {
         }
         let position = self.reader.position();
         if self.since.is_none() {
-            // It shows less than before, even if no event ever comes again.
+            // Report the lower offset now, because no further event may arrive.
             run.observe(Observed::Source(SourceChange::Shown { events: position }));
         }
         let since = *self.since.get_or_insert(run.now());
-        if matches!(self.readiness, Readiness::Until(all) if position >= all) {
+        if matches!(self.readiness, Readiness::CatchingUp(all) if position >= all) {
             self.readiness = Readiness::Ready;
             self.since = None;
             let took = run.now() - since;
@@ -137,40 +137,40 @@ impl ProjectionDriver {
     }
 
     /// Polls the event store, and starts the timeout for another poll.
-    fn ask(&mut self, after: u32, run: &mut dyn Runtime) {
-        self.end_question(Outcome::Timeout, run);
-        self.asks = true;
+    fn send_poll(&mut self, after: u32, run: &mut dyn Runtime) {
+        self.end_poll(Outcome::Timeout, run);
+        self.is_polling = true;
         run.attempt(self.settings.route, true);
         let conversation = self.conversation();
         run.begin_own_conversation(conversation);
-        let letter = run.letters().post(Question {
+        let letter = run.letters().post(PollRequest {
             conversation,
             after,
             most: self.settings.batch,
         });
-        let way = Way {
+        let address = Way {
             route: self.settings.route,
             back: false,
             caller: self.number,
         };
-        run.converse(conversation, way, MessageKind::Digest, letter);
+        run.converse(conversation, address, MessageKind::Digest, letter);
         self.wake_after(self.settings.timeout, run);
     }
 
-    fn end_question(&mut self, outcome: Outcome, run: &mut dyn Runtime) {
-        if std::mem::replace(&mut self.asks, false) {
+    fn end_poll(&mut self, outcome: Outcome, run: &mut dyn Runtime) {
+        if std::mem::replace(&mut self.is_polling, false) {
             run.attempt_ended(self.settings.route, outcome);
         }
     }
 
-    /// One timer is enough: it never sleeps, works and waits for an answer at once.
+    /// Sets the only timer. The poll interval, batch processing and the poll timeout never overlap.
     fn wake_after(&mut self, span: Span, run: &mut dyn Runtime) {
-        self.timers += 1;
-        let setting = self.timers;
+        self.timer_generation += 1;
+        let setting = self.timer_generation;
         run.wake_after(span, TimerKey { timer: 0, setting });
     }
 
-    fn time_of_work(&self, run: &dyn Runtime) -> Span {
+    fn apply_time(&self, run: &dyn Runtime) -> Span {
         let time = |event: &EntityEvent| {
             let key = DrawKey::ordinal(u64::from(event.id));
             run.work(key, &self.settings.apply)
@@ -180,7 +180,7 @@ impl ProjectionDriver {
     }
 
     /// Makes the applied batch visible, atomically.
-    fn show(&mut self, run: &mut dyn Runtime) {
+    fn expose_batch(&mut self, run: &mut dyn Runtime) {
         let batch = std::mem::take(&mut self.batch);
         for event in &batch {
             self.newest.insert(event.entity, event.id);
@@ -189,7 +189,7 @@ impl ProjectionDriver {
         self.step(ReaderInput::Worked, Vec::new(), run);
         for event in batch {
             for (task, key) in self.waiting.remove(&event.id).unwrap_or_default() {
-                self.answer(task, key, run);
+                self.serve_read(task, key, run);
             }
         }
         let events = self.reader.position();
@@ -197,18 +197,18 @@ impl ProjectionDriver {
         self.report(run);
     }
 
-    fn answer(&self, task: TaskId, key: u32, run: &mut dyn Runtime) {
+    fn serve_read(&self, task: TaskId, key: u32, run: &mut dyn Runtime) {
         let newest = self.newest.get(&key).copied();
         run.reply(task, Outcome::Success, newest.unwrap_or(0));
     }
 
-    /// Drops its state, and begins again with its checkpoint, or else with the first event.
-    fn begin_anew(&mut self) {
+    /// Resets the state to the checkpoint, or to the start of the log if there is none.
+    fn reset_to_checkpoint(&mut self) {
         let saved = self.checkpoint.clone().unwrap_or_default();
         self.reader = LogReader::at(saved.position);
         (self.newest, self.seen) = (saved.newest, saved.seen);
         self.batch.clear();
-        self.readiness = Readiness::Begins;
+        self.readiness = Readiness::Starting;
         self.since = None;
     }
 
@@ -236,23 +236,23 @@ impl Driver for ProjectionDriver {
             waiting.push((task, request.key));
             run.park(task);
         } else {
-            self.answer(task, request.key, run);
+            self.serve_read(task, request.key, run);
         }
     }
 
     /// Rebuilds the projection.
     fn flush(&mut self) {
-        self.begin_anew();
+        self.reset_to_checkpoint();
     }
 
-    /// The event store answers.
-    fn receive(&mut self, _: u32, _: &Packet, letter: Letter, run: &mut dyn Runtime) {
-        let Some(batch) = run.letters().open::<Batch>(letter) else {
+    /// Handles a batch from the event store.
+    fn receive(&mut self, _: u32, _: &Packet, payload: Letter, run: &mut dyn Runtime) {
+        let Some(batch) = run.letters().open::<Batch>(payload) else {
             return;
         };
-        self.end_question(Outcome::Success, run);
-        if self.readiness == Readiness::Begins {
-            self.readiness = Readiness::Until(batch.all);
+        self.end_poll(Outcome::Success, run);
+        if self.readiness == Readiness::Starting {
+            self.readiness = Readiness::CatchingUp(batch.all);
         }
         let count = batch.events.len() as u32;
         let input = ReaderInput::Received {
@@ -264,11 +264,11 @@ impl Driver for ProjectionDriver {
     }
 
     fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
-        if key.setting != self.timers {
+        if key.setting != self.timer_generation {
             return;
         }
         if self.reader.is_at_work() {
-            self.show(run);
+            self.expose_batch(run);
         } else {
             self.step(ReaderInput::Wakes, Vec::new(), run);
         }
@@ -277,25 +277,27 @@ impl Driver for ProjectionDriver {
     fn synced(&mut self, _: &mut dyn Runtime) {}
 
     fn crash(&mut self, run: &mut dyn Runtime) {
-        self.end_question(Outcome::Refused, run);
-        self.timers += 1;
+        self.end_poll(Outcome::Refused, run);
+        self.timer_generation += 1;
         self.waiting.clear();
         self.batch.clear();
         self.reader = LogReader::at(self.reader.position());
-        if self.settings.forgets {
-            self.begin_anew();
+        if self.settings.is_volatile {
+            self.reset_to_checkpoint();
         }
         self.report(run);
     }
 
     fn lose_disk(&mut self) {
         self.checkpoint = None;
-        self.begin_anew();
+        self.reset_to_checkpoint();
     }
 
     fn records(&self) -> u64 {
         let saved = self.checkpoint.as_ref();
-        let saved = saved.map_or(0, |own| own.newest.len() + own.seen.len());
+        let saved = saved.map_or(0, |checkpoint| {
+            checkpoint.newest.len() + checkpoint.seen.len()
+        });
         (self.newest.len() + self.seen.len() + saved) as u64
     }
 

@@ -25,9 +25,9 @@ pub(super) struct Settings {
     pub(super) save: Span,
     /// Time to replay one event.
     pub(super) replay: Span,
-    /// The fraction of events that count twice.
+    /// The fraction of events that the injected bug applies twice.
     pub(super) bug: f64,
-    /// True if it begins with a snapshot of any version of its code.
+    /// True if recovery may load a snapshot from any code version.
     pub(super) trusts_any: bool,
 }
 
@@ -43,7 +43,7 @@ pub(super) struct ProjectionSettings {
     pub(super) timeout: Span,
     pub(super) apply: Sampler,
     /// True if its state is only in memory.
-    pub(super) forgets: bool,
+    pub(super) is_volatile: bool,
     /// The time at which it saves its checkpoint.
     pub(super) checkpoint: Option<Instant>,
 }
@@ -57,7 +57,7 @@ impl NodeKind for EventStore {
         Traits {
             is_store: true,
             keeps_writes: true,
-            // An event has a number.
+            // Events are deduplicated by id.
             remembers_requests: true,
             ..Traits::default()
         }
@@ -119,7 +119,7 @@ impl MachineSettings for Settings {
         Box::new(EventStoreDriver::new(*self))
     }
 
-    /// One sync, less where events share it.
+    /// At most one fsync per event.
     fn expected_events(&self) -> f64 {
         1.0
     }
@@ -184,7 +184,7 @@ impl NodeKind for Projection {
                 batch: self.batch,
                 timeout: self.timeout,
                 apply: self.apply.sampler(),
-                forgets: self.keeps == Keeps::Memory,
+                is_volatile: self.keeps == Keeps::Memory,
                 checkpoint: self.checkpoint.map(|since| Instant(since.0)),
             })),
             ..NodeSettings::default()

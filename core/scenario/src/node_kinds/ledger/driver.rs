@@ -28,8 +28,8 @@ pub(super) struct LedgerDriver {
 /// A record on the disk.
 #[derive(Clone)]
 enum Record {
-    /// An event was consumed. `told` holds the resulting outgoing events.
-    Heard {
+    /// An event was consumed, and caused these outgoing events.
+    Consumed {
         request: Request,
         willing: bool,
         /// The settings at that time, so that a replay gives the same result after a rule change.
@@ -40,7 +40,7 @@ enum Record {
     Relayed(u32),
 }
 
-/// An entry that waits for the disk: the end of a request, and all that follows from it.
+/// A response and its effects, which wait for the fsync.
 struct Waiting {
     task: TaskId,
     request: Request,
@@ -78,14 +78,15 @@ impl LedgerDriver {
             .sequences()
             .number(settings.node, request.request, event.0);
         let event = (meaning as Meaning, number);
-        let (rule, all) = (settings.rule, &settings.transitions);
-        self.ledger.hear(request.request, event, willing, rule, all)
+        let (rule, transitions) = (settings.rule, &settings.transitions);
+        self.ledger
+            .hear(request.request, event, willing, rule, transitions)
     }
 
     /// The outgoing events for these changes.
-    fn tell(&mut self, request: &Request, changes: &[Change]) -> Vec<(u32, Outgoing)> {
-        let told = &self.settings.told;
-        let program = |change: &Change| told.iter().position(|told| told == change);
+    fn outgoing_events(&mut self, request: &Request, changes: &[Change]) -> Vec<(u32, Outgoing)> {
+        let published = &self.settings.told;
+        let program = |change: &Change| published.iter().position(|kind| kind == change);
         let programs: Vec<_> = changes.iter().filter_map(program).collect();
         let outgoing = |program: usize| {
             self.told += 1;
@@ -111,7 +112,7 @@ impl LedgerDriver {
         let mut waiting = SortedMap::new();
         for record in self.disk.durable() {
             match record {
-                Record::Heard { told, .. } => waiting.extend(told.iter().copied()),
+                Record::Consumed { told, .. } => waiting.extend(told.iter().copied()),
                 Record::Relayed(event) => {
                     waiting.remove(event);
                 }
@@ -135,7 +136,7 @@ impl Driver for LedgerDriver {
             run.sequences().follow(self.settings.node, topic.0);
         }
         for record in self.disk.durable().to_vec() {
-            if let Record::Heard {
+            if let Record::Consumed {
                 request,
                 willing,
                 settings,
@@ -165,19 +166,19 @@ impl Driver for LedgerDriver {
         let willing = !run.draw(Purpose::Refusal, key).chance(self.settings.refuse);
         let settings = Arc::clone(&self.settings);
         let changes = self.hear(request, willing, &settings, run);
-        let told = self.tell(request, &changes);
-        self.disk.append(Record::Heard {
+        let outgoing = self.outgoing_events(request, &changes);
+        self.disk.append(Record::Consumed {
             request: *request,
             willing,
             settings,
-            told: told.clone(),
+            told: outgoing.clone(),
         });
-        // It cannot be durable yet.
+        // The record was just appended, so it always waits for the next fsync.
         self.disk.wait(Waiting {
             task,
             request: *request,
             changes,
-            told,
+            told: outgoing,
         });
         begin_sync(&mut self.disk, run);
         self.report(run);
@@ -192,10 +193,10 @@ impl Driver for LedgerDriver {
         _: u32,
         run: &mut dyn Runtime,
     ) {
-        let told = self
+        let published = self
             .relay
             .attempt_ended(request, outcome, self.settings.poll, run);
-        self.forget(told, run);
+        self.forget(published, run);
     }
 
     fn receive(&mut self, _: u32, _: &Packet, _: Letter, _: &mut dyn Runtime) {}

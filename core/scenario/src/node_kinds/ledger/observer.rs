@@ -46,7 +46,7 @@ pub(in crate::node_kinds) const ORDERS: Observer = Observer {
             line: None,
             text: "Number of uncompensated orders in the measurement window: one ledger rejected the order, but another ledger never released the stock or funds reserved for it.",
             applies: has_ledgers,
-            measure: |facts| Some(count(facts, Order::is_phantom)),
+            measure: |facts| Some(count(facts, Order::has_leaked_reservation)),
             note: no_note,
         },
         MetricDefinition {
@@ -58,7 +58,7 @@ pub(in crate::node_kinds) const ORDERS: Observer = Observer {
             line: None,
             text: "Compensated orders: the number of orders in the measurement window that one ledger rejected, causing another ledger to release its reservation.",
             applies: has_ledgers,
-            measure: |facts| Some(count(facts, Order::is_passing)),
+            measure: |facts| Some(count(facts, Order::has_released_reservation)),
             note: no_note,
         },
         MetricDefinition {
@@ -70,7 +70,7 @@ pub(in crate::node_kinds) const ORDERS: Observer = Observer {
             line: None,
             text: "Inconsistent orders: the number of orders in the measurement window on which the ledgers disagree at the end of the run. An order whose events are still pending does not count as inconsistent.",
             applies: has_ledgers,
-            measure: |facts| Some(count(facts, |order| !order.is_whole())),
+            measure: |facts| Some(count(facts, |order| !order.is_consistent())),
             note: no_note,
         },
     ],
@@ -94,7 +94,7 @@ pub(in crate::node_kinds) fn has_ledgers(plan: &Plan) -> bool {
 
 /// The state of an order at one ledger.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-struct Share {
+struct OrderState {
     taken: u32,
     was_taken: bool,
     was_taken_twice: bool,
@@ -103,7 +103,7 @@ struct Share {
     at: Instant,
 }
 
-impl Share {
+impl OrderState {
     fn apply(&mut self, change: Change, at: Instant) {
         match change {
             Change::Taken => {
@@ -121,27 +121,29 @@ impl Share {
 
 /// The state of an order at every ledger.
 #[derive(Clone, PartialEq, Eq, Debug)]
-struct Order(Vec<Share>);
+struct Order(Vec<OrderState>);
 
 impl Order {
-    fn is_whole(&self) -> bool {
-        self.0.iter().all(|share| share.taken == self.0[0].taken)
+    fn is_consistent(&self) -> bool {
+        self.0
+            .iter()
+            .all(|order_state| order_state.taken == self.0[0].taken)
     }
 
     fn is_refused(&self) -> bool {
-        self.0.iter().any(|share| share.is_refused)
+        self.0.iter().any(|order_state| order_state.is_refused)
     }
 
-    fn is_phantom(&self) -> bool {
-        self.is_refused() && self.0.iter().any(|share| share.taken > 0)
+    fn has_leaked_reservation(&self) -> bool {
+        self.is_refused() && self.0.iter().any(|order_state| order_state.taken > 0)
     }
 
-    fn is_passing(&self) -> bool {
+    fn has_released_reservation(&self) -> bool {
         self.is_refused()
             && self
                 .0
                 .iter()
-                .any(|share| share.was_taken && share.taken == 0)
+                .any(|order_state| order_state.was_taken && order_state.taken == 0)
     }
 }
 
@@ -153,7 +155,7 @@ impl Orders {
     fn measured(&self, facts: &Facts<'_>) -> impl Iterator<Item = (&u32, &Order)> {
         let (operations, (from, _)) = (&facts.recording.operations, facts.window());
         self.0
-            .range(operations.partition_point(|own| own.arrived < from) as u32..)
+            .range(operations.partition_point(|operation| operation.arrived < from) as u32..)
     }
 }
 
@@ -164,49 +166,58 @@ impl Derived for Orders {
         let is_checked = |order: u32| operations[order as usize].arrived < to;
         let ledgers: Vec<_> = ledgers(facts.plan).map(|node| node.first).collect();
         let mut orders = SortedMap::new();
-        for seen in &facts.recording.observations {
-            let Observed::Order { order, change } = seen.what else {
+        for observation in &facts.recording.observations {
+            let Observed::Order { order, change } = observation.what else {
                 continue;
             };
-            let place = ledgers.iter().position(|first| *first == seen.process);
-            let Some(place) = place.filter(|_| is_checked(order)) else {
+            let index = ledgers
+                .iter()
+                .position(|first| *first == observation.process);
+            let Some(index) = index.filter(|_| is_checked(order)) else {
                 continue;
             };
-            let fresh = || Order(vec![Share::default(); ledgers.len()]);
-            let share = &mut orders.entry(order).or_insert_with(fresh).0[place];
-            share.apply(change, seen.at);
+            let fresh = || Order(vec![OrderState::default(); ledgers.len()]);
+            let order_state = &mut orders.entry(order).or_insert_with(fresh).0[index];
+            order_state.apply(change, observation.at);
         }
-        // An order that has only changed its state is neither done nor undone.
-        orders.retain(|_, order| order.0.iter().any(|share| *share != Share::default()));
-        let (is_pending, all) = (is_pending(facts), orders.len());
-        orders.retain(|number, order| order.is_whole() || !is_pending(*number));
-        let pending = all - orders.len();
+        // Ignore orders that changed state without a reservation, a release or a rejection.
+        orders.retain(|_, order| {
+            order
+                .0
+                .iter()
+                .any(|order_state| *order_state != OrderState::default())
+        });
+        let (is_pending, total) = (is_pending(facts), orders.len());
+        orders.retain(|number, order| order.is_consistent() || !is_pending(*number));
+        let pending = total - orders.len();
         Self(orders, pending)
     }
 }
 
-fn count(facts: &Facts<'_>, which: impl Fn(&Order) -> bool) -> f64 {
+fn count(facts: &Facts<'_>, predicate: impl Fn(&Order) -> bool) -> f64 {
     let orders = facts.get::<Orders>();
-    let found = orders.measured(facts).filter(|(_, order)| which(order));
-    found.count() as f64
+    let matching = orders.measured(facts).filter(|(_, order)| predicate(order));
+    matching.count() as f64
 }
 
 pub(crate) fn inconsistent_orders(facts: &Facts<'_>) -> Vec<Part> {
-    parts(facts, |order| !order.is_whole())
+    parts(facts, |order| !order.is_consistent())
 }
 
 pub(crate) fn leaked_reservations(facts: &Facts<'_>) -> Vec<Part> {
-    parts(facts, Order::is_phantom)
+    parts(facts, Order::has_leaked_reservation)
 }
 
 pub(crate) fn released_reservations(facts: &Facts<'_>) -> Vec<Part> {
     let part = |(number, order): (&u32, &Order)| {
-        let (ledger, share) = ledgers(facts.plan)
+        let (ledger, order_state) = ledgers(facts.plan)
             .zip(&order.0)
-            .find(|(_, share)| share.is_refused)?;
-        order
-            .is_passing()
-            .then(|| Mechanism::Vetoed.at(ledger.first).hits(*number, share.at))
+            .find(|(_, order_state)| order_state.is_refused)?;
+        order.has_released_reservation().then(|| {
+            Mechanism::Vetoed
+                .at(ledger.first)
+                .hits(*number, order_state.at)
+        })
     };
     facts
         .get::<Orders>()
@@ -218,10 +229,10 @@ pub(crate) fn released_reservations(facts: &Facts<'_>) -> Vec<Part> {
 fn parts(facts: &Facts<'_>, is_harmed: fn(&Order) -> bool) -> Vec<Part> {
     let (orders, misdelivered) = (facts.get::<Orders>(), misdeliveries(facts));
     let part = |(number, order): (&u32, &Order)| {
-        let shares = || ledgers(facts.plan).zip(&order.0);
-        let (ledger, last) = shares().max_by_key(|(_, share)| share.at)?;
-        let repeated = shares()
-            .find(|(_, share)| share.was_taken_twice)
+        let order_states = || ledgers(facts.plan).zip(&order.0);
+        let (ledger, last) = order_states().max_by_key(|(_, order_state)| order_state.at)?;
+        let repeated = order_states()
+            .find(|(_, order_state)| order_state.was_taken_twice)
             .map(|(ledger, _)| Mechanism::AppliedTwice.at(ledger.first));
         let cause = misdelivered.get(number).copied().or(repeated);
         Some(
@@ -240,9 +251,11 @@ fn parts(facts: &Facts<'_>, is_harmed: fn(&Order) -> bool) -> Vec<Part> {
 fn p99(facts: &Facts<'_>) -> Option<f64> {
     let operations = &facts.recording.operations;
     let orders = facts.get::<Orders>();
-    let whole = orders.measured(facts).filter(|(_, order)| order.is_whole());
+    let whole = orders
+        .measured(facts)
+        .filter(|(_, order)| order.is_consistent());
     let took = |(number, order): (&u32, &Order)| {
-        let last = order.0.iter().map(|share| share.at).max();
+        let last = order.0.iter().map(|order_state| order_state.at).max();
         Some(last? - operations[*number as usize].arrived)
     };
     let mut spans: Vec<_> = whole.filter_map(took).collect();
@@ -252,10 +265,10 @@ fn p99(facts: &Facts<'_>) -> Option<f64> {
 
 fn check(facts: &Facts<'_>) -> Judgement {
     let orders = facts.get::<Orders>();
-    let torn = orders.0.iter().filter(|(_, order)| !order.is_whole());
+    let torn = orders.0.iter().filter(|(_, order)| !order.is_consistent());
     let torn: Vec<_> = torn.collect();
     let done = orders.0.values();
-    let done = done.filter(|order| order.is_whole() && order.0[0].taken > 0);
+    let done = done.filter(|order| order.is_consistent() && order.0[0].taken > 0);
     let says = match torn.len() {
         0 => format!(
             "The ledgers agree on every order (orders: {}, completed: {}); orders that did not complete were rejected or compensated.",
@@ -269,12 +282,12 @@ fn check(facts: &Facts<'_>) -> Judgement {
     };
     let evidence = torn.first().map(|(number, order)| {
         let ledgers: Vec<_> = ledgers(facts.plan).collect();
-        let shares = facts.plan.nodes_with::<Settings>().zip(&order.0);
-        let says = shares.map(|((node, own), share)| {
-            let states = states(facts, node.first, own, **number);
-            format!("{} {} ({states})", node.label, words(share))
+        let order_states = facts.plan.nodes_with::<Settings>().zip(&order.0);
+        let says = order_states.map(|((node, ledger), order_state)| {
+            let states = states(facts, node.first, ledger, **number);
+            format!("{} {} ({states})", node.label, describe_order(order_state))
         });
-        let last = order.0.iter().map(|share| share.at).max();
+        let last = order.0.iter().map(|order_state| order_state.at).max();
         Evidence {
             at: last.unwrap_or_default().as_secs(),
             requests: torn.iter().take(20).map(|(order, _)| **order).collect(),
@@ -287,24 +300,28 @@ fn check(facts: &Facts<'_>) -> Judgement {
         .of_final_state(facts)
 }
 
-/// The states that an order went through at a ledger: they show where its events crossed.
-fn states(facts: &Facts<'_>, process: u32, own: &Settings, number: u32) -> String {
-    let all = facts.recording.observations.iter();
-    let entered = all.filter_map(|seen| match seen.what {
+/// Lists the states of an order at a ledger, which reveal reordered events.
+fn states(facts: &Facts<'_>, process: u32, ledger: &Settings, number: u32) -> String {
+    let observations = facts.recording.observations.iter();
+    let entered = observations.filter_map(|observation| match observation.what {
         Observed::Order {
             order,
             change: Change::Entered(state),
-        } if order == number && seen.process == process => Some(state),
+        } if order == number && observation.process == process => Some(state),
         _ => None,
     });
     let states = std::iter::once(0).chain(entered);
-    listed(states.map(|state| own.states[usize::from(state)].as_str()))
+    listed(states.map(|state| ledger.states[usize::from(state)].as_str()))
 }
 
-/// An order at a ledger, in a few words.
-fn words(share: &Share) -> String {
-    let at = share.at.as_secs();
-    match (share.taken, share.is_refused, share.was_taken) {
+/// Summarises the state of an order at a ledger.
+fn describe_order(order_state: &OrderState) -> String {
+    let at = order_state.at.as_secs();
+    match (
+        order_state.taken,
+        order_state.is_refused,
+        order_state.was_taken,
+    ) {
         (0, true, _) => format!("rejected it at {at:.3} s"),
         (0, false, true) => format!("released its reservation at {at:.3} s"),
         (0, false, false) => "has no reservation".to_owned(),

@@ -20,7 +20,7 @@ use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site};
 pub struct Settings {
     /// The topic of each event type of the state machine.
     pub(super) topics: Vec<RequestKind>,
-    /// Those of them that it subscribes to.
+    /// The topics that the ledger subscribes to.
     pub(super) subscribed: Vec<RequestKind>,
     /// Index of its node.
     pub(super) node: u16,
@@ -39,28 +39,28 @@ pub struct Settings {
 impl Tells {
     /// The changes that are published, each with its topic.
     fn topics(&self) -> impl Iterator<Item = (Change, &str)> {
-        let all = [
+        let topics = [
             (Change::Taken, &self.taken),
             (Change::Refused, &self.refused),
             (Change::Returned, &self.returned),
         ];
-        let told = all.into_iter();
-        told.filter_map(|(change, topic)| Some((change, topic.as_deref()?)))
+        let topics = topics.into_iter();
+        topics.filter_map(|(change, topic)| Some((change, topic.as_deref()?)))
     }
 }
 
 impl Ledger {
     /// The topics of the short form, each with its effect.
-    fn usual(&self) -> impl Iterator<Item = (&str, Effect)> {
+    fn shorthand_topics(&self) -> impl Iterator<Item = (&str, Effect)> {
         let takes = self.takes.iter().map(|topic| (topic, Effect::Take));
         let confirms = self.confirms.iter().map(|topic| (topic, Effect::Nothing));
         let returns = self.returns.iter().map(|topic| (topic, Effect::Return));
-        let all = takes.chain(confirms).chain(returns);
-        all.map(|(topic, effect)| (topic.as_str(), effect))
+        let topics = takes.chain(confirms).chain(returns);
+        topics.map(|(topic, effect)| (topic.as_str(), effect))
     }
 
     /// Describes the consequence if the shorthand topic with this effect never gets an event.
-    fn without(&self, effect: Effect) -> Option<&'static str> {
+    fn missing_topic_consequence(&self, effect: Effect) -> Option<&'static str> {
         match effect {
             Effect::Take => Some("the ledger never makes a reservation"),
             Effect::Nothing => (self.rule == Rule::State)
@@ -72,7 +72,7 @@ impl Ledger {
     /// Checks that the ledger uses either explicit states or the shorthand, not both.
     fn check_orders(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
         let declares = !self.states.is_empty() || !self.transitions.is_empty();
-        if declares && self.usual().next().is_some() {
+        if declares && self.shorthand_topics().next().is_some() {
             let problem = "expected either a state machine (`states`, `transitions`) or its shorthand (`reserve_on`, `confirm_on`, `release_on`), found both; keep one of the two forms";
             issues.add(path, problem);
         } else if declares {
@@ -81,7 +81,7 @@ impl Ledger {
             let problem = "expected the ledger to define either `reserve_on` or both `states` and `transitions`, found neither";
             issues.add(path, problem);
         }
-        for (topic, _) in self.usual() {
+        for (topic, _) in self.shorthand_topics() {
             check_name("topic", topic, &site.topics(), path, issues);
         }
     }
@@ -131,19 +131,21 @@ impl NodeKind for Ledger {
 
     /// Warns about topics from which the ledger never receives an event.
     fn notices(&self, site: Site<'_>, path: &Path) -> Vec<Notice> {
-        let missing = |topic: &str, so: &str, path: &Path| {
-            let problem = format!("this ledger receives no {topic} events, so {so}");
+        let missing = |topic: &str, consequence: &str, path: &Path| {
+            let problem = format!("this ledger receives no {topic} events, so {consequence}");
             let advice = format!("add the ledger to the subscribers of {topic}");
             (!site.hears_of(topic)).then(|| Notice::new(path, problem, advice))
         };
-        let usual = self.usual();
-        let usual = usual.filter_map(|(topic, effect)| missing(topic, self.without(effect)?, path));
-        let declared = self.transitions.iter().enumerate();
-        let declared = declared.filter_map(|(index, one)| {
-            let path = path.child("transitions").child(&index.to_string());
-            missing(&one.on, "this transition never runs", &path)
+        let shorthand = self.shorthand_topics();
+        let shorthand = shorthand.filter_map(|(topic, effect)| {
+            missing(topic, self.missing_topic_consequence(effect)?, path)
         });
-        usual.chain(declared).collect()
+        let declared = self.transitions.iter().enumerate();
+        let declared = declared.filter_map(|(index, transition)| {
+            let path = path.child("transitions").child(&index.to_string());
+            missing(&transition.on, "this transition never runs", &path)
+        });
+        shorthand.chain(declared).collect()
     }
 
     fn check(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
@@ -166,7 +168,7 @@ impl NodeKind for Ledger {
         let shape = resolver.shape;
         let program = Program::of(vec![Op::Work(self.work.sampler()), Op::Act]);
         let mut handlers = NodeSettings::handled_by(&program);
-        let mut told = Vec::new();
+        let mut published = Vec::new();
         if let Some(tells) = &self.tells {
             let route = shape.route(resolver.node, &tells.to);
             for (change, topic) in tells.topics() {
@@ -175,7 +177,7 @@ impl NodeKind for Ledger {
                     topic: shape.topic(topic),
                     waits: true,
                 });
-                told.push(change);
+                published.push(change);
                 let publish = Program::of(publish.into_iter().collect());
                 handlers.background.push(publish);
             }
@@ -184,19 +186,23 @@ impl NodeKind for Ledger {
         let subscribed = states
             .topics
             .iter()
-            .filter(|one| resolver.site.hears_of(one));
+            .filter(|topic| resolver.site.hears_of(topic));
         Ok(NodeSettings {
             pool: self.pool(),
             handlers,
             machine: Some(Arc::new(Settings {
-                topics: states.topics.iter().map(|one| shape.topic(one)).collect(),
-                subscribed: subscribed.map(|one| shape.topic(one)).collect(),
+                topics: states
+                    .topics
+                    .iter()
+                    .map(|topic| shape.topic(topic))
+                    .collect(),
+                subscribed: subscribed.map(|topic| shape.topic(topic)).collect(),
                 node: resolver.node,
                 states: states.names.into_iter().map(str::to_owned).collect(),
                 transitions: states.transitions,
                 rule: self.rule(),
                 refuse: self.refuse.0,
-                told,
+                told: published,
                 poll: self.tells.as_ref().map_or(Span::ZERO, |tells| tells.poll),
             })),
             fsync: Some(self.fsync.sampler()),

@@ -7,15 +7,15 @@ use super::params::{Effect, Ledger, Rule, Transition};
 use crate::node_kinds::contract::Site;
 
 /// The maximum number of states: a guard has a bit for each.
-const STATES: usize = 32;
+const MAX_STATES: usize = 32;
 
 /// The maximum number of transitions.
-const TRANSITIONS: usize = 100;
+const MAX_TRANSITIONS: usize = 100;
 
 /// The states of the default state machine, which `takes`, `confirms` and `returns` define.
-const USUAL: [&str; 5] = ["new", "created", "confirmed", "settled", "cancelled"];
+const DEFAULT_STATES: [&str; 5] = ["new", "created", "confirmed", "settled", "cancelled"];
 
-/// A state machine in numbers, with the names that they stand for.
+/// A state machine with indexed states and topics, and their names.
 pub(super) struct States<'a> {
     pub(super) names: Vec<&'a str>,
     /// The topic of each event type of the state machine.
@@ -26,24 +26,29 @@ pub(super) struct States<'a> {
 impl<'a> States<'a> {
     /// Builds the state machine of a ledger whose names have been validated.
     pub(super) fn of(ledger: &'a Ledger) -> Self {
-        let mut own = Self {
+        let mut machine = Self {
             names: names(&ledger.states),
             topics: Vec::new(),
             transitions: Vec::new(),
         };
-        for one in &ledger.transitions {
-            own.add(&one.on, &names(&one.from), &one.into, one.does);
+        for transition in &ledger.transitions {
+            machine.add(
+                &transition.on,
+                &names(&transition.from),
+                &transition.into,
+                transition.does,
+            );
         }
         if let Some(takes) = &ledger.takes {
-            own.add_usual(takes, ledger);
+            machine.add_default_transitions(takes, ledger);
         }
-        own
+        machine
     }
 
-    /// The rule `state` drops what it has no transition for, so it gets transitions for events that come early.
-    fn add_usual(&mut self, takes: &'a str, ledger: &'a Ledger) {
-        self.names = USUAL.to_vec();
-        let [new, created, confirmed, settled, cancelled] = USUAL;
+    /// Adds the default transitions. The rule `state` discards events without a transition, so it also gets transitions for early events.
+    fn add_default_transitions(&mut self, takes: &'a str, ledger: &'a Ledger) {
+        self.names = DEFAULT_STATES.to_vec();
+        let [new, created, confirmed, settled, cancelled] = DEFAULT_STATES;
         let drops = ledger.rule == Rule::State;
         match &ledger.confirms {
             Some(confirms) if drops => {
@@ -58,7 +63,11 @@ impl<'a> States<'a> {
             }
             None => self.add(takes, &[new], created, Effect::Take),
         }
-        let from = if drops { &USUAL[..] } else { &USUAL[1..] };
+        let from = if drops {
+            &DEFAULT_STATES[..]
+        } else {
+            &DEFAULT_STATES[1..]
+        };
         for returns in &ledger.returns {
             self.add(returns, from, cancelled, Effect::Return);
         }
@@ -70,7 +79,7 @@ impl<'a> States<'a> {
         }
         self.transitions.push(events::Transition {
             on: place(&self.topics, on),
-            from: from.iter().fold(0, |all, state| all | self.bit(state)),
+            from: from.iter().fold(0, |mask, state| mask | self.bit(state)),
             into: place(&self.names, into),
             does: match does {
                 Effect::Nothing => None,
@@ -84,53 +93,56 @@ impl<'a> States<'a> {
         1 << place(&self.names, state)
     }
 
-    /// The states that an order can get into, a bit for each.
+    /// The reachable states, as a bit mask.
     fn reachable(&self) -> u32 {
-        let further = |known: u32, one: &events::Transition| {
-            known | u32::from(one.from & known != 0) << one.into
+        let further = |known: u32, transition: &events::Transition| {
+            known | u32::from(transition.from & known != 0) << transition.into
         };
-        // No shortest way is longer than there are states.
-        (0..STATES).fold(1, |known, _| self.transitions.iter().fold(known, further))
+        // A shortest path visits each state at most once.
+        (0..MAX_STATES).fold(1, |known, _| self.transitions.iter().fold(known, further))
     }
 
-    /// Why the guard of a transition can never hold in one of its states, if it cannot.
-    fn never(&self, index: usize, state: &str, reachable: u32) -> Option<String> {
+    /// Explains why a transition can never fire from `state`; `None` if it can.
+    fn dead_transition_reason(&self, index: usize, state: &str, reachable: u32) -> Option<String> {
         let (bit, on) = (self.bit(state), self.transitions[index].on);
         let (found, first) = (shorten(state), shorten(self.names[0]));
         if reachable & bit == 0 {
-            let all = self.names.iter().copied();
-            let known = listed(all.filter(|name| reachable & self.bit(name) != 0));
+            let names = self.names.iter().copied();
+            let known = listed(names.filter(|name| reachable & self.bit(name) != 0));
             return Some(format!(
                 "expected a reachable state ({known}), found {found}; no sequence of events leads from {first} to {found}"
             ));
         }
         let mut before = self.transitions[..index].iter();
-        let other = before.position(|one| one.on == on && one.from & bit != 0)?;
+        let other = before.position(|earlier| earlier.on == on && earlier.from & bit != 0)?;
         Some(format!(
             "expected one transition per event and state, found a second for state {found}; transition {other} already handles this event in that state"
         ))
     }
 }
 
-fn names(all: &[String]) -> Vec<&str> {
-    all.iter().map(String::as_str).collect()
+fn names(strings: &[String]) -> Vec<&str> {
+    strings.iter().map(String::as_str).collect()
 }
 
 fn place(names: &[&str], name: &str) -> u8 {
-    names.iter().take_while(|own| **own != name).count() as u8
+    names
+        .iter()
+        .take_while(|candidate| **candidate != name)
+        .count() as u8
 }
 
-/// Reports a name that is not among those that are known.
-pub(super) fn check_name(what: &str, name: &str, known: &[&str], path: &Path, issues: &mut Issues) {
+/// Reports a name that is not in `known`.
+pub(super) fn check_name(noun: &str, name: &str, known: &[&str], path: &Path, issues: &mut Issues) {
     if !known.contains(&name) {
-        let problem = unknown(what, name, known.iter().copied());
+        let problem = unknown(noun, name, known.iter().copied());
         issues.add(path, problem);
     }
 }
 
-fn check_length(found: usize, most: usize, path: &Path, issues: &mut Issues) {
-    if found == 0 || found > most {
-        issues.add(path, format!("expected 1 to {most} items, found {found}"));
+fn check_length(found: usize, max: usize, path: &Path, issues: &mut Issues) {
+    if found == 0 || found > max {
+        issues.add(path, format!("expected 1 to {max} items, found {found}"));
     }
 }
 
@@ -150,7 +162,7 @@ impl Transition {
 }
 
 impl Ledger {
-    /// Reports what is wrong with the states and transitions that it declares. Each stage relies on the one before.
+    /// Validates the declared states and transitions. Each stage relies on the previous stage.
     pub(super) fn check_states(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
         let before = issues.0.len();
         self.check_lists(path, issues);
@@ -158,8 +170,8 @@ impl Ledger {
             return;
         }
         let (states, path) = (names(&self.states), path.child("transitions"));
-        for (index, one) in self.transitions.iter().enumerate() {
-            one.check(site, &states, &path.child(&index.to_string()), issues);
+        for (index, transition) in self.transitions.iter().enumerate() {
+            transition.check(site, &states, &path.child(&index.to_string()), issues);
         }
         if issues.is_empty() {
             self.check_guards(&path, issues);
@@ -168,9 +180,14 @@ impl Ledger {
 
     fn check_lists(&self, path: &Path, issues: &mut Issues) {
         let (states, transitions) = (path.child("states"), path.child("transitions"));
-        check_length(self.states.len(), STATES, &states, issues);
-        check_length(self.transitions.len(), TRANSITIONS, &transitions, issues);
-        for (index, name) in self.states.iter().enumerate().take(STATES) {
+        check_length(self.states.len(), MAX_STATES, &states, issues);
+        check_length(
+            self.transitions.len(),
+            MAX_TRANSITIONS,
+            &transitions,
+            issues,
+        );
+        for (index, name) in self.states.iter().enumerate().take(MAX_STATES) {
             if self.states[..index].contains(name) {
                 let found = shorten(name);
                 issues.add(
@@ -184,9 +201,9 @@ impl Ledger {
     fn check_guards(&self, path: &Path, issues: &mut Issues) {
         let states = States::of(self);
         let reachable = states.reachable();
-        for (index, one) in self.transitions.iter().enumerate() {
-            let never = |state: &String| states.never(index, state, reachable);
-            if let Some(problem) = one.from.iter().find_map(never) {
+        for (index, transition) in self.transitions.iter().enumerate() {
+            let never = |state: &String| states.dead_transition_reason(index, state, reachable);
+            if let Some(problem) = transition.from.iter().find_map(never) {
                 issues.add(&path.child(&index.to_string()).child("from"), problem);
             }
         }

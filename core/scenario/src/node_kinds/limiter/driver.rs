@@ -19,8 +19,8 @@ pub(super) struct LimiterDriver {
     timers: u32,
 }
 
-/// Longest time that a request waits here: callers do not say how long they would wait.
-const PATIENCE: Span = Span(u64::MAX);
+/// The maximum delay of a request. It is unlimited, because callers send no deadline.
+const MAX_DELAY: Span = Span(u64::MAX);
 
 impl LimiterDriver {
     pub(super) fn new(settings: Settings) -> Self {
@@ -32,12 +32,12 @@ impl LimiterDriver {
         }
     }
 
-    fn ask(&mut self, key: u32, run: &dyn Runtime) -> Grant {
+    fn acquire(&mut self, key: u32, run: &dyn Runtime) -> Grant {
         let Settings { limit, per_key } = self.settings;
         let key = if per_key { key } else { 0 };
-        let own = self.limits.entry(key);
-        let own = own.or_insert_with(|| RateLimiter::new(limit));
-        own.take(run.monotonic_now(), PATIENCE)
+        let entry = self.limits.entry(key);
+        let limiter = entry.or_insert_with(|| RateLimiter::new(limit));
+        limiter.take(run.monotonic_now(), MAX_DELAY)
     }
 
     fn reply_after(&mut self, task: TaskId, wait: Span, run: &mut dyn Runtime) {
@@ -53,11 +53,11 @@ impl Driver for LimiterDriver {
     fn recover(&mut self, _: u32, _: &mut dyn Runtime) {}
 
     fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {
-        match self.ask(request.key, run) {
+        match self.acquire(request.key, run) {
             Grant::Now => run.reply(task, Outcome::Success, 0),
             Grant::After(wait) => self.reply_after(task, wait, run),
             Grant::Denied(wait) => {
-                // When to come back, in milliseconds.
+                // The `Retry-After` hint, in milliseconds.
                 let hint = wait.as_millis().ceil() as u32;
                 run.reply(task, Outcome::TooManyRequests, hint);
             }
@@ -89,8 +89,8 @@ impl Driver for LimiterDriver {
     fn configure(&mut self, settings: &dyn MachineSettings) {
         if let Some(settings) = settings.as_any().downcast_ref::<Settings>() {
             self.settings = *settings;
-            for own in self.limits.values_mut() {
-                own.configure(settings.limit);
+            for limiter in self.limits.values_mut() {
+                limiter.configure(settings.limit);
             }
         }
     }

@@ -22,8 +22,8 @@ pub(super) struct Settings {
 
 /// The rate limit of a limiter node, and whether it applies per key.
 pub fn limit_of(node: &NodeSettings) -> Option<(RateSettings, bool)> {
-    let own = node.machine_as::<Settings>()?;
-    Some((own.limit, own.per_key))
+    let settings = node.machine_as::<Settings>()?;
+    Some((settings.limit, settings.per_key))
 }
 
 impl NodeKind for Limiter {
@@ -40,8 +40,8 @@ impl NodeKind for Limiter {
     }
 
     fn detail(&self, _: &str) -> String {
-        let each = if self.per_key { ", per key" } else { "" };
-        format!("{}{each}", self.limit.word())
+        let suffix = if self.per_key { ", per key" } else { "" };
+        format!("{}{suffix}", self.limit.word())
     }
 
     fn check(&self, _: Site<'_>, path: &Path, issues: &mut Issues) {
@@ -64,7 +64,7 @@ impl NodeKind for Limiter {
         Ok(NodeSettings {
             pool: self.pool(),
             handlers: NodeSettings::handled_by(&program),
-            machine: settings.map(|own| Arc::new(own) as Arc<dyn MachineSettings>),
+            machine: settings.map(|settings| Arc::new(settings) as Arc<dyn MachineSettings>),
             ..NodeSettings::default()
         })
     }

@@ -19,23 +19,27 @@ struct Grant<'a> {
 fn changes<'a>(
     facts: &Facts<'a>,
 ) -> impl Iterator<Item = (&'a Observation, u32, LeaseChange)> + Clone + use<'a> {
-    facts.recording.observations.iter().filter_map(|seen| {
-        let Observed::Lease { request, change } = seen.what else {
-            return None;
-        };
-        Some((seen, request, change))
-    })
+    facts
+        .recording
+        .observations
+        .iter()
+        .filter_map(|observation| {
+            let Observed::Lease { request, change } = observation.what else {
+                return None;
+            };
+            Some((observation, request, change))
+        })
 }
 
 fn grants<'a>(facts: &Facts<'a>) -> Vec<Grant<'a>> {
-    let (mut all, mut held, mut ended) = (Vec::new(), SortedMap::new(), None);
+    let (mut grants, mut held, mut ended) = (Vec::new(), SortedMap::new(), None);
     for (seen, request, change) in changes(facts) {
         if let LeaseChange::Granted { waited } = change {
             let predecessor = ended
                 .take()
                 .and_then(|(at, grant)| (at == seen.at).then_some(grant));
-            held.insert(request, all.len());
-            all.push(Grant {
+            held.insert(request, grants.len());
+            grants.push(Grant {
                 seen,
                 request,
                 waited,
@@ -45,13 +49,13 @@ fn grants<'a>(facts: &Facts<'a>) -> Vec<Grant<'a>> {
             ended = held.get(&request).map(|index| (seen.at, (*index, change)));
         }
     }
-    all
+    grants
 }
 
 /// The wait at the 99th percentile, split among the holders that it queued behind.
 pub(crate) fn slow_lock_wait(facts: &Facts<'_>) -> Vec<Part> {
-    let (all, (from, to), mut parts) = (grants(facts), facts.window(), Vec::new());
-    let mut measured = all
+    let (grants, (from, to), mut parts) = (grants(facts), facts.window(), Vec::new());
+    let mut measured = grants
         .iter()
         .filter(|grant| (from..to).contains(&grant.seen.at));
     let mut waits: Vec<_> = measured.clone().map(|grant| grant.waited).collect();
@@ -63,8 +67,8 @@ pub(crate) fn slow_lock_wait(facts: &Facts<'_>) -> Vec<Part> {
     while left > Span::ZERO {
         let (delay, time) = match grant.predecessor {
             Some((index, end)) => {
-                let time = left.min(grant.seen.at - all[index].seen.at);
-                grant = &all[index];
+                let time = left.min(grant.seen.at - grants[index].seen.at);
+                grant = &grants[index];
                 (
                     if end == LeaseChange::Expired {
                         Delay::LeaseExpiry
@@ -89,13 +93,16 @@ pub(crate) fn slow_lock_wait(facts: &Facts<'_>) -> Vec<Part> {
 
 pub(crate) fn expired_leases(facts: &Facts<'_>) -> Vec<Part> {
     let (from, to) = facts.window();
-    let ends = changes(facts).filter(|(seen, _, change)| {
-        (from..to).contains(&seen.at) && !matches!(change, LeaseChange::Granted { .. })
+    let ends = changes(facts).filter(|(observation, _, change)| {
+        (from..to).contains(&observation.at) && !matches!(change, LeaseChange::Granted { .. })
     });
     let expired = ends
         .clone()
         .filter(|(.., change)| *change == LeaseChange::Expired);
-    let parts = expired
-        .map(|(seen, request, _)| Mechanism::Unknown.at(seen.process).hits(request, seen.at));
+    let parts = expired.map(|(observation, request, _)| {
+        Mechanism::Unknown
+            .at(observation.process)
+            .hits(request, observation.at)
+    });
     out_of(ends.count(), parts.collect())
 }

@@ -19,13 +19,13 @@ type AttemptId = (CallId, u16);
 /// The locks, and the timers of their leases.
 pub(super) struct LocksDriver {
     settings: Settings,
-    leases: Leases<Asker>,
-    /// The leases that run, by their tokens, which name their timers.
+    leases: Leases<LockRequest>,
+    /// The active leases by fencing token, which also identifies their timers.
     running: SortedMap<u32, Lease>,
     /// The incarnation: the number of crashes so far.
     life: u32,
     /// `None` for a single instance. A grant waits in the log until it is committed.
-    log: Option<Box<ReplicatedLog<Entry, Grant<Asker>>>>,
+    log: Option<Box<ReplicatedLog<Entry, Grant<LockRequest>>>>,
     /// Requests for a lock that have no response yet, each with its key. A duplicated datagram gives an attempt two tasks.
     pending: SortedMap<AttemptId, Vec<(TaskId, u32)>>,
     /// The token of each running lease, by the attempt that acquired it.
@@ -53,13 +53,13 @@ enum Entry {
 struct Lease {
     attempt: AttemptId,
     key: u32,
-    /// The client's request that its owner works for.
+    /// The client request that the lock holder is serving.
     request: u32,
 }
 
 /// A request for a lock.
 #[derive(Clone, Copy)]
-struct Asker {
+struct LockRequest {
     task: TaskId,
     /// The client request that caused it.
     request: u32,
@@ -69,7 +69,7 @@ struct Asker {
     deadline: Deadline,
 }
 
-impl Asker {
+impl LockRequest {
     fn lease(self, key: u32) -> Lease {
         Lease {
             attempt: self.attempt,
@@ -80,10 +80,10 @@ impl Asker {
 }
 
 /// The lease expiry timer. Its generation is the fencing token.
-const LEASE: u32 = replicated_log::TIMERS;
+const LEASE_TIMER: u32 = replicated_log::TIMERS;
 
 /// The timer that ends the wait after a restart. Its generation is the incarnation.
-const OPENING: u32 = LEASE + 1;
+const RESTART_WAIT_TIMER: u32 = LEASE_TIMER + 1;
 
 impl LocksDriver {
     pub(super) fn new(settings: Settings, number: u32, replicas: u32) -> Self {
@@ -100,14 +100,14 @@ impl LocksDriver {
         }
     }
 
-    /// Starts a timer that runs out when a lease from now would be over.
+    /// Starts a timer for one lease duration.
     fn start_timer(&self, timer: u32, setting: u32, run: &mut dyn Runtime) {
         let Settings { lease } = self.settings;
         run.set_timer(TimerKey { timer, setting }, lease, lease);
     }
 
     /// Grants a lock: at once, or when a majority has logged the grant.
-    fn grant(&mut self, mut grant: Grant<Asker>, run: &mut dyn Runtime) {
+    fn grant(&mut self, mut grant: Grant<LockRequest>, run: &mut dyn Runtime) {
         // A waiter past its deadline would never release the lock.
         while grant.owner.deadline.is_over(run.monotonic_now()) {
             self.take_pending(grant.owner);
@@ -127,25 +127,25 @@ impl LocksDriver {
     }
 
     /// Removes a request from those without a response. Returns false if it has been cancelled.
-    fn take_pending(&mut self, asker: Asker) -> bool {
-        let Some(mut tasks) = self.pending.remove(&asker.attempt) else {
+    fn take_pending(&mut self, lock_request: LockRequest) -> bool {
+        let Some(mut tasks) = self.pending.remove(&lock_request.attempt) else {
             return false;
         };
-        tasks.retain(|(task, _)| *task != asker.task);
+        tasks.retain(|(task, _)| *task != lock_request.task);
         if !tasks.is_empty() {
-            self.pending.insert(asker.attempt, tasks);
+            self.pending.insert(lock_request.attempt, tasks);
         }
         true
     }
 
     /// Starts a lease and sends its token to the holder.
-    fn start_lease(&mut self, grant: Grant<Asker>, run: &mut dyn Runtime) {
+    fn start_lease(&mut self, grant: Grant<LockRequest>, run: &mut dyn Runtime) {
         let Grant { owner, key, token } = grant;
         let is_cancelled = !self.take_pending(owner);
         self.tokens.insert(owner.attempt, token);
         let lease = owner.lease(key);
         self.running.insert(token, lease);
-        self.start_timer(LEASE, token, run);
+        self.start_timer(LEASE_TIMER, token, run);
         let waited = run.now() - owner.since;
         observe(lease, LeaseChange::Granted { waited }, run);
         if is_cancelled {
@@ -155,7 +155,7 @@ impl LocksDriver {
         }
     }
 
-    /// A lease ends, unless it had ended before; the next owner follows.
+    /// Ends a lease if it is still active, and grants the lock to the next waiter.
     fn end(&mut self, token: u32, why: LeaseChange, run: &mut dyn Runtime) {
         let Some(lease) = self.running.remove(&token) else {
             return;
@@ -206,10 +206,13 @@ impl LocksDriver {
             }
         }
         self.running.clone_from(leases);
-        let held = self.running.iter().map(|(token, own)| (own.key, *token));
+        let held = self
+            .running
+            .iter()
+            .map(|(token, lease)| (lease.key, *token));
         self.leases = Leases::restored(*last_token, held);
         for token in self.running.keys() {
-            self.start_timer(LEASE, *token, run);
+            self.start_timer(LEASE_TIMER, *token, run);
         }
     }
 
@@ -240,12 +243,12 @@ fn observe(lease: Lease, change: LeaseChange, run: &mut dyn Runtime) {
 
 impl Driver for LocksDriver {
     /// A restarted single instance waits one lease period, because earlier leases may still be active.
-    fn recover(&mut self, life: u32, run: &mut dyn Runtime) {
-        self.life = life;
+    fn recover(&mut self, incarnation: u32, run: &mut dyn Runtime) {
+        self.life = incarnation;
         if let Some(log) = &mut self.log {
-            log.replica.recover(life, run);
-        } else if life > 0 {
-            self.start_timer(OPENING, life, run);
+            log.replica.recover(incarnation, run);
+        } else if incarnation > 0 {
+            self.start_timer(RESTART_WAIT_TIMER, incarnation, run);
         }
         self.report(run);
     }
@@ -259,7 +262,7 @@ impl Driver for LocksDriver {
             run.reply(task, Outcome::Success, 0);
             self.end(token, LeaseChange::Returned, run);
         } else {
-            let asker = Asker {
+            let lock_request = LockRequest {
                 task,
                 request: request.request,
                 since: run.now(),
@@ -267,10 +270,10 @@ impl Driver for LocksDriver {
                 deadline: Deadline::on_arrival(run.monotonic_now(), request.left.span()),
             };
             self.pending
-                .entry(asker.attempt)
+                .entry(lock_request.attempt)
                 .or_default()
                 .push((task, request.key));
-            match self.leases.acquire(request.key, asker) {
+            match self.leases.acquire(request.key, lock_request) {
                 Some(grant) => self.grant(grant, run),
                 None => run.park(task),
             }
@@ -281,7 +284,8 @@ impl Driver for LocksDriver {
     /// A cancelled waiter leaves the queue. If its grant has crossed the cancellation, the lock is released.
     fn cancelled(&mut self, call: CallId, attempt: u16, run: &mut dyn Runtime) {
         for (task, key) in self.pending.remove(&(call, attempt)).unwrap_or_default() {
-            self.leases.cancel(key, |asker| asker.task == task);
+            self.leases
+                .cancel(key, |lock_request| lock_request.task == task);
             run.reply(task, Outcome::Timeout, 0);
         }
         if let Some(&token) = self.tokens.get(&(call, attempt)) {
@@ -290,17 +294,17 @@ impl Driver for LocksDriver {
         self.report(run);
     }
 
-    fn receive(&mut self, from: u32, packet: &Packet, letter: Letter, run: &mut dyn Runtime) {
+    fn receive(&mut self, from: u32, packet: &Packet, payload: Letter, run: &mut dyn Runtime) {
         if let Some(log) = &mut self.log {
-            log.replica.receive(from, packet, letter, run);
+            log.replica.receive(from, packet, payload, run);
         }
         self.follow_log(run);
     }
 
     fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
-        if let Some(log) = self.log.as_mut().filter(|_| key.timer < LEASE) {
+        if let Some(log) = self.log.as_mut().filter(|_| key.timer < LEASE_TIMER) {
             log.replica.timer(key, run);
-        } else if key.timer == LEASE {
+        } else if key.timer == LEASE_TIMER {
             self.end(key.setting, LeaseChange::Expired, run);
         } else if key.setting == self.life {
             for grant in self.leases.open() {

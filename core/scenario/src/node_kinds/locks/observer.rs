@@ -20,7 +20,7 @@ pub(in crate::node_kinds) const LOCKS: Observer = Observer {
         id: "mutual-exclusion",
         name: "Mutual exclusion",
         applies: has_locks,
-        check: exclusion,
+        check: check_mutual_exclusion,
     }],
     tells: &[tell],
     ..Observer::NONE
@@ -79,35 +79,35 @@ fn has_locks(plan: &Plan) -> bool {
 /// Changes of locks in the measured window.
 fn changes<'a>(facts: &Facts<'a>) -> impl Iterator<Item = LeaseChange> + use<'a> {
     let (from, to) = facts.window();
-    let all = facts.recording.observations.iter();
-    let measured = all.filter(move |seen| (from..to).contains(&seen.at));
-    measured.filter_map(|seen| match seen.what {
+    let observations = facts.recording.observations.iter();
+    let measured = observations.filter(move |observation| (from..to).contains(&observation.at));
+    measured.filter_map(|observation| match observation.what {
         Observed::Lease { change, .. } => Some(change),
         _ => None,
     })
 }
 
 /// True if a service made the observation. There, an outdated lock means two holders; at a database, a stale write.
-fn is_at_service(facts: &Facts<'_>, seen: &Observation) -> bool {
+fn is_at_service(facts: &Facts<'_>, observation: &Observation) -> bool {
     let shape = &facts.plan.shape;
-    shape.traits[shape.processes[seen.process as usize].node as usize].takes_events
+    shape.traits[shape.processes[observation.process as usize].node as usize].takes_events
 }
 
 /// Two holders of a lock are harmless only if fencing tokens guard their writes.
-fn exclusion(facts: &Facts<'_>) -> Judgement {
+fn check_mutual_exclusion(facts: &Facts<'_>) -> Judgement {
     let (mut granted, mut fenced) = (0, 0);
     let (mut overlaps, mut writes) = (Vec::new(), Vec::new());
-    for seen in &facts.recording.observations {
-        match seen.what {
+    for observation in &facts.recording.observations {
+        match observation.what {
             Observed::Lease {
                 change: LeaseChange::Granted { .. },
                 ..
             } => granted += 1,
             Observed::Outdated { refused: true, .. } => fenced += 1,
-            Observed::Outdated { request, newer, .. } if is_at_service(facts, seen) => {
-                overlaps.push((seen, request, newer));
+            Observed::Outdated { request, newer, .. } if is_at_service(facts, observation) => {
+                overlaps.push((observation, request, newer));
             }
-            Observed::Outdated { request, newer, .. } => writes.push((seen, request, newer)),
+            Observed::Outdated { request, newer, .. } => writes.push((observation, request, newer)),
             _ => {}
         }
     }
@@ -127,20 +127,20 @@ fn exclusion(facts: &Facts<'_>) -> Judgement {
             print(count)
         ),
     };
-    let did = if writes.is_empty() {
+    let action = if writes.is_empty() {
         "was still in its locked step"
     } else {
         "wrote"
     };
     let first = writes.first().or(overlaps.first());
-    let evidence = first.map(|&(seen, request, newer)| Evidence {
-        at: seen.at.as_secs(),
+    let evidence = first.map(|&(observation, request, newer)| Evidence {
+        at: observation.at.as_secs(),
         requests: vec![request, newer],
-        processes: vec![seen.process],
+        processes: vec![observation.process],
         says: if request == newer {
-            format!("Two attempts of request {request} overlapped: the older attempt {did} after the lock had passed to the newer attempt.")
+            format!("Two attempts of request {request} overlapped: the older attempt {action} after the lock had passed to the newer attempt.")
         } else {
-            format!("Request {request} {did} after its lock had passed to request {newer}.")
+            format!("Request {request} {action} after its lock had passed to request {newer}.")
         },
     });
     Judgement::checked(granted, "granted locks", says, evidence)

@@ -19,7 +19,7 @@ use crate::node_kinds::contract::{Hosting, NodeKind, Resolver};
 /// The resolved settings of a lock service.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct Settings {
-    /// Time after which a lock expires if its owner does not give it back.
+    /// The time after which a lock expires unless its holder releases it.
     pub(super) lease: Span,
 }
 
@@ -69,7 +69,7 @@ impl MachineSettings for Settings {
         Box::new(LocksDriver::new(*self, number, replicas))
     }
 
-    /// A lease ends once.
+    /// One event for the lease timer.
     fn expected_events(&self) -> f64 {
         1.0
     }

@@ -27,16 +27,19 @@ pub(super) struct RegistryDriver {
 }
 
 /// Number of low bits of a timer number that hold its purpose. The higher bits hold the incarnation.
-const REASON: u32 = 16;
+const PURPOSE_BITS: u32 = 16;
 
 impl RegistryDriver {
     pub(super) fn new(settings: &Settings) -> Self {
         let services = settings.services.clone();
-        let processes: Vec<_> = services.iter().flat_map(|own| own.1.clone()).collect();
+        let processes: Vec<_> = services
+            .iter()
+            .flat_map(|(_, processes)| processes.clone())
+            .collect();
         let mut listener = Listener::new(Span::ZERO, settings.ttl, processes.len() as u32);
         for process in &settings.absent {
-            if let Ok(place) = processes.binary_search(process) {
-                listener.left::<Infallible>(place as u32, &mut Vec::new());
+            if let Ok(index) = processes.binary_search(process) {
+                listener.left::<Infallible>(index as u32, &mut Vec::new());
             }
         }
         Self {
@@ -47,25 +50,27 @@ impl RegistryDriver {
         }
     }
 
-    /// The processes of a service that are listed, by their places among those of the service.
+    /// The registered instances of a service, by replica number.
     fn listing(&self, service: u32) -> InstanceSet {
-        let own = self.services.iter().find(|own| own.0 == service);
-        let places = own.map_or(0..0, |own| own.1.clone()).zip(0..);
+        let registered = self.services.iter().find(|&&(node, _)| node == service);
+        let places = registered
+            .map_or(0..0, |(_, processes)| processes.clone())
+            .zip(0..);
         let listed = places.filter(|(process, _)| self.lists(*process));
-        listed.map(|(_, place)| place).collect()
+        listed.map(|(_, index)| index).collect()
     }
 
     fn lists(&self, process: u32) -> bool {
-        let place = self.processes.binary_search(&process);
-        place.is_ok_and(|place| self.listener.opinion(place as u32) == Opinion::Up)
+        let index = self.processes.binary_search(&process);
+        index.is_ok_and(|index| self.listener.opinion(index as u32) == Opinion::Up)
     }
 
-    fn perform(&mut self, doing: Vec<Output<Infallible>>, run: &mut dyn Runtime) {
-        for output in doing {
+    fn perform(&mut self, outputs: Vec<Output<Infallible>>, run: &mut dyn Runtime) {
+        for output in outputs {
             match output {
                 Output::Wake { wake, min, max } => {
                     let key = TimerKey {
-                        timer: self.life << REASON | wake.reason,
+                        timer: self.life << PURPOSE_BITS | wake.reason,
                         setting: wake.setting,
                     };
                     run.set_timer(key, min, max);
@@ -91,12 +96,13 @@ impl RegistryDriver {
 
 impl Driver for RegistryDriver {
     /// Registrations survive a crash, and their TTLs restart.
-    fn recover(&mut self, life: u32, run: &mut dyn Runtime) {
-        self.life = life;
-        let mut doing = Vec::new();
-        let all = 0..self.processes.len() as u32;
-        self.listener.go_on(run.monotonic_now(), all, &mut doing);
-        self.perform(doing, run);
+    fn recover(&mut self, incarnation: u32, run: &mut dyn Runtime) {
+        self.life = incarnation;
+        let mut outputs = Vec::new();
+        let indices = 0..self.processes.len() as u32;
+        self.listener
+            .go_on(run.monotonic_now(), indices, &mut outputs);
+        self.perform(outputs, run);
         self.report(run);
     }
 
@@ -106,30 +112,30 @@ impl Driver for RegistryDriver {
             return run.reply_with_instances(task, self.listing(request.key));
         }
         run.reply(task, Outcome::Success, 0);
-        if let Ok(place) = self.processes.binary_search(&request.key) {
-            let mut doing = Vec::new();
+        if let Ok(index) = self.processes.binary_search(&request.key) {
+            let mut outputs = Vec::new();
             if request.payload() == Payload::Leave {
-                self.listener.left(place as u32, &mut doing);
+                self.listener.left(index as u32, &mut outputs);
             } else {
                 self.listener
-                    .heard(run.monotonic_now(), place as u32, &mut doing);
+                    .heard(run.monotonic_now(), index as u32, &mut outputs);
             }
-            self.perform(doing, run);
+            self.perform(outputs, run);
         }
     }
 
     fn receive(&mut self, _: u32, _: &Packet, _: Letter, _: &mut dyn Runtime) {}
 
     fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
-        // What was set before a crash is void.
-        if key.timer >> REASON == self.life {
+        // Ignore timers from before a crash.
+        if key.timer >> PURPOSE_BITS == self.life {
             let wake = Wake {
-                reason: key.timer & ((1 << REASON) - 1),
+                reason: key.timer & ((1 << PURPOSE_BITS) - 1),
                 setting: key.setting,
             };
-            let mut doing = Vec::new();
-            self.listener.woken(run.monotonic_now(), wake, &mut doing);
-            self.perform(doing, run);
+            let mut outputs = Vec::new();
+            self.listener.woken(run.monotonic_now(), wake, &mut outputs);
+            self.perform(outputs, run);
         }
     }
 

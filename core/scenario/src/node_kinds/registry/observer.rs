@@ -36,7 +36,12 @@ const METRICS: [MetricDefinition; 4] = [
         line: None,
         text: "Number of attempts in the measurement window that went to a crashed instance because the caller's list of instances was stale.",
         applies: has_registries,
-        measure: |facts| Some(count(facts, &facts.get::<Lists>().misdirected)),
+        measure: |facts| {
+            Some(count(
+                facts,
+                &facts.get::<RegistrationHistory>().misdirected,
+            ))
+        },
         note: no_note,
     },
     MetricDefinition {
@@ -72,7 +77,12 @@ const METRICS: [MetricDefinition; 4] = [
         line: None,
         text: "The number of times in the measurement window that a registry removed a running instance because its TTL expired before its next heartbeat.",
         applies: has_registries,
-        measure: |facts| Some(count(facts, &facts.get::<Lists>().mistakes)),
+        measure: |facts| {
+            Some(count(
+                facts,
+                &facts.get::<RegistrationHistory>().false_removals,
+            ))
+        },
         note: no_note,
     },
 ];
@@ -85,12 +95,12 @@ fn has_registries(plan: &Plan) -> bool {
 #[derive(Clone, Copy, Debug)]
 struct Crash {
     at: Instant,
-    /// Time at which it was dropped from the list.
+    /// When the registry removed the process.
     delisted: Option<Instant>,
-    /// Time of the last attempt that went there; of its crash, if none did.
+    /// The time of the last attempt sent to the crashed process, or of the crash if there was none.
     last_call: Instant,
-    /// Time at which it was back.
-    over: Option<Instant>,
+    /// When the process restarted.
+    restarted: Option<Instant>,
 }
 
 /// Whether a process is up, and whether it is listed.
@@ -102,26 +112,26 @@ struct State {
 
 /// Crashes and listings of the processes that register.
 #[derive(Default)]
-struct Lists {
+struct RegistrationHistory {
     crashes: Vec<Crash>,
     misdirected: Vec<Instant>,
-    /// Times at which a process that was up was dropped.
-    mistakes: Vec<Instant>,
+    /// The times at which the registry removed a running process (false positives).
+    false_removals: Vec<Instant>,
     /// Changes of state of each process.
     states: SortedMap<u32, Vec<(Instant, State)>>,
 }
 
-impl Derived for Lists {
+impl Derived for RegistrationHistory {
     fn of(facts: &Facts<'_>) -> Self {
         let registries = facts.plan.nodes_with::<Settings>();
-        let services = registries.flat_map(|(_, own)| &own.services);
+        let services = registries.flat_map(|(_, registry)| &registry.services);
         let processes = services.flat_map(|(_, processes)| processes.clone());
         let mut known = processes
-            .map(|process| (process, Known::default()))
+            .map(|process| (process, Instance::default()))
             .collect();
         let mut lists = Self::default();
-        for seen in &facts.recording.observations {
-            lists.observe(seen, &mut known);
+        for observation in &facts.recording.observations {
+            lists.observe(observation, &mut known);
         }
         lists
     }
@@ -129,80 +139,80 @@ impl Derived for Lists {
 
 /// A process that registers.
 #[derive(Clone, Copy, Debug, Default)]
-struct Known {
+struct Instance {
     state: State,
-    /// Its crash, while it is down.
+    /// The index of the process's crash, while it is down.
     crash: Option<usize>,
     /// True from the start of a graceful shutdown until the replica is created again.
     is_leaving: bool,
 }
 
-impl Lists {
-    fn observe(&mut self, seen: &Observation, known: &mut SortedMap<u32, Known>) {
-        match seen.what {
+impl RegistrationHistory {
+    fn observe(&mut self, observation: &Observation, known: &mut SortedMap<u32, Instance>) {
+        match observation.what {
             Observed::Thinks { of, opinion } => {
-                if let Some(own) = known.get_mut(&of) {
+                if let Some(instance) = known.get_mut(&of) {
                     let is_gone = opinion == Opinion::Failed;
-                    if of == seen.process {
-                        self.comes_or_goes(seen.at, is_gone, own);
-                        own.is_leaving &= is_gone;
+                    if of == observation.process {
+                        self.set_down(observation.at, is_gone, instance);
+                        instance.is_leaving &= is_gone;
                     } else {
-                        self.is_listed(seen.at, !is_gone, own);
+                        self.set_listed(observation.at, !is_gone, instance);
                     }
                     let states = self.states.entry(of).or_default();
-                    states.push((seen.at, own.state));
+                    states.push((observation.at, instance.state));
                 }
             }
             Observed::Deployment(
                 change @ (DeploymentChange::Terminating | DeploymentChange::Created { .. }),
             ) => {
-                if let Some(own) = known.get_mut(&seen.process) {
-                    own.is_leaving = change == DeploymentChange::Terminating;
+                if let Some(instance) = known.get_mut(&observation.process) {
+                    instance.is_leaving = change == DeploymentChange::Terminating;
                 }
             }
             Observed::Misdirected { callee } => {
-                self.misdirected.push(seen.at);
-                if let Some(crash) = known.get(&callee).and_then(|own| own.crash) {
-                    self.crashes[crash].last_call = seen.at;
+                self.misdirected.push(observation.at);
+                if let Some(crash) = known.get(&callee).and_then(|instance| instance.crash) {
+                    self.crashes[crash].last_call = observation.at;
                 }
             }
             _ => {}
         }
     }
 
-    fn comes_or_goes(&mut self, at: Instant, is_gone: bool, own: &mut Known) {
-        own.state.is_down = is_gone;
-        if is_gone && !own.is_leaving {
-            own.crash = Some(self.crashes.len());
+    fn set_down(&mut self, at: Instant, is_gone: bool, instance: &mut Instance) {
+        instance.state.is_down = is_gone;
+        if is_gone && !instance.is_leaving {
+            instance.crash = Some(self.crashes.len());
             self.crashes.push(Crash {
                 at,
-                delisted: own.state.is_unlisted.then_some(at),
+                delisted: instance.state.is_unlisted.then_some(at),
                 last_call: at,
-                over: None,
+                restarted: None,
             });
-        } else if let Some(crash) = own.crash.take() {
-            self.crashes[crash].over = Some(at);
+        } else if let Some(crash) = instance.crash.take() {
+            self.crashes[crash].restarted = Some(at);
         }
     }
 
-    fn is_listed(&mut self, at: Instant, is_listed: bool, own: &mut Known) {
-        own.state.is_unlisted = !is_listed;
-        match own.crash {
-            _ if is_listed || own.is_leaving => {}
+    fn set_listed(&mut self, at: Instant, is_listed: bool, instance: &mut Instance) {
+        instance.state.is_unlisted = !is_listed;
+        match instance.crash {
+            _ if is_listed || instance.is_leaving => {}
             Some(crash) => {
                 self.crashes[crash].delisted.get_or_insert(at);
             }
-            None => self.mistakes.push(at),
+            None => self.false_removals.push(at),
         }
     }
 }
 
 fn mean_time(facts: &Facts<'_>, until: fn(&Crash) -> Option<Instant>) -> Option<f64> {
     let (from, to) = facts.window();
-    let lists = facts.get::<Lists>();
+    let lists = facts.get::<RegistrationHistory>();
     let measured = lists.crashes.iter();
     let measured = measured.filter(|crash| (from..to).contains(&crash.at));
-    let times = measured.filter_map(|crash| match (until(crash), crash.over) {
+    let times = measured.filter_map(|crash| match (until(crash), crash.restarted) {
         (Some(until), _) => Some(until - crash.at),
         (None, None) => Some(facts.recording.end - crash.at),
         (None, Some(_)) => None,
@@ -211,7 +221,7 @@ fn mean_time(facts: &Facts<'_>, until: fn(&Crash) -> Option<Instant>) -> Option<
     (!times.is_empty()).then(|| times.iter().sum::<f64>() / times.len() as f64)
 }
 
-/// Number of these moments that are in the measured window.
+/// Counts the instants that fall in the measured window.
 fn count(facts: &Facts<'_>, moments: &[Instant]) -> f64 {
     let (from, to) = facts.window();
     let measured = moments.iter().filter(|at| (from..to).contains(at));
@@ -221,7 +231,7 @@ fn count(facts: &Facts<'_>, moments: &[Instant]) -> f64 {
 /// State timelines of the processes that register: down or up, listed or not.
 fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
     let of = |(node, settings): (&netsplit_base::topology::NodeShape, &Settings)| {
-        let lists = facts.get::<Lists>();
+        let lists = facts.get::<RegistrationHistory>();
         let services = settings.services.iter();
         let processes = services.flat_map(|(_, processes)| processes.clone());
         StateTimeline {
@@ -238,7 +248,7 @@ fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
     facts.plan.nodes_with::<Settings>().map(of).collect()
 }
 
-fn row(facts: &Facts<'_>, lists: &Lists, process: u32) -> StateTimelineRow {
+fn row(facts: &Facts<'_>, lists: &RegistrationHistory, process: u32) -> StateTimelineRow {
     let changes = lists.states.get(&process).into_iter().flatten().copied();
     let end = (facts.recording.end, State::default());
     let mut since = (Instant::ZERO, State::default());
@@ -267,8 +277,8 @@ fn span((from, state): (Instant, State), to: Instant) -> Option<StateTimelineSpa
     })
 }
 
-fn tell(facts: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {
-    let Observed::Misdirected { callee } = seen.what else {
+fn tell(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+    let Observed::Misdirected { callee } = observation.what else {
         return None;
     };
     let name = facts.plan.process_label(callee);

@@ -24,20 +24,20 @@ use super::transfers::Transfers;
 /// A router, its directory, and the calls that it has in flight.
 pub(super) struct RouterDriver {
     settings: RouterSettings,
-    directory: Directory<Visit>,
-    pairs: Pairs<Passed>,
+    directory: Directory<KeyOperation>,
+    pairs: Pairs<Forwarded>,
     /// Failed transaction writes that await a retry, by timer generation.
-    failed: SortedMap<u32, Visit>,
+    failed: SortedMap<u32, KeyOperation>,
     /// The durable shard assignment of each key.
-    noted: Vec<u16>,
-    disk: Disk<Note, Note>,
+    durable_placement: Vec<u16>,
+    disk: Disk<LogRecord, LogRecord>,
     transfers: Transfers,
     /// Purpose of each call, by its number.
-    calls: SortedMap<u32, Aim>,
-    /// Queries to several shards that have not all answered.
+    calls: SortedMap<u32, CallPurpose>,
+    /// The scatter-gather queries that still await responses.
     queries: SortedMap<TaskId, Query>,
-    /// Calls so far.
-    numbers: u32,
+    /// The number of calls made so far.
+    call_count: u32,
     /// The generation of the migration timer; `runs` is true while it is set.
     timer: u32,
     runs: bool,
@@ -49,7 +49,7 @@ pub(super) struct RouterDriver {
 
 /// A request that is being forwarded.
 #[derive(Clone, Copy)]
-struct Passed {
+struct Forwarded {
     task: TaskId,
     verb: Verb,
     key: u32,
@@ -61,15 +61,15 @@ struct Passed {
 
 /// An operation to route to a key's shard.
 #[derive(Clone, Copy)]
-enum Visit {
-    Request(Passed),
+enum KeyOperation {
+    Request(Forwarded),
     /// A call of a transaction.
     Part(Part, Errand),
 }
 
 /// Record on the disk.
 #[derive(Clone, Copy)]
-enum Note {
+enum LogRecord {
     Moved(Move),
     /// The state of a transaction, with the ticket that it had then.
     Pair(Record, u32),
@@ -77,17 +77,17 @@ enum Note {
 
 /// Purpose of a call.
 #[derive(Clone, Copy)]
-enum Aim {
+enum CallPurpose {
     /// Forwards a request.
-    Pass(Passed),
-    /// To read or write a key of a transaction.
+    Forward(Forwarded),
+    /// Reads or writes a key of a transaction.
     Part(Part, Errand),
     /// Part of a scatter-gather query; `has_key` is true at the shard that owns the request's key.
     Query { task: TaskId, has_key: bool },
     /// Reads a migrating key from its old shard.
     Read(Move),
     /// Reads the value that a migration will replace at the new shard.
-    Look(Move, u32),
+    ReadTarget(Move, u32),
     /// Writes a migrating key to its new shard.
     Write(Move),
 }
@@ -95,8 +95,8 @@ enum Aim {
 /// A query to several shards.
 #[derive(Clone, Copy)]
 struct Query {
-    request: Passed,
-    /// Shards that have not answered.
+    request: Forwarded,
+    /// The number of shards that have not responded.
     left: u32,
     failure: Option<Outcome>,
     value: u32,
@@ -109,12 +109,12 @@ impl RouterDriver {
             directory: Directory::new(Vec::new()),
             pairs: Pairs::default(),
             failed: SortedMap::new(),
-            noted: Vec::new(),
+            durable_placement: Vec::new(),
             disk: Disk::default(),
             transfers: Transfers::default(),
             calls: SortedMap::new(),
             queries: SortedMap::new(),
-            numbers: 0,
+            call_count: 0,
             timer: 0,
             runs: false,
             is_outdated: false,
@@ -123,28 +123,29 @@ impl RouterDriver {
         }
     }
 
-    fn ask(&mut self, visit: Visit, run: &mut dyn Runtime) {
-        let (Visit::Request(Passed { key, .. }) | Visit::Part(Part { key, .. }, _)) = visit;
-        match (self.directory.ask(key, visit), visit) {
-            (Asked::At(shard), Visit::Request(request)) if request.reach == Reach::All => {
+    fn route_to_shard(&mut self, operation: KeyOperation, run: &mut dyn Runtime) {
+        let (KeyOperation::Request(Forwarded { key, .. })
+        | KeyOperation::Part(Part { key, .. }, _)) = operation;
+        match (self.directory.ask(key, operation), operation) {
+            (Asked::At(shard), KeyOperation::Request(request)) if request.reach == Reach::All => {
                 self.query(request, shard, run);
             }
-            (Asked::At(shard), Visit::Request(request)) => {
-                self.call(shard, Aim::Pass(request), request.errand(), run);
+            (Asked::At(shard), KeyOperation::Request(request)) => {
+                self.call(shard, CallPurpose::Forward(request), request.errand(), run);
             }
-            (Asked::At(shard), Visit::Part(part, errand)) => {
-                self.call(shard, Aim::Part(part, errand), errand, run);
+            (Asked::At(shard), KeyOperation::Part(part, errand)) => {
+                self.call(shard, CallPurpose::Part(part, errand), errand, run);
             }
-            (Asked::Unknown, Visit::Request(request)) => {
+            (Asked::Unknown, KeyOperation::Request(request)) => {
                 run.reply(request.task, Outcome::NotFound, 0);
             }
             // No transaction begins on a key that does not exist.
-            (Asked::Waits, _) | (Asked::Unknown, Visit::Part(..)) => {}
+            (Asked::Waits, _) | (Asked::Unknown, KeyOperation::Part(..)) => {}
         }
     }
 
-    /// Asks every shard that has keys.
-    fn query(&mut self, request: Passed, owner: u16, run: &mut dyn Runtime) {
+    /// Sends a scatter-gather query to every shard that has keys.
+    fn query(&mut self, request: Forwarded, owner: u16, run: &mut dyn Runtime) {
         let task = request.task;
         let shards: Vec<_> = self.directory.shards().collect();
         let query = Query {
@@ -156,16 +157,21 @@ impl RouterDriver {
         self.queries.insert(task, query);
         for shard in shards {
             let has_key = shard == owner;
-            self.call(shard, Aim::Query { task, has_key }, request.errand(), run);
+            self.call(
+                shard,
+                CallPurpose::Query { task, has_key },
+                request.errand(),
+                run,
+            );
         }
     }
 
     /// Calls a shard, filling in the call's number and route.
-    fn call(&mut self, shard: u16, aim: Aim, errand: Errand, run: &mut dyn Runtime) {
-        self.numbers += 1;
-        self.calls.insert(self.numbers, aim);
+    fn call(&mut self, shard: u16, purpose: CallPurpose, errand: Errand, run: &mut dyn Runtime) {
+        self.call_count += 1;
+        self.calls.insert(self.call_count, purpose);
         let errand = Errand {
-            number: self.numbers,
+            number: self.call_count,
             route: self.settings.routes[shard as usize],
             ..errand
         };
@@ -176,15 +182,15 @@ impl RouterDriver {
         }
     }
 
-    /// A request for a key has ended, and a move may have waited for that.
-    fn done(&mut self, key: u32, run: &mut dyn Runtime) {
+    /// Ends a request for a key, and starts any migration that waited for it.
+    fn release_key(&mut self, key: u32, run: &mut dyn Runtime) {
         if let Some(next) = self.directory.done(key) {
             self.drained(next, run);
         }
     }
 
-    /// One of the shards that a query has asked has answered.
-    fn answered(
+    /// Handles one shard's response to a scatter-gather query.
+    fn gather_response(
         &mut self,
         task: TaskId,
         has_key: bool,
@@ -219,11 +225,17 @@ impl RouterDriver {
         if next.from == next.to {
             return self.arrive(next, run);
         }
-        self.copy(next.from, Aim::Read(next), (next.key, 0), run);
+        self.copy(next.from, CallPurpose::Read(next), (next.key, 0), run);
     }
 
-    /// Reads a key that moves, or writes its value.
-    fn copy(&mut self, shard: u16, aim: Aim, (key, value): (u32, u32), run: &mut dyn Runtime) {
+    /// Reads or writes a migrating key.
+    fn copy(
+        &mut self,
+        shard: u16,
+        purpose: CallPurpose,
+        (key, value): (u32, u32),
+        run: &mut dyn Runtime,
+    ) {
         let verb = if value == 0 { Verb::Read } else { Verb::Write };
         if verb.mutates() {
             run.observe(Observed::Copied { key, to: shard });
@@ -237,27 +249,32 @@ impl RouterDriver {
             key,
             value,
         };
-        self.call(shard, aim, errand, run);
+        self.call(shard, purpose, errand, run);
     }
 
     /// The value of a key has reached its new shard. A key without a value is only looked up there.
     fn deliver(&mut self, next: Move, value: u32, run: &mut dyn Runtime) {
         if value != 0 && self.settings.second_key(next.key).is_some() {
-            self.copy(next.to, Aim::Look(next, value), (next.key, 0), run);
+            self.copy(
+                next.to,
+                CallPurpose::ReadTarget(next, value),
+                (next.key, 0),
+                run,
+            );
         } else {
-            self.copy(next.to, Aim::Write(next), (next.key, value), run);
+            self.copy(next.to, CallPurpose::Write(next), (next.key, value), run);
         }
     }
 
     fn copied(&mut self, next: Move, run: &mut dyn Runtime) {
-        self.disk.append(Note::Moved(next));
-        self.disk.wait(Note::Moved(next));
+        self.disk.append(LogRecord::Moved(next));
+        self.disk.wait(LogRecord::Moved(next));
         begin_sync(&mut self.disk, run);
     }
 
     fn moved(&mut self, arrived: Move, run: &mut dyn Runtime) {
         let Move { key, from, to } = arrived;
-        self.noted[key as usize] = to;
+        self.durable_placement[key as usize] = to;
         run.observe(Observed::Moved { key, from, to });
         self.arrive(arrived, run);
     }
@@ -266,19 +283,19 @@ impl RouterDriver {
         self.end_handover(arrived.key, run);
         let waiting = self.directory.arrive(arrived);
         self.settle(run);
-        self.ask_again(waiting, run);
+        self.route_waiting(waiting, run);
     }
 
-    /// A key could not be moved, and stays at its shard for now.
-    fn stay(&mut self, key: u32, run: &mut dyn Runtime) {
+    /// Aborts a migration. The key stays on its old shard for now.
+    fn abort_migration(&mut self, key: u32, run: &mut dyn Runtime) {
         self.end_handover(key, run);
         let waiting = self.directory.stay(key);
-        self.ask_again(waiting, run);
+        self.route_waiting(waiting, run);
     }
 
-    fn ask_again(&mut self, waiting: Vec<Visit>, run: &mut dyn Runtime) {
+    fn route_waiting(&mut self, waiting: Vec<KeyOperation>, run: &mut dyn Runtime) {
         for request in waiting {
-            self.ask(request, run);
+            self.route_to_shard(request, run);
         }
         self.start_moving(Span::ZERO, run);
     }
@@ -290,8 +307,8 @@ impl RouterDriver {
         }
         let places = self.settings.places(self.salt);
         let mut counts = vec![0; self.settings.routes.len()];
-        for place in &places {
-            counts[*place as usize] += 1;
+        for index in &places {
+            counts[*index as usize] += 1;
         }
         for (shard, keys) in (0..).zip(counts) {
             run.observe(Observed::Placed { shard, keys });
@@ -311,12 +328,12 @@ impl RouterDriver {
     }
 
     /// Schedules the next key migration, if one is needed.
-    fn start_moving(&mut self, least: Span, run: &mut dyn Runtime) {
+    fn start_moving(&mut self, min: Span, run: &mut dyn Runtime) {
         if self.directory.is_unsettled() && !self.runs {
             self.runs = true;
             self.timer += 1;
-            let key = Timer::Pace.key(self.timer);
-            run.wake_after(self.settings.gap.max(least), key);
+            let key = Timer::NextMigration.key(self.timer);
+            run.wake_after(self.settings.gap.max(min), key);
         }
     }
 
@@ -325,8 +342,8 @@ impl RouterDriver {
     }
 }
 
-/// A shard's answer, as the router passes it on: any failure behind it is an error.
-fn passed_on(outcome: Outcome) -> Outcome {
+/// Maps a shard's outcome to the router's response: any shard failure becomes an error.
+fn forwarded_outcome(outcome: Outcome) -> Outcome {
     if outcome.is_success() || outcome.is_of_asker() {
         outcome
     } else {
@@ -338,10 +355,10 @@ impl Driver for RouterDriver {
     /// Restores the routing table from disk, or computes the initial placement.
     fn recover(&mut self, _: u32, run: &mut dyn Runtime) {
         self.salt = RouterSettings::salt(|purpose, key| run.shared_draw(purpose, key));
-        if self.noted.is_empty() {
-            self.noted = self.settings.places(self.salt);
+        if self.durable_placement.is_empty() {
+            self.durable_placement = self.settings.places(self.salt);
         }
-        self.directory = Directory::new(self.noted.clone());
+        self.directory = Directory::new(self.durable_placement.clone());
         self.place(run);
         self.recover_pairs(run);
         self.recover_frozen(run);
@@ -352,44 +369,46 @@ impl Driver for RouterDriver {
     }
 
     fn pass_on(&mut self, task: TaskId, reach: Reach, request: &Request, run: &mut dyn Runtime) {
-        self.admit(Passed::new(task, request, reach), request.request, run);
+        self.admit(Forwarded::new(task, request, reach), request.request, run);
     }
 
     fn called(&mut self, number: u32, outcome: Outcome, value: u32, run: &mut dyn Runtime) {
-        let Some(aim) = self.calls.remove(&number) else {
+        let Some(purpose) = self.calls.remove(&number) else {
             return;
         };
-        match aim {
-            Aim::Pass(request) => {
-                run.reply(request.task, passed_on(outcome), value);
+        match purpose {
+            CallPurpose::Forward(request) => {
+                run.reply(request.task, forwarded_outcome(outcome), value);
                 self.leave(request, run);
             }
-            Aim::Part(part, errand) => self.part_ended(part, errand, (outcome, value), run),
-            Aim::Query { task, has_key } => {
-                self.answered(task, has_key, (passed_on(outcome), value), run);
+            CallPurpose::Part(part, errand) => self.part_ended(part, errand, (outcome, value), run),
+            CallPurpose::Query { task, has_key } => {
+                self.gather_response(task, has_key, (forwarded_outcome(outcome), value), run);
             }
-            Aim::Read(next) | Aim::Look(next, _) | Aim::Write(next)
+            CallPurpose::Read(next)
+            | CallPurpose::ReadTarget(next, _)
+            | CallPurpose::Write(next)
                 if outcome != Outcome::Success =>
             {
-                self.stay(next.key, run);
+                self.abort_migration(next.key, run);
             }
-            Aim::Read(next) if self.settings.transfer > Span::ZERO => {
+            CallPurpose::Read(next) if self.settings.transfer > Span::ZERO => {
                 self.transfers
                     .add((next, value), self.settings.transfer, run);
             }
-            Aim::Read(next) => self.deliver(next, value, run),
-            Aim::Look(next, own) => self.replace(next, value, own, run),
-            Aim::Write(next) => self.copied(next, run),
+            CallPurpose::Read(next) => self.deliver(next, value, run),
+            CallPurpose::ReadTarget(next, migrated) => self.replace(next, value, migrated, run),
+            CallPurpose::Write(next) => self.copied(next, run),
         }
     }
 
-    fn receive(&mut self, from: u32, _: &Packet, letter: Letter, run: &mut dyn Runtime) {
-        if let Some(message) = run.letters().open(letter) {
-            self.take_message(from, message, run);
+    fn receive(&mut self, from: u32, _: &Packet, payload: Letter, run: &mut dyn Runtime) {
+        if let Some(message) = run.letters().open(payload) {
+            self.handle_handover_message(from, message, run);
         }
     }
 
-    /// The data of a key has reached its new shard, a write is made again, or the next key moves.
+    /// Handles the timers of migrations, handovers and write retries.
     fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
         if let Some((next, value)) = self.transfers.arrived(key, self.settings.transfer, run) {
             return self.deliver(next, value, run);
@@ -400,12 +419,12 @@ impl Driver for RouterDriver {
         if key == Timer::Poll.key(key.setting) {
             return self.poll(key.setting, run);
         }
-        if key == Timer::Again.key(key.setting)
+        if key == Timer::Retry.key(key.setting)
             && let Some(write) = self.failed.remove(&key.setting)
         {
-            return self.ask(write, run);
+            return self.route_to_shard(write, run);
         }
-        if key != Timer::Pace.key(self.timer) || !self.runs {
+        if key != Timer::NextMigration.key(self.timer) || !self.runs {
             return;
         }
         self.runs = false;
@@ -423,9 +442,11 @@ impl Driver for RouterDriver {
         self.disk.end_sync();
         while let Some(note) = self.disk.next_ready() {
             match note {
-                Note::Moved(arrived) => self.moved(arrived, run),
-                Note::Pair(Record::Committed(pair, _), ticket) => self.commit(pair, ticket, run),
-                Note::Pair(Record::Ended(_), _) => {}
+                LogRecord::Moved(arrived) => self.moved(arrived, run),
+                LogRecord::Pair(Record::Committed(pair, _), ticket) => {
+                    self.commit(pair, ticket, run)
+                }
+                LogRecord::Pair(Record::Ended(_), _) => {}
             }
         }
         begin_sync(&mut self.disk, run);
@@ -442,11 +463,11 @@ impl Driver for RouterDriver {
         self.runs = false;
     }
 
-    /// One of several replicas gets the routing table back from the others.
+    /// A replicated router restores its routing table from the other replicas.
     fn lose_disk(&mut self) {
         self.disk = Disk::default();
         if self.replicas.is_alone() {
-            self.noted.clear();
+            self.durable_placement.clear();
         }
     }
 
@@ -468,7 +489,7 @@ impl Driver for RouterDriver {
     }
 }
 
-impl Passed {
+impl Forwarded {
     fn new(task: TaskId, request: &Request, reach: Reach) -> Self {
         Self {
             task,

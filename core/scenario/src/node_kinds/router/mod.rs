@@ -30,6 +30,6 @@ use netsplit_engine::plan::NodeSettings;
 
 /// For a router, the number of its keys and the routes to its shards.
 pub(crate) fn routed_keys(node: &NodeSettings) -> Option<(u32, &[u16])> {
-    let own = node.machine_as::<RouterSettings>()?;
-    Some((own.keys, &own.routes))
+    let router = node.machine_as::<RouterSettings>()?;
+    Some((router.keys, &router.routes))
 }

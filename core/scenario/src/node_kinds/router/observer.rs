@@ -47,7 +47,7 @@ const METRICS: [MetricDefinition; 4] = [
         line: None,
         text: "Load imbalance: the busiest shard's number of calls in the measurement window, divided by the mean over all shards that received calls, for the most unbalanced router. Writes that migrate keys between shards, and the branches of a two-phase commit, do not count towards shard load.",
         applies: has_routers,
-        measure: busiest,
+        measure: load_skew,
         note: no_note,
     },
     MetricDefinition {
@@ -59,7 +59,7 @@ const METRICS: [MetricDefinition; 4] = [
         line: None,
         text: "Key imbalance: the largest shard's number of keys at the end of the run, divided by the mean over all active shards.",
         applies: has_routers,
-        measure: largest,
+        measure: size_skew,
         note: no_note,
     },
     MetricDefinition {
@@ -83,7 +83,7 @@ const METRICS: [MetricDefinition; 4] = [
         line: None,
         text: "Total time during which keys were being migrated between shards. If a key migration never finishes, the rebalancing time is measured until the run ends.",
         applies: has_routers,
-        measure: |facts| Some(unsettled(facts).as_secs()),
+        measure: |facts| Some(rebalancing_time(facts).as_secs()),
         note: no_note,
     },
 ];
@@ -96,15 +96,15 @@ fn has_routers(plan: &Plan) -> bool {
     routers(plan).next().is_some()
 }
 
-/// Index of the node at a place in a router's list of shards.
-fn shard_node(plan: &Plan, router: &RouterSettings, place: u16) -> usize {
-    plan.shape.routes[router.routes[place as usize] as usize].to as usize
+/// The node index of one of a router's shards.
+fn shard_node(plan: &Plan, router: &RouterSettings, index: u16) -> usize {
+    plan.shape.routes[router.routes[index as usize] as usize].to as usize
 }
 
 /// Nodes that are shards of some router, each once.
 fn shards(plan: &Plan) -> Vec<usize> {
-    let all = routers(plan).flat_map(|(_, own)| &own.routes);
-    let mut shards: Vec<_> = all
+    let routes = routers(plan).flat_map(|(_, router)| &router.routes);
+    let mut shards: Vec<_> = routes
         .map(|route| plan.shape.routes[*route as usize].to as usize)
         .collect();
     sort::ascending(&mut shards);
@@ -112,16 +112,16 @@ fn shards(plan: &Plan) -> Vec<usize> {
     shards
 }
 
-/// The copies that routers have made: when, of which key, to which node.
-struct Copies(SortedSet<(Instant, u32, usize)>);
+/// The migration writes of all routers: time, key and target node.
+struct MigrationWrites(SortedSet<(Instant, u32, usize)>);
 
-impl Derived for Copies {
+impl Derived for MigrationWrites {
     fn of(facts: &Facts<'_>) -> Self {
-        let of_router = |(node, own): (&NodeShape, &RouterSettings)| {
+        let of_router = |(node, router): (&NodeShape, &RouterSettings)| {
             let seen = facts.observations_of(node);
-            let copies = seen.filter_map(|seen| match seen.what {
+            let copies = seen.filter_map(|observation| match observation.what {
                 Observed::Copied { key, to } => {
-                    Some((seen.at, key, shard_node(facts.plan, own, to)))
+                    Some((observation.at, key, shard_node(facts.plan, router, to)))
                 }
                 _ => None,
             });
@@ -132,8 +132,8 @@ impl Derived for Copies {
 }
 
 /// The calls to a shard, excluding migration writes.
-fn wanted_calls<'a>(facts: &Facts<'a>, shard: usize) -> impl Iterator<Item = &'a StoreCall> {
-    let copies = facts.get::<Copies>();
+fn client_calls<'a>(facts: &Facts<'a>, shard: usize) -> impl Iterator<Item = &'a StoreCall> {
+    let copies = facts.get::<MigrationWrites>();
     let calls = facts.calls_of(shard).into_iter();
     calls.filter(move |call| {
         let writes = call.kind != Verb::Read;
@@ -141,55 +141,56 @@ fn wanted_calls<'a>(facts: &Facts<'a>, shard: usize) -> impl Iterator<Item = &'a
     })
 }
 
-fn busiest(facts: &Facts<'_>) -> Option<f64> {
+fn load_skew(facts: &Facts<'_>) -> Option<f64> {
     let (from, to) = facts.window();
     let count = |route: &u16| {
-        let calls = wanted_calls(facts, facts.plan.shape.routes[*route as usize].to as usize);
+        let calls = client_calls(facts, facts.plan.shape.routes[*route as usize].to as usize);
         let measured = calls.filter(|call| (from..to).contains(&call.invoked));
         measured.count() as u32
     };
-    let skews = routers(facts.plan).filter_map(|(_, own)| by_mean(own.routes.iter().map(count)));
+    let skews = routers(facts.plan)
+        .filter_map(|(_, router)| max_over_mean(router.routes.iter().map(count)));
     skews.max_by(f64::total_cmp)
 }
 
-/// The largest number as a multiple of the mean of all that are not zero.
-fn by_mean(counts: impl Iterator<Item = u32>) -> Option<f64> {
+/// The ratio of the largest count to the mean of the non-zero counts.
+fn max_over_mean(counts: impl Iterator<Item = u32>) -> Option<f64> {
     let counts: Vec<_> = counts.filter(|count| *count > 0).collect();
-    let most = counts.iter().max()?;
+    let max = counts.iter().max()?;
     let mean = counts.iter().map(|count| f64::from(*count)).sum::<f64>() / counts.len() as f64;
-    Some(f64::from(*most) / mean)
+    Some(f64::from(*max) / mean)
 }
 
 /// The size of the largest shard as a multiple of the mean, for the most unbalanced router.
-fn largest(facts: &Facts<'_>) -> Option<f64> {
-    let of_router = |(node, own): (&NodeShape, &RouterSettings)| {
-        let mut counts = vec![0; own.routes.len()];
-        for seen in facts.observations_of(node) {
-            if let Observed::Placed { shard, keys } = seen.what {
+fn size_skew(facts: &Facts<'_>) -> Option<f64> {
+    let of_router = |(node, router): (&NodeShape, &RouterSettings)| {
+        let mut counts = vec![0; router.routes.len()];
+        for observation in facts.observations_of(node) {
+            if let Observed::Placed { shard, keys } = observation.what {
                 counts[shard as usize] = keys;
             }
         }
-        let most = counts.into_iter().max().unwrap_or_default();
-        f64::from(most) * in_use(facts.plan, node) / f64::from(own.keys)
+        let max = counts.into_iter().max().unwrap_or_default();
+        f64::from(max) * in_use(facts.plan, node) / f64::from(router.keys)
     };
-    let all = routers(facts.plan).map(of_router);
-    all.max_by(f64::total_cmp)
+    let per_router = routers(facts.plan).map(of_router);
+    per_router.max_by(f64::total_cmp)
 }
 
-/// The shards of a router that are in use in the end.
+/// The number of active shards at the end of the run.
 fn in_use(plan: &Plan, router: &NodeShape) -> f64 {
     let node = plan.shape.processes[router.first as usize].node as usize;
     let last = plan.settings.last().map(|settings| &settings.nodes[node]);
-    let own = last.and_then(NodeSettings::machine_as::<RouterSettings>);
-    own.map_or(1.0, |own| own.in_use.len() as f64)
+    let settings = last.and_then(NodeSettings::machine_as::<RouterSettings>);
+    settings.map_or(1.0, |settings| settings.in_use.len() as f64)
 }
 
 fn moved(facts: &Facts<'_>) -> Option<f64> {
-    let (mut moved, mut all) = (0, 0);
-    for (node, own) in routers(facts.plan) {
+    let (mut moved, mut total) = (0, 0);
+    for (node, router) in routers(facts.plan) {
         let moves = facts
             .observations_of(node)
-            .filter_map(|seen| match seen.what {
+            .filter_map(|observation| match observation.what {
                 Observed::Moved { key, .. } => Some(key),
                 _ => None,
             });
@@ -197,13 +198,13 @@ fn moved(facts: &Facts<'_>) -> Option<f64> {
         sort::ascending(&mut keys);
         keys.dedup();
         moved += keys.len() as u64;
-        all += u64::from(own.keys);
+        total += u64::from(router.keys);
     }
-    share(moved, all)
+    share(moved, total)
 }
 
 /// The total rebalancing time of the slowest router.
-fn unsettled(facts: &Facts<'_>) -> Span {
+fn rebalancing_time(facts: &Facts<'_>) -> Span {
     let of_router = |(node, _): (&NodeShape, &RouterSettings)| {
         let (mut since, mut sum) = (None, Span::ZERO);
         for Observation { at, what, .. } in facts.observations_of(node) {
@@ -219,29 +220,29 @@ fn unsettled(facts: &Facts<'_>) -> Span {
         }
         sum + since.map_or(Span::ZERO, |since: Instant| facts.recording.end - since)
     };
-    let all = routers(facts.plan).map(of_router);
-    all.max().unwrap_or(Span::ZERO)
+    let durations = routers(facts.plan).map(of_router);
+    durations.max().unwrap_or(Span::ZERO)
 }
 
 fn lines(facts: &Facts<'_>) -> Vec<Line> {
     let course = Course::of(facts.recording);
     let line = |shard: usize| {
-        let calls = wanted_calls(facts, shard).map(|call| call.invoked);
+        let calls = client_calls(facts, shard).map(|call| call.invoked);
         let label = &facts.plan.shape.topology.nodes[shard].label;
         Line::new(label, course.rates(&course.count(calls)))
     };
     shards(facts.plan).into_iter().map(line).collect()
 }
 
-/// The end of a rebalancing.
+/// The log line for the end of a rebalancing.
 fn tell(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
     let is_end = observation.what == Observed::Settled && observation.at > Instant::ZERO;
-    let all = &facts.recording.observations;
+    let observations = &facts.recording.observations;
     let moved = || {
-        let own = all
+        let at_router = observations
             .iter()
             .filter(|other| other.process == observation.process);
-        let earlier = own.take_while(|other| other.at <= observation.at);
+        let earlier = at_router.take_while(|other| other.at <= observation.at);
         let moves = earlier.filter(|other| matches!(other.what, Observed::Moved { .. }));
         moves.count()
     };

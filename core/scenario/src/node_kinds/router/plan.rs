@@ -14,7 +14,7 @@ use crate::scenario::Deed;
 use crate::stores::counted;
 
 /// The maximum number of shards of a router.
-const SHARDS: usize = 50;
+const MAX_SHARDS: usize = 50;
 
 impl NodeKind for Router {
     fn traits(&self) -> Traits {
@@ -83,9 +83,9 @@ impl NodeKind for Router {
         if !self.pairs.is_empty() {
             check_types(site, &self.pairs, &path.child("pairs"), issues);
             self.check_distance(path, issues);
-            self.check_compares(site, &path.child("shards"), issues);
+            self.check_supports_cas(site, &path.child("shards"), issues);
         }
-        if self.by == Division::Region && issues.is_empty() && !self.has_shard_at_home(site) {
+        if self.by == Division::Region && issues.is_empty() && !self.has_local_shard(site) {
             let home = shorten(self.region());
             let problem = format!(
                 "expected at least one active shard in the router's region, {home}, found none"
@@ -120,11 +120,11 @@ impl NodeKind for Router {
 }
 
 impl Router {
-    /// Number of shards in use, the first ones.
+    /// The number of active shards, which are a prefix of `shards`.
     pub(super) fn in_use(&self) -> usize {
         match self.active {
             Some(active) => active as usize,
-            None if self.has_borders() => self.borders.len() + 1,
+            None if self.has_split_points() => self.borders.len() + 1,
             None => self.shards.len(),
         }
     }
@@ -154,22 +154,22 @@ impl Router {
         }
     }
 
-    fn has_borders(&self) -> bool {
+    fn has_split_points(&self) -> bool {
         self.by == Division::Range && !self.borders.is_empty()
     }
 
     fn check_shards(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
         let found = self.shards.len();
-        if found == 0 || found > SHARDS {
+        if found == 0 || found > MAX_SHARDS {
             issues.add(
                 path,
-                format!("expected 1 to {SHARDS} stores, found {found}"),
+                format!("expected 1 to {MAX_SHARDS} stores, found {found}"),
             );
         }
         let names: Vec<_> = self.shards.iter().map(String::as_str).collect();
         site.check_calls(&names, path, issues);
-        for (place, name) in names.iter().enumerate() {
-            let path = path.child(&place.to_string());
+        for (index, name) in names.iter().enumerate() {
+            let path = path.child(&index.to_string());
             let traits = site.traits_of(name);
             if traits.is_some_and(|traits| !traits.is_store) {
                 let name = shorten(name);
@@ -178,7 +178,7 @@ impl Router {
                     format!("expected a store, found {name}, which is another kind of node"),
                 );
             }
-            if names[..place].contains(name) {
+            if names[..index].contains(name) {
                 issues.add(
                     &path,
                     format!("expected each shard once, found {} twice", shorten(name)),
@@ -196,7 +196,7 @@ impl Router {
             );
             issues.add(&path.child("active"), problem);
         }
-        if !self.has_borders() {
+        if !self.has_split_points() {
             return;
         }
         let path = path.child("borders");
@@ -207,8 +207,8 @@ impl Router {
             );
             issues.add(&path, problem);
         }
-        let all = [0].iter().chain(&self.borders).chain([&self.keys]);
-        if !all.is_sorted_by(|one, next| one < next) {
+        let bounds = [0].iter().chain(&self.borders).chain([&self.keys]);
+        if !bounds.is_sorted_by(|previous, next| previous < next) {
             let keys = self.keys;
             issues.add(
                 &path,
@@ -228,22 +228,22 @@ impl Router {
     }
 
     fn check_distance(&self, path: &Path, issues: &mut Issues) {
-        let most = self.keys - 1;
-        if most == 0 {
+        let max = self.keys - 1;
+        if max == 0 {
             issues.add(
                 &path.child("keys"),
                 "expected at least 2 keys for `cross_shard_transactions`, found 1",
             );
-        } else if let Some(found) = self.distance.filter(|found| *found > most) {
+        } else if let Some(found) = self.distance.filter(|found| *found > max) {
             let problem = format!(
-                "expected a key distance from 1 to {most} (less than `keys`), found {found}"
+                "expected a key distance from 1 to {max} (less than `keys`), found {found}"
             );
             issues.add(&path.child("distance"), problem);
         }
     }
 
-    fn check_compares(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
-        for (place, name) in self.shards.iter().enumerate() {
+    fn check_supports_cas(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
+        for (index, name) in self.shards.iter().enumerate() {
             if site
                 .traits_of(name)
                 .is_some_and(|traits| traits.cannot_compare.is_some())
@@ -252,12 +252,12 @@ impl Router {
                     "expected a store that supports compare-and-set, which `cross_shard_transactions` need, found {}; use mode `single` or `raft`",
                     shorten(name)
                 );
-                issues.add(&path.child(&place.to_string()), problem);
+                issues.add(&path.child(&index.to_string()), problem);
             }
         }
     }
 
-    fn has_shard_at_home(&self, site: Site<'_>) -> bool {
+    fn has_local_shard(&self, site: Site<'_>) -> bool {
         let home = self.region();
         let mut shards = self.shards.iter().take(self.in_use());
         shards.any(|name| {
@@ -281,7 +281,11 @@ fn check_types(site: Site<'_>, names: &[String], path: &Path, issues: &mut Issue
 /// Reports request types that write, since scatter-gather supports only reads.
 fn check_reads(site: Site<'_>, names: &[String], path: &Path, issues: &mut Issues) {
     let types = &site.scenario.requests;
-    let writes = |name: &&String| types.get(*name).is_some_and(|one| one.does != Deed::Read);
+    let writes = |name: &&String| {
+        types
+            .get(*name)
+            .is_some_and(|request_type| request_type.does != Deed::Read)
+    };
     for name in names.iter().filter(writes) {
         let found = shorten(name);
         issues.add(

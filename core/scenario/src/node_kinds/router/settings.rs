@@ -35,18 +35,20 @@ pub struct RouterSettings {
 }
 
 impl RouterSettings {
-    /// The settings of the router with the node index `own`.
-    pub fn new(shape: &Shape, own: u16, node: &Router) -> Self {
+    /// Resolves the settings of the router at `node_index`.
+    pub fn new(shape: &Shape, node_index: u16, node: &Router) -> Self {
         let shards = node.shards.iter();
-        let routes: Vec<_> = shards.filter_map(|shard| shape.route(own, shard)).collect();
+        let routes: Vec<_> = shards
+            .filter_map(|shard| shape.route(node_index, shard))
+            .collect();
         let (abroad, Rate(pace)) = (node.by != Division::Region, node.pace);
         let transfer = |Bytes(rate)| Span::from_secs(node.key_size.0 as f64 / rate as f64);
-        let gets_keys = |route: &u16| abroad || is_near(shape, *route);
+        let gets_keys = |route: &u16| abroad || is_within_region(shape, *route);
         let places = (0..).zip(&routes).take(node.in_use());
         Self {
             in_use: places
                 .filter(|(_, route)| gets_keys(route))
-                .map(|(place, _)| place)
+                .map(|(index, _)| index)
                 .collect(),
             routes,
             keys: node.keys,
@@ -71,7 +73,7 @@ impl RouterSettings {
         u64::from(draw(Purpose::Placement, DrawKey::ordinal(0)).below(u32::MAX))
     }
 
-    /// The shard of each key. Another salt is another ring.
+    /// The shard of each key. `salt` determines the positions on the hash ring.
     pub fn places(&self, salt: u64) -> Vec<u16> {
         let placement = match self.by {
             Division::Modulo => Placement::Modulo,
@@ -85,21 +87,21 @@ impl RouterSettings {
         placement.places(self.keys, &self.in_use)
     }
 
-    /// The node at a place in the list of shards.
-    pub fn shard<'a>(&self, plan: &'a Plan, place: u16) -> &'a NodeShape {
-        let route = &plan.shape.routes[self.routes[place as usize] as usize];
+    /// The node of the shard with this index.
+    pub fn shard<'a>(&self, plan: &'a Plan, index: u16) -> &'a NodeShape {
+        let route = &plan.shape.routes[self.routes[index as usize] as usize];
         &plan.shape.topology.nodes[route.to as usize]
     }
 }
 
-/// True if both ends of a route are in one region, every process of them.
-pub(super) fn is_near(shape: &Shape, route: u16) -> bool {
+/// True if all processes at both ends of a route are in one region.
+pub(super) fn is_within_region(shape: &Shape, route: u16) -> bool {
     let route = &shape.routes[route as usize];
     let [from, to] = [route.from, route.to].map(|node| &shape.topology.nodes[node as usize]);
-    let mut all = from.processes().chain(to.processes());
+    let mut processes = from.processes().chain(to.processes());
     let region = |process: u32| region(&shape.topology.processes[process as usize].zone);
-    let own = region(from.first);
-    all.all(|process| region(process) == own)
+    let caller_region = region(from.first);
+    processes.all(|process| region(process) == caller_region)
 }
 
 /// The region of a zone that is written `region/zone`.

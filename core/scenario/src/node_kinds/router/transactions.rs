@@ -10,10 +10,10 @@ use crate::scenario::{FaultKind, Kind};
 const PLACEMENT: [&str; 5] = ["active", "by", "points", "bound", "borders"];
 
 impl Router {
-    /// Reports what a router that forwards transactions cannot do.
+    /// Reports the settings that a router does not support when it forwards transactions.
     pub(super) fn check_transactions(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
         let in_saga = site.scenario.nodes.values().any(|node| {
-            matches!(&node.kind, Kind::Orchestrator(own) if own.steps.iter().any(|step| step.is_transaction_at(site.name)))
+            matches!(&node.kind, Kind::Orchestrator(orchestrator) if orchestrator.steps.iter().any(|step| step.is_transaction_at(site.name)))
         });
         let is_called = in_saga || site.steps_calling().0 > 0;
         let Some(first) = self.shards.first().filter(|_| is_called) else {
@@ -22,11 +22,11 @@ impl Router {
         let declared = |shard: &str| {
             let kind = site.kind_of(shard)?;
             let names = kind.transactions().into_iter();
-            let all = names.map(|name| (name, kind.is_read_only(name)));
-            Some(all.collect::<Vec<_>>())
+            let transactions = names.map(|name| (name, kind.is_read_only(name)));
+            Some(transactions.collect::<Vec<_>>())
         };
         for (index, shard) in self.shards.iter().enumerate() {
-            if declared(shard).is_some_and(|own| Some(own) != declared(first)) {
+            if declared(shard).is_some_and(|transactions| Some(transactions) != declared(first)) {
                 let (first, shard) = (shorten(first), shorten(shard));
                 let problem = format!(
                     "expected a database with the same transactions as {first}, found different transactions in {shard}; declare the same transactions on every shard"

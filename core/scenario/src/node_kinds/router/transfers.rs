@@ -11,17 +11,17 @@ use super::timer::Timer;
 /// Keys that were read at their old shards and have not reached the new ones.
 #[derive(Default)]
 pub(super) struct Transfers {
-    /// Each with its value. The first is being sent.
+    /// The queued migrations with their values. The first is in transit.
     queue: VecDeque<(Move, u32)>,
     /// Transfers that have begun, across restarts.
     begun: u32,
 }
 
 impl Transfers {
-    pub(super) fn add(&mut self, data: (Move, u32), takes: Span, run: &mut dyn Runtime) {
+    pub(super) fn add(&mut self, data: (Move, u32), duration: Span, run: &mut dyn Runtime) {
         self.queue.push_back(data);
         if self.queue.len() == 1 {
-            self.begin(takes, run);
+            self.begin(duration, run);
         }
     }
 
@@ -29,7 +29,7 @@ impl Transfers {
     pub(super) fn arrived(
         &mut self,
         key: TimerKey,
-        takes: Span,
+        duration: Span,
         run: &mut dyn Runtime,
     ) -> Option<(Move, u32)> {
         if key != Timer::Transfer.key(self.begun) {
@@ -37,7 +37,7 @@ impl Transfers {
         }
         let arrived = self.queue.pop_front();
         if !self.queue.is_empty() {
-            self.begin(takes, run);
+            self.begin(duration, run);
         }
         arrived
     }
@@ -46,8 +46,8 @@ impl Transfers {
         self.queue.clear();
     }
 
-    fn begin(&mut self, takes: Span, run: &mut dyn Runtime) {
+    fn begin(&mut self, duration: Span, run: &mut dyn Runtime) {
         self.begun += 1;
-        run.wake_after(takes, Timer::Transfer.key(self.begun));
+        run.wake_after(duration, Timer::Transfer.key(self.begun));
     }
 }

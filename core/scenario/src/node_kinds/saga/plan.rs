@@ -16,19 +16,21 @@ use crate::node_kinds::two_phase::{self, CoordinatorSettings};
 use crate::scenario::{Kind, Scenario};
 
 /// The maximum number of steps of a saga.
-const STEPS: usize = 20;
+const MAX_STEPS: usize = 20;
 
 /// Why calls to participants have no policies.
-const REPEATS: &str = "an orchestrator retries commands using its own timeout and attempts";
+const COMMAND_POLICY_REASON: &str =
+    "an orchestrator retries commands using its own timeout and attempts";
 
 /// Why calls between participants have no policies.
-const SETTLES: &str = "participants run the termination protocol using the coordinator's timeout";
+const PEER_POLICY_REASON: &str =
+    "participants run the termination protocol using the coordinator's timeout";
 
 impl NodeKind for Orchestrator {
     fn traits(&self) -> Traits {
         Traits {
             keeps_writes: true,
-            // A request has one saga.
+            // A retry joins the saga of its first attempt.
             remembers_requests: true,
             is_led: true,
             ..Traits::default()
@@ -100,7 +102,7 @@ impl NodeKind for Orchestrator {
             let kind = site.scenario.nodes.get(participant).map(|node| &node.kind);
             let takes_commands = matches!(kind, Some(Kind::Participant(_)));
             if takes_commands || self.protocol != Protocol::Saga {
-                site.check_no_policies(participant, REPEATS, issues);
+                site.check_no_policies(participant, COMMAND_POLICY_REASON, issues);
             }
             if takes_commands {
                 self.check_protocol(site, participant, &path.child("protocol"), issues);
@@ -163,13 +165,13 @@ impl NodeKind for Participant {
     }
 
     fn callees(&self, site: Site<'_>) -> Vec<String> {
-        let own = self.call.iter().chain(&self.store).map(String::as_str);
-        peers(site).chain(own).map(str::to_owned).collect()
+        let dependencies = self.call.iter().chain(&self.store).map(String::as_str);
+        peers(site).chain(dependencies).map(str::to_owned).collect()
     }
 
     fn check(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
         for peer in peers(site) {
-            site.check_no_policies(peer, SETTLES, issues);
+            site.check_no_policies(peer, PEER_POLICY_REASON, issues);
         }
         if let Some(service) = &self.call {
             check_call(site, service, &path.child("call"), issues);
@@ -183,7 +185,7 @@ impl NodeKind for Participant {
     fn settings(&self, resolver: &mut Resolver<'_>) -> Result<NodeSettings, Issues> {
         let coordinators: Vec<_> = orchestrators(resolver.scenario, resolver.name).collect();
         let mut promising = coordinators.iter();
-        let promises = promising.find(|(_, own)| own.protocol != Protocol::Saga);
+        let promises = promising.find(|(_, orchestrator)| orchestrator.protocol != Protocol::Saga);
         let store = self.store.as_ref();
         let store = store.and_then(|name| resolver.shape.route(resolver.node, name));
         Ok(NodeSettings {
@@ -224,9 +226,12 @@ impl Orchestrator {
 
     fn check_steps(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
         let steps = &self.steps;
-        if steps.is_empty() || steps.len() > STEPS {
+        if steps.is_empty() || steps.len() > MAX_STEPS {
             let found = steps.len();
-            issues.add(path, format!("expected 2 to {STEPS} steps, found {found}"));
+            issues.add(
+                path,
+                format!("expected 2 to {MAX_STEPS} steps, found {found}"),
+            );
             return;
         }
         for (index, step) in steps.iter().enumerate() {
@@ -287,8 +292,8 @@ impl Orchestrator {
             issues.add(path, problem);
         }
         let mut names = SortedSet::new();
-        for (place, name) in self.shards.iter().enumerate() {
-            let path = path.child(&place.to_string());
+        for (index, name) in self.shards.iter().enumerate() {
+            let path = path.child(&index.to_string());
             check_kind(site.scenario, name, "participant", &path, issues);
             if !names.insert(name.as_str()) {
                 issues.add(
@@ -317,10 +322,10 @@ impl Orchestrator {
         let others = orchestrators(site.scenario, participant);
         let mut others = others.filter(|(_, other)| other.protocol != self.protocol);
         if let Some((other, _)) = others.next() {
-            let (own, participant, other) =
+            let (protocol, participant, other) =
                 (self.protocol.word(), shorten(participant), shorten(other));
             let problem = format!(
-                "expected the same protocol as the orchestrator {other}, because both use the participant {participant}; found {own}"
+                "expected the same protocol as the orchestrator {other}, because both use the participant {participant}; found {protocol}"
             );
             issues.add(path, problem);
         }
@@ -329,16 +334,19 @@ impl Orchestrator {
 
 /// A participant's peers in the termination protocol. Each pair shares one route, from the name that sorts first.
 fn peers(site: Site<'_>) -> impl Iterator<Item = &str> {
-    let all = orchestrators(site.scenario, site.name);
-    let settles = all.filter(|(_, own)| own.protocol.has_peers());
-    let peers = settles.flat_map(|(_, own)| own.steps.iter().map(SagaStep::participant));
+    let coordinators = orchestrators(site.scenario, site.name);
+    let settles = coordinators.filter(|(_, orchestrator)| orchestrator.protocol.has_peers());
+    let peers =
+        settles.flat_map(|(_, orchestrator)| orchestrator.steps.iter().map(SagaStep::participant));
     peers.filter(move |peer| *peer > site.name)
 }
 
 /// Reports a participant's `call` that names no service, or that would never be made.
 fn check_call(site: Site<'_>, name: &str, path: &Path, issues: &mut Issues) {
     check_kind(site.scenario, name, "service", path, issues);
-    if orchestrators(site.scenario, site.name).any(|(_, own)| own.protocol == Protocol::Saga) {
+    if orchestrators(site.scenario, site.name)
+        .any(|(_, orchestrator)| orchestrator.protocol == Protocol::Saga)
+    {
         let problem = "expected protocol two-phase, cooperative or three-phase, found saga; saga participants do not support this setting";
         issues.add(path, problem);
     }
@@ -360,17 +368,19 @@ fn orchestrators<'a>(
     scenario: &'a Scenario,
     participant: &'a str,
 ) -> impl Iterator<Item = (&'a str, &'a Orchestrator)> {
-    let all = scenario
+    let declared = scenario
         .nodes
         .iter()
         .filter_map(|(name, node)| match &node.kind {
-            Kind::Orchestrator(own) => Some((name.as_str(), own)),
+            Kind::Orchestrator(orchestrator) => Some((name.as_str(), orchestrator)),
             _ => None,
         });
-    all.filter(move |(_, own)| own.participants().any(|name| name == participant))
+    declared.filter(move |(_, orchestrator)| {
+        orchestrator.participants().any(|name| name == participant)
+    })
 }
 
-/// Reports a name that is not that of a node of this kind.
+/// Reports a name that does not refer to a node of the expected kind.
 pub(super) fn check_kind(
     scenario: &Scenario,
     name: &str,

@@ -230,12 +230,16 @@ fn target(resolver: &Resolver<'_>, callee: &str, endpoint: Option<&str>) -> Opti
             .and_then(|name| resolver.shape.endpoint(name))
             .unwrap_or(0),
         transaction: None,
-        limit: resolver.scenario.calls.get(&name).and_then(longest),
+        limit: resolver
+            .scenario
+            .calls
+            .get(&name)
+            .and_then(max_call_duration),
     })
 }
 
 /// An upper estimate of a call's duration with all its retries, if its policies limit it.
-fn longest(call: &Call) -> Option<Span> {
+fn max_call_duration(call: &Call) -> Option<Span> {
     let attempts = u64::from(call.retry.attempts);
     let backoff = match call.retry.backoff {
         Growth::None => Span::ZERO,

@@ -9,12 +9,16 @@ use crate::scenario::Kind;
 
 /// Reports an authenticating consumer of a topic that a forged request may be published to.
 pub(super) fn notice(service: &Service, site: Site<'_>, path: &Path) -> Option<Notice> {
-    let has_forgeries = site.scenario.requests.values().any(|own| own.forged);
+    let has_forgeries = site
+        .scenario
+        .requests
+        .values()
+        .any(|request_type| request_type.forged);
     if service.authenticate.is_none() || !has_forgeries {
         return None;
     }
     let (publisher, topic) = site.scenario.nodes.iter().find_map(|(name, node)| {
-        if matches!(&node.kind, Kind::Service(own) if own.authenticate.is_some()) {
+        if matches!(&node.kind, Kind::Service(publishing_service) if publishing_service.authenticate.is_some()) {
             return None;
         }
         let mut topics = site.kind_of(name)?.publishes().into_iter();

@@ -54,13 +54,13 @@ fn nodes(plan: &Plan) -> impl Iterator<Item = &NodeSettings> {
 
 /// A sampled run keeps no observations.
 fn count(facts: &Facts<'_>, cause: CrashCause) -> Option<f64> {
-    let all = facts.recording.observations.iter();
-    let crashes = all.filter(|seen| seen.what == Observed::Killed(cause));
+    let observations = facts.recording.observations.iter();
+    let crashes = observations.filter(|observation| observation.what == Observed::Killed(cause));
     (facts.recording.sampled == 0).then(|| crashes.count() as f64)
 }
 
-fn tell(_: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {
-    match seen.what {
+fn tell(_: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+    match observation.what {
         Observed::Killed(cause) => Some((cause.word().to_owned(), true)),
         _ => None,
     }

@@ -143,7 +143,7 @@ impl Autoscale {
         settings.period = self.period;
         settings.tolerance = (self.tolerance.0, self.tolerance.0);
         if let Some(ScalingBehavior { up, down }) = &self.behavior {
-            let tolerance = |own: &ScalingLimits| own.tolerance.unwrap_or(self.tolerance).0;
+            let tolerance = |limits: &ScalingLimits| limits.tolerance.unwrap_or(self.tolerance).0;
             settings.tolerance = (tolerance(up), tolerance(down));
             settings.behavior = Some((up.rules(ScalingRules::UP), down.rules(ScalingRules::DOWN)));
         }
@@ -208,10 +208,10 @@ impl RolloutPolicy {
         }
         let is_canary = self.strategy == RolloutStrategy::Canary;
         let analysis = self.analysis.clone().or_else(|| is_canary.then(defaults));
-        settings.analysis = analysis.map(|own| {
+        settings.analysis = analysis.map(|params| {
             let mut analysis =
-                traffic::Analysis::new(own.interval, own.checks, own.max_error_rate.0);
-            analysis.min_requests = own.min_requests;
+                traffic::Analysis::new(params.interval, params.checks, params.max_error_rate.0);
+            analysis.min_requests = params.min_requests;
             analysis
         });
         settings

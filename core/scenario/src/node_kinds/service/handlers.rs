@@ -15,24 +15,24 @@ use crate::node_kinds::endpoints;
 use crate::scenario::Step;
 
 /// The maximum number of steps of a handler, and calls of a step.
-const STEPS: usize = 1000;
+const MAX_STEPS: usize = 1000;
 
-/// The maximum number of events that go with one acknowledgement.
-const ENCLOSED: usize = 4;
+/// The maximum number of transactional publishes per handler.
+const MAX_TRANSACTIONAL_PUBLISHES: usize = 4;
 
 /// The deepest that steps may be nested.
-const DEPTH: usize = 16;
+const MAX_DEPTH: usize = 16;
 
 /// The maximum number of steps that one request may execute in a handler, with loops unrolled.
-const EXECUTIONS: u64 = 10_000;
+const MAX_EXECUTIONS: u64 = 10_000;
 
-/// True if this step itself, not one within it, calls that node.
+/// True if the step itself calls `callee`, ignoring nested steps.
 pub(super) fn calls(step: &Step, callee: &str) -> bool {
     let holds_others = matches!(step, Step::Cached(_) | Step::Locked(_));
-    !holds_others && step.own_callees().iter().any(|own| own == callee)
+    !holds_others && step.own_callees().iter().any(|called| called == callee)
 }
 
-/// Reports what is wrong with the handlers of a service.
+/// Validates the handlers of a service.
 pub(super) fn check(service: &Service, site: Site<'_>, path: &Path, issues: &mut Issues) {
     // In a scenario with endpoints, a handler without a caller gets a notice instead.
     let has_endpoints = LazyCell::new(|| !endpoints::names(site.scenario).is_empty());
@@ -48,30 +48,32 @@ pub(super) fn check(service: &Service, site: Site<'_>, path: &Path, issues: &mut
                 "a handler is named after an operation, request type, topic or called `endpoint`";
             issues.add(&path, format!("{problem} ({rule})"));
         }
-        if steps.iter().any(|step| step.depth() > DEPTH) {
+        if steps.iter().any(|step| step.depth() > MAX_DEPTH) {
             issues.add(
                 &path,
-                format!("expected steps nested at most {DEPTH} levels deep, found deeper nesting"),
+                format!(
+                    "expected steps nested at most {MAX_DEPTH} levels deep, found deeper nesting"
+                ),
             );
             continue;
         }
         let executed = executions(steps, false);
-        if executed > EXECUTIONS
+        if executed > MAX_EXECUTIONS
             && steps
                 .iter()
                 .flat_map(Step::flat)
                 .any(|step| matches!(step, Step::Repeat(_)))
         {
             let problem = format!(
-                "expected at most {EXECUTIONS} steps per request, counting every loop iteration, found {executed}; lower `repeat`"
+                "expected at most {MAX_EXECUTIONS} steps per request, counting every loop iteration, found {executed}; lower `repeat`"
             );
             issues.add(&path, problem);
         }
-        let all = steps.iter().flat_map(Step::flat);
-        let lists = all
+        let flattened = steps.iter().flat_map(Step::flat);
+        let lists = flattened
             .clone()
             .filter(|step| is_fork(step) || matches!(step, Step::Branch(_)));
-        check_length(all.count(), "steps", &path, issues);
+        check_length(flattened.count(), "steps", &path, issues);
         check_length(
             lists.map(|step| step.bodies().len()).sum(),
             "step lists",
@@ -117,14 +119,14 @@ fn check_transactional(
         .iter()
         .flat_map(Step::flat)
         .filter_map(|step| match step {
-            Step::Publish(own) if own.transactional => Some(own),
+            Step::Publish(publish) if publish.transactional => Some(publish),
             _ => None,
         });
     let events: Vec<_> = events.collect();
-    if events.len() > ENCLOSED {
+    if events.len() > MAX_TRANSACTIONAL_PUBLISHES {
         let found = events.len();
         let problem = format!(
-            "expected at most {ENCLOSED} transactional `publish` steps in one handler, found {found}"
+            "expected at most {MAX_TRANSACTIONAL_PUBLISHES} transactional `publish` steps in one handler, found {found}"
         );
         issues.add(path, problem);
     }
@@ -140,11 +142,11 @@ fn check_transactional(
     }
 }
 
-fn check_length(found: usize, what: &str, path: &Path, issues: &mut Issues) {
-    if found > STEPS {
+fn check_length(found: usize, noun: &str, path: &Path, issues: &mut Issues) {
+    if found > MAX_STEPS {
         issues.add(
             path,
-            format!("expected at most {STEPS} {what}, found {found}"),
+            format!("expected at most {MAX_STEPS} {noun}, found {found}"),
         );
     }
 }
@@ -161,7 +163,7 @@ fn check_steps<'a>(
     for (index, step) in steps.iter().enumerate() {
         let path = path.child(&index.to_string());
         for (field, steps) in step.bodies() {
-            // These lists do not directly follow the step before.
+            // Fallbacks and forks do not directly follow the previous step.
             let is_apart = field == "else" || is_fork(step);
             let path = field
                 .split('.')
@@ -207,20 +209,20 @@ fn check_step(
         Step::Call(_) | Step::Parallel(_) | Step::Async(_) | Step::FanOut(_) => {
             check_callees(issues);
         }
-        Step::Endpoint(own) => endpoints::check_call(site, own, path, issues),
-        Step::Cached(own) => check_cache(site, &own.cached, &path.child("cached"), issues),
-        Step::Locked(own) => {
-            check_locks(site, &own.locked, &path.child("locked"), issues);
+        Step::Endpoint(call) => endpoints::check_call(site, call, path, issues),
+        Step::Cached(cached) => check_cache(site, &cached.cached, &path.child("cached"), issues),
+        Step::Locked(locked) => {
+            check_locks(site, &locked.locked, &path.child("locked"), issues);
             if nested().any(|step| matches!(step, Step::Locked(_))) {
                 let problem = "nested locks are not supported; take one lock at a time";
                 issues.add(&path.child("do"), problem);
             }
         }
-        Step::Transaction(own) => {
-            let database = site.database_behind(&own.at);
-            site.check_transaction(database, ("transaction", &own.transaction), path, issues);
+        Step::Transaction(step) => {
+            let database = site.database_behind(&step.at);
+            site.check_transaction(database, ("transaction", &step.transaction), path, issues);
         }
-        Step::Publish(own) => site.check_event(&own.publish, &own.to, path, issues),
+        Step::Publish(publish) => site.check_event(&publish.publish, &publish.to, path, issues),
         Step::Fail(shares) => check_failures(shares, &path.child("fail"), issues),
         Step::Poison(ratio) => {
             if !(0.0..=1.0).contains(&ratio.0) {
@@ -236,7 +238,7 @@ fn check_step(
             check_callees(issues);
             let path = path.child("compare_and_set");
             check_read(before, store, &path, issues);
-            check_compares(site, store, &path, issues);
+            check_supports_cas(site, store, &path, issues);
         }
         Step::Branch(arms) => {
             if arms.iter().all(|arm| arm.weight == 0.0) {
@@ -245,7 +247,8 @@ fn check_step(
             }
         }
         Step::Repeat(_) | Step::ParallelSteps(_) | Step::AsyncSteps(_) => {
-            if nested().any(|step| matches!(step, Step::Publish(own) if own.transactional)) {
+            if nested().any(|step| matches!(step, Step::Publish(publish) if publish.transactional))
+            {
                 let problem = "expected no transactional publish inside `repeat`, `parallel` or `async`, found one; move the `publish` step out of that block";
                 issues.add(path, problem);
             }
@@ -262,21 +265,24 @@ fn is_fork(step: &Step) -> bool {
 
 /// The maximum number of steps that one request executes. In a loop, each call of a step counts.
 fn executions(steps: &[Step], is_repeated: bool) -> u64 {
-    let each = steps.iter().map(|step| {
+    let per_step = steps.iter().map(|step| {
         let is_inside = is_repeated || matches!(step, Step::Repeat(_));
         let bodies = step.bodies().into_iter();
         let bodies = bodies.map(|(_, steps)| executions(steps, is_inside).max(1));
         match step {
-            Step::Repeat(own) => bodies.sum::<u64>().saturating_mul(own.repeat.into()).max(1),
+            Step::Repeat(repeat) => bodies
+                .sum::<u64>()
+                .saturating_mul(repeat.repeat.into())
+                .max(1),
             Step::Branch(_) => bodies.max().unwrap_or(1),
-            Step::FanOut(own) if is_repeated => own.calls.into(),
+            Step::FanOut(fan_out) if is_repeated => fan_out.calls.into(),
             _ if is_repeated => bodies
                 .fold(step.own_callees().len() as u64, u64::saturating_add)
                 .max(1),
             _ => bodies.fold(0, u64::saturating_add).max(1),
         }
     });
-    each.fold(0, u64::saturating_add)
+    per_step.fold(0, u64::saturating_add)
 }
 
 /// Reports unknown statuses, and probabilities that add up to more than 100 %.
@@ -292,13 +298,13 @@ fn check_failures(shares: &BTreeMap<String, Share>, path: &Path, issues: &mut Is
             );
         }
     }
-    let all: f64 = shares.values().map(|share| share.0).sum();
-    if all > 1.0 {
+    let total: f64 = shares.values().map(|share| share.0).sum();
+    if total > 1.0 {
         issues.add(
             path,
             format!(
                 "expected failure rates that add up to at most 100%, found {}",
-                Share(all)
+                Share(total)
             ),
         );
     }
@@ -331,7 +337,7 @@ fn check_cache(site: Site<'_>, name: &str, path: &Path, issues: &mut Issues) {
 }
 
 fn check_store(site: Site<'_>, name: &str, path: &Path, issues: &mut Issues) {
-    // One that is not there is reported with the call.
+    // An unknown node is reported when the call is checked.
     if let Some(node) = site.scenario.nodes.get(name)
         && !site.traits_of(name).is_some_and(|traits| traits.is_store)
     {
@@ -342,7 +348,7 @@ fn check_store(site: Site<'_>, name: &str, path: &Path, issues: &mut Issues) {
     }
 }
 
-/// Checks that the handler has read from the store just before: it compares with that value.
+/// Checks that a compare-and-set directly follows a read of the same store, which supplies the expected value.
 fn check_read(before: Option<&Step>, store: &str, path: &Path, issues: &mut Issues) {
     let is_read = before.is_some_and(|step| matches!(step, Step::Read(read) if read == store));
     if !is_read {
@@ -356,7 +362,7 @@ fn check_read(before: Option<&Step>, store: &str, path: &Path, issues: &mut Issu
     }
 }
 
-fn check_compares(site: Site<'_>, name: &str, path: &Path, issues: &mut Issues) {
+fn check_supports_cas(site: Site<'_>, name: &str, path: &Path, issues: &mut Issues) {
     check_store(site, name, path, issues);
     let traits = site.traits_of(name);
     if let Some(why) = traits.and_then(|traits| traits.cannot_compare) {

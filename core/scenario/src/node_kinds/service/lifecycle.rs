@@ -33,7 +33,7 @@ pub(crate) fn resolve(
         );
         issues.add(&path.child("endpoint_delay"), problem);
     }
-    let timing = |own: &Startup| (own.delay, own.period, own.failures);
+    let timing = |startup: &Startup| (startup.delay, startup.period, startup.failures);
     if !keys.startup.probe && service.startup.as_ref().map(timing) != Some(timing(&defaults())) {
         let problem = "expected a startup probe for `delay`, `period` and `failures`, found `probe: false`; remove those keys, or remove `probe`";
         issues.add(&path.child("startup").child("probe"), problem);
@@ -73,8 +73,13 @@ pub(super) fn slow_boot(service: &Service, site: Site<'_>, path: &Path) -> Optio
     let (probe, delay, period, failures) = if switch.probe {
         ("startup", startup.delay, startup.period, startup.failures)
     } else {
-        let own = service.liveness.as_ref()?;
-        ("liveness", own.delay, own.period, own.failures)
+        let liveness = service.liveness.as_ref()?;
+        (
+            "liveness",
+            liveness.delay,
+            liveness.period,
+            liveness.failures,
+        )
     };
     let (boot, limit) = (
         Span::from_secs(startup.takes.mean()?),

@@ -26,7 +26,8 @@ pub(in crate::node_kinds) const STARTS: Observer = Observer {
         unit: Unit::Count,
         applies: has_probes,
         lines: |facts| {
-            let serving = |(seen, change)| (seen, i64::from(change == StartupChange::Done));
+            let serving =
+                |(observation, change)| (observation, i64::from(change == StartupChange::Done));
             facts.levels(changes(facts).map(serving))
         },
     }],
@@ -98,10 +99,10 @@ const METRICS: [MetricDefinition; 4] = [
 pub struct Start {
     pub process: u32,
     pub begun: Instant,
-    /// Times at which its probe had it restarted.
+    /// The times at which a failed probe restarted the process.
     pub given_up: Vec<Instant>,
     pub ready: Option<Instant>,
-    /// True if something else stopped it before it was ready.
+    /// True if the process was stopped for another reason before it was ready.
     pub is_broken_off: bool,
 }
 
@@ -116,7 +117,8 @@ pub struct Starts {
 impl Derived for Starts {
     fn of(facts: &Facts<'_>) -> Self {
         let processes = facts.plan.shape.processes.len();
-        let noted = changes(facts).map(|(seen, change)| (seen.process, seen.at, change));
+        let noted = changes(facts)
+            .map(|(observation, change)| (observation.process, observation.at, change));
         starts(processes, noted)
     }
 }
@@ -126,16 +128,16 @@ pub fn starts(
     processes: usize,
     noted: impl Iterator<Item = (u32, Instant, StartupChange)>,
 ) -> Starts {
-    let mut made = Starts::default();
+    let mut startups = Starts::default();
     let mut serves = vec![false; processes];
     let mut present: Vec<Option<usize>> = vec![None; processes];
     for (process, at, change) in noted {
-        let place = process as usize;
-        serves[place] = change == StartupChange::Done;
-        match (change, present[place]) {
+        let index = process as usize;
+        serves[index] = change == StartupChange::Done;
+        match (change, present[index]) {
             (StartupChange::Begun, None) => {
-                present[place] = Some(made.all.len());
-                made.all.push(Start {
+                present[index] = Some(startups.all.len());
+                startups.all.push(Start {
                     process,
                     begun: at,
                     given_up: Vec::new(),
@@ -143,22 +145,25 @@ pub fn starts(
                     is_broken_off: false,
                 });
             }
-            (StartupChange::Done, Some(own)) => {
-                made.all[own].ready = Some(at);
-                present[place] = None;
+            (StartupChange::Done, Some(start_index)) => {
+                startups.all[start_index].ready = Some(at);
+                present[index] = None;
             }
-            (StartupChange::GivenUp, Some(own)) => made.all[own].given_up.push(at),
-            // It is stopped because it was given up, and will be started again.
-            (StartupChange::Stopped, Some(own)) if made.all[own].given_up.last() == Some(&at) => {}
-            (StartupChange::Stopped, Some(own)) => {
-                made.all[own].is_broken_off = true;
-                present[place] = None;
+            (StartupChange::GivenUp, Some(start_index)) => {
+                startups.all[start_index].given_up.push(at)
+            }
+            // A stop after a failed probe is followed by a restart, within the same startup.
+            (StartupChange::Stopped, Some(start_index))
+                if startups.all[start_index].given_up.last() == Some(&at) => {}
+            (StartupChange::Stopped, Some(start_index)) => {
+                startups.all[start_index].is_broken_off = true;
+                present[index] = None;
             }
             (StartupChange::Begun, Some(_)) | (_, None) => {}
         }
     }
-    made.serving = serves.into_iter().filter(|serves| *serves).count();
-    made
+    startups.serving = serves.into_iter().filter(|serves| *serves).count();
+    startups
 }
 
 fn has_probes(plan: &Plan) -> bool {
@@ -177,9 +182,9 @@ fn can_be_killed(plan: &Plan) -> bool {
 fn changes<'a>(
     facts: &Facts<'a>,
 ) -> impl Iterator<Item = (&'a Observation, StartupChange)> + use<'a> {
-    let all = facts.recording.observations.iter();
-    all.filter_map(|seen| match seen.what {
-        Observed::Startup(change) => Some((seen, change)),
+    let observations = facts.recording.observations.iter();
+    observations.filter_map(|observation| match observation.what {
+        Observed::Startup(change) => Some((observation, change)),
         _ => None,
     })
 }
@@ -233,8 +238,8 @@ fn no_crash_loop(facts: &Facts<'_>) -> Judgement {
 }
 
 /// The cause of a kill, if the observation is one.
-fn kill_cause(seen: &Observation) -> Option<&'static str> {
-    match seen.what {
+fn kill_cause(observation: &Observation) -> Option<&'static str> {
+    match observation.what {
         Observed::Health {
             change: HealthChange::Killed,
             ..
@@ -248,11 +253,12 @@ fn kill_cause(seen: &Observation) -> Option<&'static str> {
 /// Fails if a process was killed twice within the ten minutes after which Kubernetes resets its backoff.
 fn kill_loop(facts: &Facts<'_>) -> Option<Judgement> {
     let mut last_kills = vec![None; facts.plan.shape.processes.len()];
-    let all = facts.recording.observations.iter();
-    let mut kills = all.filter_map(|seen| Some((seen, kill_cause(seen)?)));
-    let (second, cause) = kills.find(|(seen, _)| {
-        let previous = last_kills[seen.process as usize].replace(seen.at);
-        previous.is_some_and(|at| seen.at - at < Span::from_millis(600_000))
+    let observations = facts.recording.observations.iter();
+    let mut kills =
+        observations.filter_map(|observation| Some((observation, kill_cause(observation)?)));
+    let (second, cause) = kills.find(|(observation, _)| {
+        let previous = last_kills[observation.process as usize].replace(observation.at);
+        previous.is_some_and(|at| observation.at - at < Span::from_millis(600_000))
     })?;
     let evidence = Evidence {
         at: second.at.as_secs(),
@@ -264,8 +270,8 @@ fn kill_loop(facts: &Facts<'_>) -> Option<Judgement> {
     Some(Judgement::failed(says.to_owned(), evidence))
 }
 
-fn tell(_: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {
-    match seen.what {
+fn tell(_: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+    match observation.what {
         Observed::Startup(change @ (StartupChange::Done | StartupChange::GivenUp)) => {
             Some((change.word().to_owned(), change == StartupChange::GivenUp))
         }

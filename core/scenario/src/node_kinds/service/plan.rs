@@ -48,24 +48,25 @@ impl Service {
     fn pace(&self) -> Option<Pace> {
         let (strain, new) = (self.strain.as_ref(), self.warm_up.as_ref());
         (strain.is_some() || new.is_some()).then(|| Pace {
-            linear: strain.map_or(0.0, |own| own.linear),
-            quadratic: strain.map_or(0.0, |own| own.quadratic),
-            warm_up: new.map_or(Span::ZERO, |own| own.lasts),
-            cold: new.map_or(1.0, |own| own.factor),
+            linear: strain.map_or(0.0, |contention| contention.linear),
+            quadratic: strain.map_or(0.0, |contention| contention.quadratic),
+            warm_up: new.map_or(Span::ZERO, |warm_up| warm_up.lasts),
+            cold: new.map_or(1.0, |warm_up| warm_up.factor),
         })
     }
 
     /// The handler of an operation, or else the handler `any`.
     fn steps(&self, operation: &str) -> &[Step] {
-        let own = self.handlers.get(operation);
-        own.or_else(|| self.handlers.get("any"))
+        let handler = self.handlers.get(operation);
+        handler
+            .or_else(|| self.handlers.get("any"))
             .map_or(&[], Vec::as_slice)
     }
 
     /// The steps for a request: authentication, if the service has it, then `steps`.
     fn authenticated(&self, steps: &[Step]) -> Vec<Step> {
         let verify = self.authenticate.iter();
-        let verify = verify.map(|own| Step::Work(own.work.clone()));
+        let verify = verify.map(|authentication| Step::Work(authentication.work.clone()));
         verify.chain(steps.iter().cloned()).collect()
     }
 
@@ -79,15 +80,15 @@ impl Service {
     }
 }
 
-fn startup(own: &Startup) -> StartupSettings {
+fn startup(params: &Startup) -> StartupSettings {
     StartupSettings {
-        takes: own.takes.sampler(),
+        takes: params.takes.sampler(),
         probe: ProbeSettings {
-            delay: own.delay,
-            period: own.period,
-            failures: own.failures,
-            back_off: own.back_off,
-            longest: own.longest,
+            delay: params.delay,
+            period: params.period,
+            failures: params.failures,
+            back_off: params.back_off,
+            longest: params.longest,
         },
     }
 }
@@ -112,8 +113,8 @@ impl NodeKind for Service {
         if let Some(Autoscale { min, max, .. }) = &self.autoscale {
             return format!("{min}-{max} replicas, {} each", slots(self.concurrency));
         }
-        let each = if self.replicas == 1 { "" } else { " each" };
-        format!("{processes}{}{each}", slots(self.concurrency))
+        let suffix = if self.replicas == 1 { "" } else { " each" };
+        format!("{processes}{}{suffix}", slots(self.concurrency))
     }
 
     fn callees(&self, _: Site<'_>) -> Vec<String> {
@@ -148,12 +149,14 @@ impl NodeKind for Service {
         notices.extend(unused_limits::notices(self, site, path));
         notices.extend(repeated_transactions::notices(self, site, path));
         let registers = self.registers.as_ref();
-        notices.extend(registers.and_then(|own| registration::notice(own, site, path)));
+        notices.extend(registers.and_then(|registers| registration::notice(registers, site, path)));
         notices
     }
 
     fn registers_at(&self) -> Option<&str> {
-        self.registers.as_ref().map(|own| own.at.as_str())
+        self.registers
+            .as_ref()
+            .map(|registers| registers.at.as_str())
     }
 
     fn writes_to(&self, site: Site<'_>, callee: &str) -> bool {
@@ -167,7 +170,7 @@ impl NodeKind for Service {
         writing.any(|step| !matches!(step, Step::Read(_)) && handlers::calls(step, callee))
             || sets.any(|step| match step {
                 Step::CompareAndSet(store) => store == callee,
-                Step::Transaction(own) => own.at == callee,
+                Step::Transaction(transaction) => transaction.at == callee,
                 _ => false,
             })
     }
@@ -179,9 +182,9 @@ impl NodeKind for Service {
         let (read, write) = (program("read", false), program("write", true));
         let by_verb = |verb: Verb| if verb.mutates() { &write } else { &read }.clone();
         let types = resolver.scenario.requests.iter();
-        let types = types.filter_map(|(name, one)| {
-            let steps = self.steps_of_type(name, one)?;
-            let writes = one.does == Deed::Write;
+        let types = types.filter_map(|(name, request_type)| {
+            let steps = self.steps_of_type(name, request_type)?;
+            let writes = request_type.does == Deed::Write;
             Some((resolver.kind_of(name), compile(resolver, &steps, writes)))
         });
         let topics = resolver.shape.topics.iter();
@@ -192,22 +195,23 @@ impl NodeKind for Service {
             Some((number, [false, true].map(|writes| program(name, writes))))
         });
         let rejected = resolver.scenario.requests.iter();
-        let rejected = rejected.filter(|(_, one)| one.forged && self.authenticate.is_some());
+        let rejected =
+            rejected.filter(|(_, request_type)| request_type.forged && self.authenticate.is_some());
         let rejected = rejected.map(|(name, _)| resolver.kind_of(name));
         Ok(NodeSettings {
             pool: self.pool(),
             pace: self.pace(),
-            max_requests: self.out_of_memory.as_ref().map(|own| own.requests),
+            max_requests: self.out_of_memory.as_ref().map(|limit| limit.requests),
             cpu: self.cpu.as_ref().map(Cpu::settings),
             startup: self.startup.as_ref().map(startup),
             readiness: self
                 .readiness
                 .as_ref()
-                .map(|own| health::probe(own, resolver.shape)),
+                .map(|probe| health::probe(probe, resolver.shape)),
             liveness: self
                 .liveness
                 .as_ref()
-                .map(|own| health::probe(own, resolver.shape)),
+                .map(|probe| health::probe(probe, resolver.shape)),
             handlers: Handlers::each(by_verb)
                 .with_types(types.chain(events).collect())
                 .with_endpoints(endpoints.collect(), rejected.collect()),

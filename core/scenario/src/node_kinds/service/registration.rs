@@ -31,12 +31,12 @@ struct Registration {
 }
 
 /// Reports a target that is neither a registry nor a broker with consumer groups.
-pub(super) fn check(own: &Registers, site: Site<'_>, path: &Path, issues: &mut Issues) {
+pub(super) fn check(registers: &Registers, site: Site<'_>, path: &Path, issues: &mut Issues) {
     if !site
-        .traits_of(&own.at)
+        .traits_of(&registers.at)
         .is_some_and(|traits| traits.is_registry || traits.has_groups)
     {
-        let found = shorten(&own.at);
+        let found = shorten(&registers.at);
         let problem =
             format!("expected a registry or a broker with a consumer group, found \"{found}\"");
         issues.add(&path.child("at"), problem);
@@ -44,14 +44,14 @@ pub(super) fn check(own: &Registers, site: Site<'_>, path: &Path, issues: &mut I
 }
 
 /// A notice if a healthy consumer's session expires between two heartbeats. `path` is that of the service.
-pub(super) fn notice(own: &Registers, site: Site<'_>, path: &Path) -> Option<Notice> {
-    let Kind::Broker(broker) = &site.scenario.nodes.get(&own.at)?.kind else {
+pub(super) fn notice(registers: &Registers, site: Site<'_>, path: &Path) -> Option<Notice> {
+    let Kind::Broker(broker) = &site.scenario.nodes.get(&registers.at)?.kind else {
         return None;
     };
     let topics = broker.topics.values();
     let topics = topics.filter(|topic| topic.to.iter().any(|name| name == site.name));
     let sessions = topics.filter_map(|topic| Some(topic.group.as_ref()?.session));
-    let (every, session) = (own.every, sessions.min()?);
+    let (every, session) = (registers.every, sessions.min()?);
     let problem = format!(
         "the heartbeat interval ({every}) is not below the consumer group's session timeout ({session}), so healthy consumers are removed from the group"
     );
@@ -64,14 +64,14 @@ pub(super) fn notice(own: &Registers, site: Site<'_>, path: &Path) -> Option<Not
 
 /// The settings of the heartbeat driver, if the service registers.
 pub(super) fn machine(
-    own: Option<&Registers>,
+    registers: Option<&Registers>,
     resolver: &Resolver<'_>,
 ) -> Option<Arc<dyn MachineSettings>> {
-    let own = own?;
+    let registers = registers?;
     Some(Arc::new(Registration {
-        route: resolver.shape.route(resolver.node, &own.at)?,
-        every: own.every,
-        joins_group: resolver.site.traits_of(&own.at)?.has_groups,
+        route: resolver.shape.route(resolver.node, &registers.at)?,
+        every: registers.every,
+        joins_group: resolver.site.traits_of(&registers.at)?.has_groups,
         first: resolver.shape.topology.nodes[resolver.node as usize].first,
     }))
 }
@@ -79,7 +79,7 @@ pub(super) fn machine(
 /// A process that registers.
 struct Registrant {
     settings: Registration,
-    /// Its index.
+    /// The process index.
     process: u32,
     /// The incarnation: the number of crashes so far.
     life: u32,
@@ -98,7 +98,7 @@ impl Registrant {
         run.set_timer(key, min, max);
     }
 
-    /// Sends a heartbeat, or the announcement that it leaves.
+    /// Sends a heartbeat or a deregistration.
     fn send(&mut self, payload: Payload, run: &mut dyn Runtime) {
         self.beats += 1;
         let errand = Errand {
@@ -123,9 +123,9 @@ impl Registrant {
 impl Driver for Registrant {
     /// At the start of the run the process is already listed, and heartbeats start at a random phase. After a restart they wait for
     /// readiness.
-    fn recover(&mut self, life: u32, run: &mut dyn Runtime) {
-        self.life = life;
-        if life == 0 {
+    fn recover(&mut self, incarnation: u32, run: &mut dyn Runtime) {
+        self.life = incarnation;
+        if incarnation == 0 {
             self.wake(Span::ZERO, self.settings.every, run);
         }
     }
@@ -151,7 +151,7 @@ impl Driver for Registrant {
         }
     }
 
-    /// Requests are for the handlers.
+    /// The service's handlers serve requests; this driver only sends heartbeats.
     fn act(&mut self, task: TaskId, _: &Request, run: &mut dyn Runtime) {
         run.reply(task, Outcome::Error, 0);
     }

@@ -11,12 +11,13 @@ use crate::scenario::Step;
 /// The number of executions of each transaction, by its database and name.
 type Executions<'a> = SortedMap<(&'a str, &'a str), u32>;
 
-/// One notice for each such transaction of each handler.
+/// One notice per handler and repeated transaction.
 pub(super) fn notices(service: &Service, site: Site<'_>, path: &Path) -> Vec<Notice> {
     let mut notices = Vec::new();
     for (handler, steps) in &service.handlers {
-        let all = executions(steps).into_iter();
-        let repeated = all.filter(|((at, name), count)| *count > 1 && deduplicates(site, at, name));
+        let counts = executions(steps).into_iter();
+        let repeated =
+            counts.filter(|((at, name), count)| *count > 1 && deduplicates(site, at, name));
         notices.extend(repeated.map(|((at, name), count)| {
             let (at, name) = (shorten(at), shorten(name));
             let problem = format!(
@@ -31,32 +32,35 @@ pub(super) fn notices(service: &Service, site: Site<'_>, path: &Path) -> Vec<Not
 
 fn deduplicates(site: Site<'_>, at: &str, transaction: &str) -> bool {
     let database = site.kind_of(site.database_behind(at));
-    database.is_some_and(|own| own.traits().remembers_requests && !own.is_read_only(transaction))
+    database.is_some_and(|kind| kind.traits().remembers_requests && !kind.is_read_only(transaction))
 }
 
 /// The maximum number of executions on any path through the steps. The `else` of a `try` counts as a retry.
 fn executions(steps: &[Step]) -> Executions<'_> {
-    let mut all = Executions::new();
+    let mut counts = Executions::new();
     for (transaction, count) in steps.iter().flat_map(executions_in) {
-        let sum = all.entry(transaction).or_default();
+        let sum = counts.entry(transaction).or_default();
         *sum = sum.saturating_add(count);
     }
-    all
+    counts
 }
 
 fn executions_in(step: &Step) -> Executions<'_> {
-    if let Step::Transaction(own) = step {
-        return Executions::from([((own.at.as_str(), own.transaction.as_str()), 1)]);
+    if let Step::Transaction(transaction) = step {
+        return Executions::from([(
+            (transaction.at.as_str(), transaction.transaction.as_str()),
+            1,
+        )]);
     }
-    let mut all = Executions::new();
+    let mut counts = Executions::new();
     let bodies = step.bodies().into_iter();
     for (transaction, count) in bodies.flat_map(|(_, steps)| executions(steps)) {
-        let total = all.entry(transaction).or_default();
+        let total = counts.entry(transaction).or_default();
         *total = match step {
             Step::Branch(_) | Step::Try(_) => count.max(*total),
-            Step::Repeat(own) => count.saturating_mul(own.repeat),
+            Step::Repeat(repeat) => count.saturating_mul(repeat.repeat),
             _ => count.saturating_add(*total),
         };
     }
-    all
+    counts
 }

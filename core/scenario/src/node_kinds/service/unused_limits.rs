@@ -7,22 +7,24 @@ use super::params::{Cpu, Service, Startup};
 use crate::node_kinds::contract::Site;
 use crate::scenario::{FaultKind, defaults};
 
-/// One notice for each such limit. There are none if a `set` fault changes the service, since a limit may then come into reach.
+/// One notice per unreachable limit. There are none if a `set` fault changes the service, since a limit may then come into reach.
 pub(super) fn notices(service: &Service, site: Site<'_>, path: &Path) -> Vec<Notice> {
     let prefix = format!("nodes.{}.", site.name);
     let mut faults = site.scenario.faults.iter();
-    if faults.any(|own| matches!(&own.kind, FaultKind::Set(set) if set.path.starts_with(&prefix))) {
+    if faults
+        .any(|fault| matches!(&fault.kind, FaultKind::Set(set) if set.path.starts_with(&prefix)))
+    {
         return Vec::new();
     }
     let cpu = service.cpu.as_ref();
     let quota = cpu.and_then(|cpu| quota(cpu, &path.child("cpu")));
-    let all = [
+    let notices = [
         quota,
         memory(service, path),
         canary(service, path),
         backoff(service, path),
     ];
-    all.into_iter().flatten().collect()
+    notices.into_iter().flatten().collect()
 }
 
 fn quota(cpu: &Cpu, path: &Path) -> Option<Notice> {
@@ -46,7 +48,9 @@ fn memory(service: &Service, path: &Path) -> Option<Notice> {
 fn canary(service: &Service, path: &Path) -> Option<Notice> {
     let canaries = service.rollout.as_ref()?.canary?;
     let autoscale = service.autoscale.as_ref();
-    let max = autoscale.map_or(0, |own| own.max).max(service.replicas);
+    let max = autoscale
+        .map_or(0, |autoscale| autoscale.max)
+        .max(service.replicas);
     let problem = format!(
         "the canary count ({canaries}) exceeds the replica count ({max}), so all replicas are replaced before the canary analysis"
     );

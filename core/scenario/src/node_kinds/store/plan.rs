@@ -104,7 +104,7 @@ impl NodeKind for Store {
     }
 
     fn detail(&self, processes: &str) -> String {
-        // Where replicas are counted there is room for their mode, but not for more words.
+        // A subtitle with a replica count has no room for the word "store".
         let store = if processes.is_empty() { " store" } else { "" };
         let (mode, slots) = (self.replication.word(), slots(self.concurrency));
         format!("{processes}{mode}{store}, {slots}")

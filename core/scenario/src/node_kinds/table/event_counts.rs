@@ -24,7 +24,7 @@ pub(super) struct EventCounts {
     counts: SortedMap<(u32, RequestKind), Count>,
 }
 
-/// One request in one topic.
+/// The write and event counts of one request in one topic.
 #[derive(Default)]
 struct Count {
     /// Commits at the topic's outboxes, without lost commits and re-executions.
@@ -39,43 +39,43 @@ impl Derived for EventCounts {
     fn of(facts: &Facts<'_>) -> Self {
         let outboxes: Vec<_> = outboxes(facts.plan).collect();
         let mut counts: SortedMap<(u32, RequestKind), Count> = SortedMap::new();
-        for seen in &facts.recording.observations {
+        for observation in &facts.recording.observations {
             if let Observed::Event {
                 event,
                 change: EventChange::Published { request },
-            } = seen.what
+            } = observation.what
             {
                 counts.entry((request, event.topic())).or_default().events += 1;
-            } else if let Some((request, writes)) = change_in_writes(seen.what)
+            } else if let Some((request, writes)) = change_in_writes(observation.what)
                 && let Some((_, topic)) = outboxes
                     .iter()
-                    .find(|(node, _)| node.processes().contains(&seen.process))
+                    .find(|(node, _)| node.processes().contains(&observation.process))
             {
                 let count = counts.entry((request, *topic)).or_default();
                 count.writes += writes;
-                if !matches!(seen.what, Observed::Repeated { .. }) {
+                if !matches!(observation.what, Observed::Repeated { .. }) {
                     count.commits += writes;
                     count.has_lost |= writes < 0;
                 }
             }
         }
-        let mut all = Self::default();
+        let mut totals = Self::default();
         for (&(request, topic), count) in &counts {
             let Count { writes, events, .. } = *count;
             if count.has_lost && events > count.commits {
                 match count.commits {
-                    0 => all.orphaned.insert(request),
-                    _ => all.ambiguous.insert(request),
+                    0 => totals.orphaned.insert(request),
+                    _ => totals.ambiguous.insert(request),
                 };
             }
             let due = || i64::from(due_events(facts, request, topic) as u32);
             if events > writes.max(1) && events > writes + due() {
-                all.repeated.insert(request);
+                totals.repeated.insert(request);
             } else if events < writes {
-                all.incomplete.insert(request);
+                totals.incomplete.insert(request);
             }
         }
-        Self { counts, ..all }
+        Self { counts, ..totals }
     }
 }
 
@@ -95,7 +95,8 @@ impl EventCounts {
         let is_lacking = |topic| {
             let count = self.counts.get(&(request, topic));
             count.is_none_or(|count| count.events == 0)
-                && writers().all(|program| certain_topics(program).any(|own| own == topic))
+                && writers()
+                    .all(|program| certain_topics(program).any(|published| published == topic))
         };
         writers().take(1).flat_map(certain_topics).any(is_lacking)
     }
@@ -115,8 +116,8 @@ fn certain_topics(program: &Program) -> impl Iterator<Item = RequestKind> {
 }
 
 /// The request whose number of writes an observation changes, and the change.
-fn change_in_writes(what: Observed) -> Option<(u32, i64)> {
-    match what {
+fn change_in_writes(observed: Observed) -> Option<(u32, i64)> {
+    match observed {
         Observed::Stored { value, .. } => Some((writer_of(value)?, 1)),
         Observed::Repeated { request }
         | Observed::Transaction {

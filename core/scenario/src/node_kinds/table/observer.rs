@@ -33,9 +33,9 @@ pub(in crate::node_kinds) const ROWS: Observer = Observer {
             text: "Number of requests in the measurement window that committed a database row but never published the matching event.",
             applies: has_both,
             measure: |facts| {
-                let pairs = facts.get::<Pairs>();
+                let pairs = facts.get::<DualWrites>();
                 let pending = pairs.1 * usize::from(is_worst_case(facts));
-                Some((pairs.count(Pair::is_untold) + pending) as f64)
+                Some((pairs.count(DualWrite::is_unpublished) + pending) as f64)
             },
             note: no_note,
         },
@@ -48,7 +48,7 @@ pub(in crate::node_kinds) const ROWS: Observer = Observer {
             line: None,
             text: "Number of write requests in the measurement window that published an event but never committed the matching database row.",
             applies: has_both,
-            measure: |facts| Some(facts.get::<Pairs>().count(Pair::is_phantom) as f64),
+            measure: |facts| Some(facts.get::<DualWrites>().count(DualWrite::is_phantom) as f64),
             note: no_note,
         },
         MetricDefinition {
@@ -60,7 +60,7 @@ pub(in crate::node_kinds) const ROWS: Observer = Observer {
             line: None,
             text: "Number of requests in the measurement window whose event was published to a broker more than once.",
             applies: has_both,
-            measure: |facts| Some(facts.get::<Pairs>().count(|pair| pair.is_repeated) as f64),
+            measure: |facts| Some(facts.get::<DualWrites>().count(|pair| pair.is_repeated) as f64),
             note: no_note,
         },
         outbox_delay::P99,
@@ -81,7 +81,7 @@ fn has_both(plan: &Plan) -> bool {
 
 /// The row and the event of a request.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-struct Pair {
+struct DualWrite {
     row: Option<Instant>,
     event: Option<Instant>,
     /// Number of its commits that no failover has lost.
@@ -91,11 +91,11 @@ struct Pair {
     /// True if one of its events was published more than once.
     is_repeated: bool,
     /// True if it arrived during the warm-up, which the verdict includes and metrics do not.
-    is_early: bool,
+    is_in_warm_up: bool,
 }
 
-impl Pair {
-    fn is_untold(&self) -> bool {
+impl DualWrite {
+    fn is_unpublished(&self) -> bool {
         self.row.is_some() && self.event.is_none()
     }
 
@@ -105,18 +105,18 @@ impl Pair {
 }
 
 /// Rows and events before the cool-down, by request, and the number of requests left out because their second half is still pending.
-struct Pairs(SortedMap<u32, Pair>, usize);
+struct DualWrites(SortedMap<u32, DualWrite>, usize);
 
-impl Pairs {
-    fn count(&self, which: impl Fn(&Pair) -> bool) -> usize {
+impl DualWrites {
+    fn count(&self, predicate: impl Fn(&DualWrite) -> bool) -> usize {
         self.0
             .values()
-            .filter(|pair| !pair.is_early && which(pair))
+            .filter(|pair| !pair.is_in_warm_up && predicate(pair))
             .count()
     }
 }
 
-impl Derived for Pairs {
+impl Derived for DualWrites {
     fn of(facts: &Facts<'_>) -> Self {
         let (from, to) = facts.window();
         let operations = &facts.recording.operations;
@@ -125,25 +125,27 @@ impl Derived for Pairs {
             operation.is_some_and(|operation| operation.arrived < to)
         };
         // An event of a read, such as a page view, needs no row.
-        let may_have_row = |request: u32, pairs: &SortedMap<u32, Pair>| {
+        let may_have_row = |request: u32, pairs: &SortedMap<u32, DualWrite>| {
             operations[request as usize].kind.mutates() || pairs.contains_key(&request)
         };
         let tables: Vec<_> = nodes_with_rows(facts.plan)
             .map(NodeShape::processes)
             .collect();
         let counts = facts.get::<EventCounts>();
-        let mut pairs: SortedMap<_, Pair> = SortedMap::new();
-        for seen in &facts.recording.observations {
-            let is_row = tables.iter().any(|own| own.contains(&seen.process));
-            match seen.what {
+        let mut pairs: SortedMap<_, DualWrite> = SortedMap::new();
+        for observation in &facts.recording.observations {
+            let is_row = tables
+                .iter()
+                .any(|processes| processes.contains(&observation.process));
+            match observation.what {
                 Observed::Stored { value, .. } if is_row => {
                     let Some(request) = writer_of(value) else {
                         continue;
                     };
                     if is_checked(request) {
-                        let table = facts.plan.shape.processes[seen.process as usize].node;
+                        let table = facts.plan.shape.processes[observation.process as usize].node;
                         let pair = pairs.entry(request).or_default();
-                        pair.row.get_or_insert(seen.at);
+                        pair.row.get_or_insert(observation.at);
                         pair.commits += 1;
                         pair.lacks_topic |= counts.lacks_topic(facts, request, table);
                     }
@@ -162,15 +164,15 @@ impl Derived for Pairs {
                     ..
                 } if is_checked(request) && may_have_row(request, &pairs) => {
                     let pair = pairs.entry(request).or_default();
-                    pair.event.get_or_insert(seen.at);
+                    pair.event.get_or_insert(observation.at);
                     pair.is_repeated = counts.repeated.contains(&request);
                 }
                 _ => {}
             }
         }
-        let (unfinished, all) = (&facts.recording.unfinished, pairs.len());
+        let (unfinished, total) = (&facts.recording.unfinished, pairs.len());
         pairs.retain(|request, pair| {
-            pair.is_early = operations[*request as usize].arrived < from;
+            pair.is_in_warm_up = operations[*request as usize].arrived < from;
             // A row in another database does not make up for a lost one.
             pair.row = pair.row.filter(|_| !counts.orphaned.contains(request));
             // Nor does an event in another topic make up for a missing one.
@@ -180,25 +182,28 @@ impl Derived for Pairs {
             let has_both = pair.row.is_some() && pair.event.is_some();
             has_both && !counts.incomplete.contains(request) || !unfinished.has(*request)
         });
-        let pending = all - pairs.len();
+        let pending = total - pairs.len();
         Self(pairs, pending)
     }
 }
 
 pub(crate) fn unpublished_rows(facts: &Facts<'_>) -> Vec<Part> {
-    parts(facts, Pair::is_untold)
+    parts(facts, DualWrite::is_unpublished)
 }
 
 pub(crate) fn phantom_events(facts: &Facts<'_>) -> Vec<Part> {
-    parts(facts, Pair::is_phantom)
+    parts(facts, DualWrite::is_phantom)
 }
 
-fn parts(facts: &Facts<'_>, is_harmed: fn(&Pair) -> bool) -> Vec<Part> {
-    let (pairs, table) = (facts.get::<Pairs>(), nodes_with_rows(facts.plan).next());
+fn parts(facts: &Facts<'_>, is_harmed: fn(&DualWrite) -> bool) -> Vec<Part> {
+    let (pairs, table) = (
+        facts.get::<DualWrites>(),
+        nodes_with_rows(facts.plan).next(),
+    );
     let harmed = pairs
         .0
         .iter()
-        .filter(|(_, pair)| !pair.is_early && is_harmed(pair));
+        .filter(|(_, pair)| !pair.is_in_warm_up && is_harmed(pair));
     harmed
         .filter_map(|(request, pair)| {
             Some(
@@ -215,19 +220,19 @@ pub fn torn_writes(facts: &Facts<'_>) -> Vec<(u32, bool)> {
     if !has_both(facts.plan) {
         return Vec::new();
     }
-    let pairs = facts.get::<Pairs>();
+    let pairs = facts.get::<DualWrites>();
     let torn = pairs
         .0
         .iter()
-        .filter(|(_, pair)| pair.is_untold() || pair.is_phantom());
-    torn.map(|(request, pair)| (*request, pair.is_untold()))
+        .filter(|(_, pair)| pair.is_unpublished() || pair.is_phantom());
+    torn.map(|(request, pair)| (*request, pair.is_unpublished()))
         .collect()
 }
 
 fn check(facts: &Facts<'_>) -> Judgement {
-    let pairs = facts.get::<Pairs>();
+    let pairs = facts.get::<DualWrites>();
     let torn = pairs.0.iter();
-    let torn = torn.filter(|(_, pair)| pair.is_untold() || pair.is_phantom());
+    let torn = torn.filter(|(_, pair)| pair.is_unpublished() || pair.is_phantom());
     let torn: Vec<_> = torn.collect();
     let says = match torn.len() {
         0 => format!(
@@ -241,7 +246,7 @@ fn check(facts: &Facts<'_>) -> Judgement {
     };
     let evidence = torn.first().map(|(request, pair)| {
         let at = pair.row.or(pair.event).unwrap_or_default().as_secs();
-        let says = if pair.is_untold() {
+        let says = if pair.is_unpublished() {
             format!("Request {request} committed its row at {at:.3} s, but no event was published for it.")
         } else {
             format!("Request {request} published an event at {at:.3} s, but its row was never committed or was lost.")

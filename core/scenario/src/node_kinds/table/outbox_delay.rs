@@ -30,9 +30,14 @@ pub(super) const P99: MetricDefinition = MetricDefinition {
 
 fn p99(facts: &Facts<'_>) -> Option<f64> {
     let ((from, to), end) = (facts.window(), cut_off(facts));
-    let all = facts.get::<OutboxStays>();
-    let measured = all.0.iter().filter(|own| (from..to).contains(&own.0));
-    let mut spans: Vec<Span> = measured.map(|own| own.1.min(end) - own.0).collect();
+    let stays = facts.get::<OutboxStays>();
+    let measured = stays
+        .0
+        .iter()
+        .filter(|&&(entered, _)| (from..to).contains(&entered));
+    let mut spans: Vec<Span> = measured
+        .map(|&(entered, left)| left.min(end) - entered)
+        .collect();
     let [delay] = quantiles(&mut spans, [0.99]);
     delay.map(Span::as_secs)
 }
@@ -60,8 +65,8 @@ struct OutboxStays(Vec<(Instant, Instant)>);
 
 impl Derived for OutboxStays {
     fn of(facts: &Facts<'_>) -> Self {
-        let all = outboxes(facts.plan).flat_map(|(node, topic)| stays(facts, node, topic));
-        Self(all.collect())
+        let periods = outboxes(facts.plan).flat_map(|(node, topic)| stays(facts, node, topic));
+        Self(periods.collect())
     }
 }
 
@@ -82,20 +87,20 @@ pub(crate) fn outbox_backlog(facts: &Facts<'_>) -> Vec<f64> {
 fn stays(facts: &Facts<'_>, node: &NodeShape, topic: RequestKind) -> Vec<(Instant, Instant)> {
     let recording = facts.recording;
     let mut commits: SortedMap<u32, (Instant, Option<Instant>)> = SortedMap::new();
-    for seen in &recording.observations {
-        match seen.what {
-            Observed::Stored { value, .. } if node.processes().contains(&seen.process) => {
+    for observation in &recording.observations {
+        match observation.what {
+            Observed::Stored { value, .. } if node.processes().contains(&observation.process) => {
                 let Some(request) = writer_of(value) else {
                     continue;
                 };
-                commits.entry(request).or_insert((seen.at, None));
+                commits.entry(request).or_insert((observation.at, None));
             }
             Observed::Event {
                 event,
                 change: EventChange::Published { request },
             } if event.topic() == topic => {
                 if let Some((_, published)) = commits.get_mut(&request) {
-                    published.get_or_insert(seen.at);
+                    published.get_or_insert(observation.at);
                 }
             }
             _ => {}

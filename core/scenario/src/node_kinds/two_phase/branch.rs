@@ -18,14 +18,15 @@ impl Coordinators {
     pub(in crate::node_kinds) fn new(resolver: &Resolver<'_>) -> Self {
         let shape = resolver.shape;
         let nodes = resolver.scenario.nodes.iter();
-        let found = nodes.filter_map(|(name, node)| {
-            let (Kind::Orchestrator(own), Some(caller)) = (&node.kind, shape.node(name)) else {
+        let coordinators = nodes.filter_map(|(name, node)| {
+            let (Kind::Orchestrator(orchestrator), Some(caller)) = (&node.kind, shape.node(name))
+            else {
                 return None;
             };
             let route = shape.route(caller, resolver.name)?;
-            Some((route, (shape.replicas(caller), patience(own))))
+            Some((route, (shape.replicas(caller), patience(orchestrator))))
         });
-        Self(found.collect())
+        Self(coordinators.collect())
     }
 
     pub(in crate::node_kinds) fn is_empty(&self) -> bool {
@@ -46,11 +47,11 @@ impl Coordinators {
             Answer::Done(_) | Answer::Ready(_) => MessageKind::Acknowledge,
             Answer::Ask(_) => MessageKind::Inquiry,
         };
-        let all = self
+        let replicas = self
             .0
             .get(&to.route)
             .filter(|_| kind == MessageKind::Inquiry);
-        for process in all.map_or(to.process..to.process + 1, |(count, _)| 0..*count) {
+        for process in replicas.map_or(to.process..to.process + 1, |(count, _)| 0..*count) {
             Sender { process, ..to }.reply(answer.key().transaction, kind, answer, run);
         }
     }

@@ -27,14 +27,14 @@ type Done = CoordinatorOutput<Command, TaskId>;
 pub(super) struct CoordinatorDriver {
     settings: CoordinatorSettings,
     machine: Coordinator<Command, TaskId>,
-    /// Its number among the processes of the coordinator.
+    /// The coordinator's replica number.
     number: u32,
     log: TransactionLog<CoordinatorRecord<Command>, Done>,
     archive: Archive<CoordinatorRecord<Command>>,
     /// The incarnation or term in which it last recovered.
     life: u32,
     timers: Alarms<u64>,
-    /// Requests that it has taken and not answered.
+    /// The requests that await a response.
     requests: BTreeSet<TaskId>,
     unanswered: Unanswered<Key>,
     under_way: BTreeSet<u64>,
@@ -54,7 +54,7 @@ fn observe_routes(transaction: u64, parts: &[(u32, Command)], run: &mut dyn Runt
     }
 }
 
-/// The same message for a database. The account of a database step is the key of the client's request.
+/// Converts a command for a database participant. The account of a database step is the key of the client's request.
 fn to_database(order: Order<Command>, transaction: u32) -> Order<PreparedTransaction> {
     match order {
         Order::Prepare {
@@ -107,44 +107,48 @@ impl CoordinatorDriver {
         run: &mut dyn Runtime,
     ) {
         let before = self.machine.phase(transaction);
-        let mut doing = Vec::new();
+        let mut outputs = Vec::new();
         if before.is_none()
             && let Some(records) = self.archive.get(transaction)
         {
             // A transaction that has ended only repeats its decision.
-            Coordinator::recover(self.settings.patience, self.life, &records, &mut doing)
-                .step(input, &mut doing);
-            return self.perform(doing, None, run);
+            Coordinator::recover(self.settings.patience, self.life, &records, &mut outputs)
+                .step(input, &mut outputs);
+            return self.perform(outputs, None, run);
         }
         self.machine.configure(self.settings.patience);
-        self.machine.step(input, &mut doing);
+        self.machine.step(input, &mut outputs);
         let after = self.machine.phase(transaction);
         let moved = after.filter(|_| before != after);
-        let mut news = moved.and_then(|moved| self.news(transaction, moved, run));
-        if !doing
+        let mut news = moved.and_then(|moved| self.phase_observation(transaction, moved, run));
+        if !outputs
             .iter()
             .any(|output| matches!(output, Output::Persist(_)))
             && let Some(fact) = news.take()
         {
             run.observe(fact);
         }
-        self.perform(doing, news, run);
+        self.perform(outputs, news, run);
     }
 
     /// The observation for a transaction's new phase, if any.
-    fn news(
+    fn phase_observation(
         &mut self,
         transaction: u64,
-        (life, phase): (u32, Phase),
+        (incarnation, phase): (u32, Phase),
         run: &mut dyn Runtime,
     ) -> Option<Observed> {
-        self.count(transaction, phase);
+        self.track_in_flight(transaction, phase);
         let change = match phase {
-            Phase::Voting => CommitmentChange::Begun { life: life as u16 },
+            Phase::Voting => CommitmentChange::Begun {
+                life: incarnation as u16,
+            },
             Phase::Committing => CommitmentChange::Decided(Decision::Committed),
             Phase::Ended(Decision::Aborted) => CommitmentChange::Decided(Decision::Aborted),
             Phase::Ended(Decision::Committed) => {
-                let letters = run.conversation(transaction).map(|own| own.letters);
+                let letters = run
+                    .conversation(transaction)
+                    .map(|conversation| conversation.letters);
                 let messages = letters.map_or(0, |letters| letters.iter().sum());
                 CommitmentChange::Ended { messages }
             }
@@ -157,7 +161,7 @@ impl CoordinatorDriver {
     }
 
     /// Notes whether a transaction is in flight.
-    fn count(&mut self, transaction: u64, phase: Phase) {
+    fn track_in_flight(&mut self, transaction: u64, phase: Phase) {
         match phase {
             Phase::Voting | Phase::PreCommitting | Phase::Committing | Phase::Asking => {
                 self.under_way.insert(transaction)
@@ -166,17 +170,17 @@ impl CoordinatorDriver {
         };
     }
 
-    fn perform(&mut self, doing: Vec<Done>, news: Option<Observed>, run: &mut dyn Runtime) {
-        for output in self.log.append(doing, news, run) {
-            self.perform_one(&output, run);
+    fn perform(&mut self, outputs: Vec<Done>, news: Option<Observed>, run: &mut dyn Runtime) {
+        for output in self.log.append(outputs, news, run) {
+            self.perform_output(&output, run);
         }
         self.log.begin_sync(run);
         run.report(&[(ReportName::Transactions, self.under_way.len() as u64)]);
     }
 
-    fn perform_one(&mut self, output: &Done, run: &mut dyn Runtime) {
+    fn perform_output(&mut self, output: &Done, run: &mut dyn Runtime) {
         match *output {
-            Output::Send { to, message } => self.give_order(to as u16, message, run),
+            Output::Send { to, message } => self.send_command(to as u16, message, run),
             Output::SetTimer { timer, min, max } => {
                 let key = self.timers.set(timer);
                 run.set_timer(key, min, max);
@@ -194,7 +198,7 @@ impl CoordinatorDriver {
         }
     }
 
-    fn give_order(&mut self, route: u16, order: Order<Command>, run: &mut dyn Runtime) {
+    fn send_command(&mut self, route: u16, order: Order<Command>, run: &mut dyn Runtime) {
         let key = order.key();
         let again = self.unanswered.end(key, Outcome::Timeout, run);
         let kind = match order {
@@ -204,11 +208,11 @@ impl CoordinatorDriver {
             Order::PreCommit(_) => MessageKind::PreCommit,
             Order::Inquire(_) => MessageKind::Inquiry,
         };
-        // Nobody answers to an abort.
+        // Under presumed abort, participants do not acknowledge an abort.
         if kind != MessageKind::Abort {
             self.unanswered.start(key, route, !again, run);
         }
-        let way = Way {
+        let address = Way {
             route,
             back: false,
             caller: self.number,
@@ -217,27 +221,33 @@ impl CoordinatorDriver {
             Some(&Some(transaction)) => run.letters().post(to_database(order, transaction)),
             Some(None) | None => run.letters().post(order),
         };
-        run.converse(key.transaction, way, kind, letter);
+        run.converse(key.transaction, address, kind, letter);
     }
 }
 
 /// Recovery and failover.
 impl CoordinatorDriver {
     /// Resumes the transactions in the log. All others are presumed aborted.
-    fn go_on(&mut self, life: u32, new: Vec<CoordinatorRecord<Command>>, run: &mut dyn Runtime) {
+    fn resume_from_log(
+        &mut self,
+        incarnation: u32,
+        new: Vec<CoordinatorRecord<Command>>,
+        run: &mut dyn Runtime,
+    ) {
         let log = self.archive.catch_up(new, |record| match record {
             CoordinatorRecord::Begun { transaction, .. }
             | CoordinatorRecord::Committed { transaction, .. }
             | CoordinatorRecord::Ended { transaction } => *transaction,
         });
-        self.life = life;
-        let mut doing = Vec::new();
-        self.machine = Coordinator::recover(self.settings.patience, life, &log, &mut doing);
+        self.life = incarnation;
+        let mut outputs = Vec::new();
+        self.machine =
+            Coordinator::recover(self.settings.patience, incarnation, &log, &mut outputs);
         let phases: Vec<_> = self.machine.phases().collect();
         for (transaction, _, phase) in phases {
-            self.count(transaction, phase);
+            self.track_in_flight(transaction, phase);
             if self.log.is_replicated() {
-                // Who decided it may be gone since, before it knew that it had.
+                // The leader that logged the commit may have crashed before it reported the decision.
                 let change = CommitmentChange::Decided(Decision::Committed);
                 run.observe(Observed::Commitment {
                     transaction,
@@ -246,17 +256,19 @@ impl CoordinatorDriver {
             }
         }
         self.archive.unfinished.clone_from(&self.under_way);
-        self.perform(doing, None, run);
+        self.perform(outputs, None, run);
     }
 
     /// Acts on leadership changes, and on outputs whose records are durable.
     fn follow_log(&mut self, run: &mut dyn Runtime) {
         while let Some(event) = self.log.next_event_from(&mut self.archive.cursor, run) {
             match event {
-                LogEvent::Leading(life, records) => self.go_on(life, records, run),
+                LogEvent::Leading(incarnation, records) => {
+                    self.resume_from_log(incarnation, records, run)
+                }
                 LogEvent::Deposed => self.step_down(run),
                 LogEvent::Durable(fact) => run.observe(fact),
-                LogEvent::Ready(output) => self.perform_one(&output, run),
+                LogEvent::Ready(output) => self.perform_output(&output, run),
             }
         }
     }
@@ -266,11 +278,11 @@ impl CoordinatorDriver {
         for request in std::mem::take(&mut self.requests) {
             run.reply(request, Outcome::Deposed, 0);
         }
-        self.forget(run);
+        self.clear_volatile_state(run);
     }
 
-    /// Drops all that is in memory.
-    fn forget(&mut self, run: &mut dyn Runtime) {
+    /// Drops all volatile state.
+    fn clear_volatile_state(&mut self, run: &mut dyn Runtime) {
         self.timers.clear();
         self.under_way.clear();
         self.requests.clear();
@@ -280,12 +292,12 @@ impl CoordinatorDriver {
 }
 
 impl Driver for CoordinatorDriver {
-    fn recover(&mut self, life: u32, run: &mut dyn Runtime) {
+    fn recover(&mut self, incarnation: u32, run: &mut dyn Runtime) {
         for router in &self.settings.routers {
             let directory = self.directories.entry(router.route);
             directory.or_insert_with(|| router.directory(run));
         }
-        self.log.recover(life, run);
+        self.log.recover(incarnation, run);
         self.follow_log(run);
     }
 
@@ -320,9 +332,9 @@ impl Driver for CoordinatorDriver {
     }
 
     /// Handles a message from a participant, or from another replica of the log.
-    fn receive(&mut self, from: u32, packet: &Packet, letter: Letter, run: &mut dyn Runtime) {
-        let Some(answer) = run.letters().open::<Answer>(letter) else {
-            self.log.receive(from, packet, letter, run);
+    fn receive(&mut self, from: u32, packet: &Packet, payload: Letter, run: &mut dyn Runtime) {
+        let Some(answer) = run.letters().open::<Answer>(payload) else {
+            self.log.receive(from, packet, payload, run);
             return self.follow_log(run);
         };
         if self.log.redirect().is_some() {
@@ -361,7 +373,7 @@ impl Driver for CoordinatorDriver {
 
     fn crash(&mut self, run: &mut dyn Runtime) {
         self.log.crash(run);
-        self.forget(run);
+        self.clear_volatile_state(run);
     }
 
     fn lose_disk(&mut self) {

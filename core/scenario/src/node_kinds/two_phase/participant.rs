@@ -24,23 +24,23 @@ use netsplit_machines::transactions::two_phase::{
 use super::branch::{lost, reached};
 use super::settings::ParticipantSettings;
 
-/// The timers of parts in doubt. Timer 0 ends a piece of work.
-const DOUBT: u32 = 1;
+/// The timer number for inquiries about branches in doubt. Timer 0 ends a service time.
+const INQUIRY_TIMER: u32 = 1;
 
 /// A participant, its disk, and its commands in progress.
 pub(super) struct ParticipantDriver {
     settings: ParticipantSettings,
     machine: Participant,
     disk: Disk<BranchRecord, Waiting<ParticipantOutput>>,
-    /// Its log, if that is in a store.
+    /// The participant's log, if a remote store holds it.
     stored: Option<StoredLog>,
     /// True while recovery reads the log from the remote store.
     is_reading: bool,
     /// The inquiry timers of the branches in doubt.
-    doubts: Alarms<Key>,
+    inquiry_timers: Alarms<Key>,
     working: InService<(Sender, Order<Command>)>,
-    /// Messages from one part of a transaction to another one at the same participant.
-    own: VecDeque<PeerMessage>,
+    /// Messages between two branches of a transaction at this participant.
+    loopback: VecDeque<PeerMessage>,
 }
 
 /// The records that a store has kept. Observes the branches with a lost record, and what is left of them.
@@ -52,7 +52,10 @@ fn surviving(
     for branch in &damaged {
         run.observe(lost(*branch));
     }
-    for record in kept.iter().filter(|own| damaged.contains(&own.branch.key)) {
+    for record in kept
+        .iter()
+        .filter(|record| damaged.contains(&record.branch.key))
+    {
         run.observe(reached(record.branch.key, record.turn));
     }
     kept
@@ -66,26 +69,26 @@ impl ParticipantDriver {
             settings,
             machine: Participant::default(),
             disk: Disk::default(),
-            doubts: Alarms::new(DOUBT),
+            inquiry_timers: Alarms::new(INQUIRY_TIMER),
             working: InService::default(),
-            own: VecDeque::new(),
+            loopback: VecDeque::new(),
         }
     }
 
     /// Rebuilds the accounts from the log, and locks the prepared branches again.
     fn replay(&mut self, run: &mut dyn Runtime) {
         let opened = self.settings.base.opened();
-        let mut doing = Vec::new();
+        let mut outputs = Vec::new();
         let log = self.disk.durable();
         let returned = self
             .stored
             .as_mut()
-            .map(|own| surviving(own.returned(log), run));
+            .map(|remote_log| surviving(remote_log.returned(log), run));
         let log = returned.as_deref().unwrap_or(log);
-        self.machine = Participant::recover(self.settings.patience, &opened, log, &mut doing);
+        self.machine = Participant::recover(self.settings.patience, &opened, log, &mut outputs);
         self.is_reading = false;
-        self.perform(doing, run);
-        self.hear_itself(run);
+        self.perform(outputs, run);
+        self.drain_loopback(run);
     }
 
     /// Starts making new records durable, unless a sync is in progress.
@@ -102,7 +105,7 @@ impl ParticipantDriver {
     }
 
     /// Continues a command after its service time, by calling the participant's service if it has one.
-    fn worked(&mut self, number: u32, run: &mut dyn Runtime) {
+    fn finish_work(&mut self, number: u32, run: &mut dyn Runtime) {
         match (self.settings.service, self.working.get(number)) {
             (Some(route), Some((_, Order::Prepare { key, command, .. }))) => {
                 let errand = Errand {
@@ -123,11 +126,17 @@ impl ParticipantDriver {
     /// Votes on a finished command; `able` is false if its work failed. A command lost in a crash gets no vote.
     fn vote(&mut self, number: u32, able: bool, run: &mut dyn Runtime) {
         if let Some((from, order)) = self.working.finish(number, run) {
-            self.take(from, order, able, run);
+            self.handle_command(from, order, able, run);
         }
     }
 
-    fn take(&mut self, from: Sender, order: Order<Command>, able: bool, run: &mut dyn Runtime) {
+    fn handle_command(
+        &mut self,
+        from: Sender,
+        order: Order<Command>,
+        able: bool,
+        run: &mut dyn Runtime,
+    ) {
         let key = order.key();
         let willing = able && accepts(key.transaction, key.part, self.settings.base.refuse, run);
         let from = from.address();
@@ -140,26 +149,26 @@ impl ParticipantDriver {
     }
 
     fn step(&mut self, input: ParticipantInput, run: &mut dyn Runtime) {
-        let mut doing = Vec::new();
+        let mut outputs = Vec::new();
         self.machine.configure(self.settings.patience);
-        self.machine.step(input, &mut doing);
-        self.perform(doing, run);
-        self.hear_itself(run);
+        self.machine.step(input, &mut outputs);
+        self.perform(outputs, run);
+        self.drain_loopback(run);
     }
 
-    fn hear_itself(&mut self, run: &mut dyn Runtime) {
-        while let Some(message) = self.own.pop_front() {
-            let mut doing = Vec::new();
+    fn drain_loopback(&mut self, run: &mut dyn Runtime) {
+        while let Some(message) = self.loopback.pop_front() {
+            let mut outputs = Vec::new();
             self.machine
-                .step(ParticipantInput::Heard(message), &mut doing);
-            self.perform(doing, run);
+                .step(ParticipantInput::Heard(message), &mut outputs);
+            self.perform(outputs, run);
         }
     }
 
-    fn perform(&mut self, doing: Vec<ParticipantOutput>, run: &mut dyn Runtime) {
+    fn perform(&mut self, outputs: Vec<ParticipantOutput>, run: &mut dyn Runtime) {
         let fact = |record: &BranchRecord| Some(reached(record.branch.key, record.turn));
-        for output in part(&mut self.disk, doing, fact) {
-            self.perform_one(&output, run);
+        for output in part(&mut self.disk, outputs, fact) {
+            self.perform_output(&output, run);
         }
         self.sync(run);
         run.report(&[
@@ -168,7 +177,7 @@ impl ParticipantDriver {
         ]);
     }
 
-    fn perform_one(&mut self, output: &ParticipantOutput, run: &mut dyn Runtime) {
+    fn perform_output(&mut self, output: &ParticipantOutput, run: &mut dyn Runtime) {
         match *output {
             Output::Send { to, message } => match message {
                 ParticipantMessage::Answer(answer) => {
@@ -176,25 +185,25 @@ impl ParticipantDriver {
                         .coordinators
                         .answer(Sender::at(to), answer, run);
                 }
-                ParticipantMessage::Peer(message) => self.tell_peer(message, run),
+                ParticipantMessage::Peer(message) => self.send_to_peer(message, run),
             },
             Output::SetTimer { timer, min, max } => {
-                let key = self.doubts.set(timer);
+                let key = self.inquiry_timers.set(timer);
                 run.set_timer(key, min, max);
             }
-            Output::CancelTimer(key) => self.doubts.cancel(key),
+            Output::CancelTimer(key) => self.inquiry_timers.cancel(key),
             Output::Persist(_) | Output::Reply { .. } => {}
         }
     }
 
-    fn tell_peer(&mut self, message: PeerMessage, run: &mut dyn Runtime) {
+    fn send_to_peer(&mut self, message: PeerMessage, run: &mut dyn Runtime) {
         let coordinator = (message.key.transaction >> 32) as u16;
         let peers = self.settings.peers.get(&coordinator);
-        let Some(way) = peers.and_then(|peers| peers.get(message.key.part as usize)) else {
+        let Some(address) = peers.and_then(|peers| peers.get(message.key.part as usize)) else {
             return;
         };
-        let Some(way) = way else {
-            return self.own.push_back(message);
+        let Some(address) = address else {
+            return self.loopback.push_back(message);
         };
         let kind = match message.word {
             PeerWord::Follow { ready: true, .. } => MessageKind::PreCommit,
@@ -205,13 +214,16 @@ impl ParticipantDriver {
             PeerWord::Asks => MessageKind::Inquiry,
         };
         let letter = run.letters().post(message);
-        run.converse(message.key.transaction, *way, kind, letter);
+        run.converse(message.key.transaction, *address, kind, letter);
     }
 }
 
 impl Driver for ParticipantDriver {
     fn recover(&mut self, _: u32, run: &mut dyn Runtime) {
-        self.is_reading = self.stored.as_mut().is_some_and(|own| own.read(run));
+        self.is_reading = self
+            .stored
+            .as_mut()
+            .is_some_and(|remote_log| remote_log.read(run));
         if !self.is_reading {
             self.replay(run);
         }
@@ -223,14 +235,14 @@ impl Driver for ParticipantDriver {
     }
 
     /// Handles a command or a peer message. Only a prepare takes service time.
-    fn receive(&mut self, process: u32, packet: &Packet, letter: Letter, run: &mut dyn Runtime) {
+    fn receive(&mut self, process: u32, packet: &Packet, payload: Letter, run: &mut dyn Runtime) {
         if self.is_reading {
-            return run.letters().discard(letter);
+            return run.letters().discard(payload);
         }
-        if let Some(message) = run.letters().open::<PeerMessage>(letter) {
+        if let Some(message) = run.letters().open::<PeerMessage>(payload) {
             return self.step(ParticipantInput::Heard(message), run);
         }
-        let Some(order) = run.letters().open::<Order<Command>>(letter) else {
+        let Some(order) = run.letters().open::<Order<Command>>(payload) else {
             return;
         };
         let Some(from) = Sender::of(process, packet, run) else {
@@ -238,7 +250,7 @@ impl Driver for ParticipantDriver {
         };
         match order {
             Order::Commit(_) | Order::Abort(_) | Order::PreCommit(_) | Order::Inquire(_) => {
-                self.take(from, order, true, run);
+                self.handle_command(from, order, true, run);
             }
             Order::Prepare { .. } => {
                 let work = &self.settings.base.work;
@@ -249,24 +261,25 @@ impl Driver for ParticipantDriver {
 
     /// Handles an inquiry timer, a store retry or the end of a service time.
     fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
-        if key.timer == DOUBT {
-            if let Some(key) = self.doubts.ran_out(key) {
+        if key.timer == INQUIRY_TIMER {
+            if let Some(key) = self.inquiry_timers.ran_out(key) {
                 self.step(ParticipantInput::TimedOut(key), run);
             }
         } else if let (AGAIN, Some(stored)) = (key.timer, &mut self.stored) {
             stored.call_again(key.setting, run);
         } else {
-            self.worked(key.setting, run);
+            self.finish_work(key.setting, run);
         }
     }
 
-    /// A call to its service has ended, or one to its store.
+    /// Handles the result of a call to the participant's service or store.
     fn called(&mut self, number: u32, outcome: Outcome, value: u32, run: &mut dyn Runtime) {
         if self.working.get(number).is_some() {
             return self.vote(number, outcome.is_success(), run);
         }
         let (stored, pause) = (self.stored.as_mut(), self.settings.patience.timeout);
-        match stored.and_then(|own| own.called(number, (outcome, value), pause, run)) {
+        match stored.and_then(|remote_log| remote_log.called(number, (outcome, value), pause, run))
+        {
             Some(Completed::Write) => self.synced(run),
             Some(Completed::Reading) => self.replay(run),
             Some(_) | None => {}
@@ -277,18 +290,18 @@ impl Driver for ParticipantDriver {
     fn synced(&mut self, run: &mut dyn Runtime) {
         self.disk.end_sync();
         while let Some(output) = next_output(&mut self.disk, run) {
-            self.perform_one(&output, run);
+            self.perform_output(&output, run);
         }
         self.sync(run);
-        self.hear_itself(run);
+        self.drain_loopback(run);
     }
 
     /// Drops the commands in progress and the unsynced records.
     fn crash(&mut self, run: &mut dyn Runtime) {
         self.disk.crash();
         self.stored.iter_mut().for_each(StoredLog::crash);
-        self.own.clear();
-        self.doubts.clear();
+        self.loopback.clear();
+        self.inquiry_timers.clear();
         self.working.crash(run);
     }
 

@@ -38,7 +38,7 @@ impl Routing {
     pub(super) fn directory(&self, run: &dyn Runtime) -> Vec<u16> {
         let salt = RouterSettings::salt(|purpose, key| run.callee_draw(self.route, purpose, key));
         let places = self.router.places(salt).into_iter();
-        places.map(|place| self.shards[place as usize]).collect()
+        places.map(|index| self.shards[index as usize]).collect()
     }
 }
 

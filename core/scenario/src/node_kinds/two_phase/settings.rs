@@ -38,7 +38,7 @@ pub struct CoordinatorSettings {
     pub(super) routers: Vec<Routing>,
     /// The amount that each branch debits or credits.
     pub(super) amount: u32,
-    /// Processes that keep its log.
+    /// The number of replicas of the coordinator's log.
     pub(super) copies: u32,
 }
 
@@ -103,14 +103,14 @@ impl CoordinatorSettings {
         request: &Request,
         directories: &SortedMap<u16, Vec<u16>>,
     ) -> Option<Arc<[(u32, Command)]>> {
-        let part = |(order, place): (&OrderPlan, u64)| {
+        let part = |(order, index): (&OrderPlan, u64)| {
             let (order, key) = if let Some(directory) = directories.get(&order.route) {
-                let earlier = self.parts[..place as usize].iter();
-                let earlier = earlier.filter(|own| own.route == order.route).count();
+                let earlier = self.parts[..index as usize].iter();
+                let earlier = earlier.filter(|part| part.route == order.route).count();
                 let (route, key) = locate(directory, request, earlier as u64)?;
                 (OrderPlan { route, ..*order }, key)
             } else {
-                let sharded = self.at_shard(*order, request, place);
+                let sharded = self.at_shard(*order, request, index);
                 sharded.unwrap_or((*order, request.key))
             };
             Some((u32::from(order.route), order.command(key, self.amount)))
@@ -123,17 +123,19 @@ impl CoordinatorSettings {
         !self.shards.is_empty() || !self.routers.is_empty()
     }
 
-    /// A part at the shard that has its account, with the number of the account there; `None` if it is for no shard.
+    /// Routes a branch to the shard that owns its account, and returns the local account number; `None` if the branch is not sharded.
     fn at_shard(
         &self,
         order: OrderPlan,
         request: &Request,
-        place: u64,
+        index: u64,
     ) -> Option<(OrderPlan, u32)> {
-        self.shards.iter().find(|one| one.route == order.route)?;
-        // No draw of this process: whichever copy of the coordinator is asked, the request means the same accounts.
-        let other = mixed(request.fortune.as_u64() ^ place << 32 ^ u64::from(request.key));
-        let account = if place == 0 {
+        self.shards
+            .iter()
+            .find(|shard| shard.route == order.route)?;
+        // Derived from the request alone, so that every coordinator replica picks the same accounts.
+        let other = mixed(request.fortune.as_u64() ^ index << 32 ^ u64::from(request.key));
+        let account = if index == 0 {
             request.key
         } else {
             other as u32
@@ -145,13 +147,13 @@ impl CoordinatorSettings {
 }
 
 /// The address from one participant to another, over the one route that joins them in either direction.
-fn way(shape: &Shape, from: u16, to: &str) -> Option<Way> {
+fn peer_address(shape: &Shape, from: u16, to: &str) -> Option<Way> {
     let name = &shape.topology.nodes[from as usize].name;
-    let there = shape.route(from, to);
-    let route = there.or_else(|| shape.route(shape.node(to)?, name))?;
+    let forward = shape.route(from, to);
+    let route = forward.or_else(|| shape.route(shape.node(to)?, name))?;
     Some(Way {
         route,
-        back: there.is_none(),
+        back: forward.is_none(),
         caller: 0,
     })
 }
@@ -167,11 +169,11 @@ impl ParticipantSettings {
         let shape = resolver.shape;
         let peers = coordinators
             .iter()
-            .filter(|(_, own)| own.protocol.has_peers());
-        let peers = peers.filter_map(|(name, own)| {
-            let participants = own.steps.iter().map(SagaStep::participant);
-            let ways = participants.map(|other| way(shape, resolver.node, other));
-            Some((shape.node(name)?, ways.collect()))
+            .filter(|(_, orchestrator)| orchestrator.protocol.has_peers());
+        let peers = peers.filter_map(|(name, orchestrator)| {
+            let participants = orchestrator.steps.iter().map(SagaStep::participant);
+            let addresses = participants.map(|other| peer_address(shape, resolver.node, other));
+            Some((shape.node(name)?, addresses.collect()))
         });
         let route = |name: &str| shape.route(resolver.node, name);
         Self {
@@ -190,14 +192,14 @@ impl MachineSettings for CoordinatorSettings {
         Box::new(CoordinatorDriver::new(self.clone(), number))
     }
 
-    /// Two syncs and a timer; for each part four messages, work and two syncs; for a third phase one sync, and two messages and a sync for each
-    /// part; for each further copy two entries, with a sync and an answer.
+    /// Two fsyncs and a timer, plus four messages, work and two fsyncs per branch. A third phase adds an fsync, plus two messages and an
+    /// fsync per branch. Each additional replica adds two log entries, with an fsync and a response.
     fn expected_events(&self) -> f64 {
-        let (all, each) = match self.phases {
+        let (per_transaction, per_branch) = match self.phases {
             Phases::Two | Phases::Cooperative => (3.0, 7.0),
             Phases::Three => (4.0, 10.0),
         };
-        all + each * self.parts.len() as f64 + 6.0 * f64::from(self.copies - 1)
+        per_transaction + per_branch * self.parts.len() as f64 + 6.0 * f64::from(self.copies - 1)
     }
 
     fn as_any(&self) -> &dyn Any {

@@ -14,9 +14,9 @@ use netsplit_engine::vocabulary::{EventId, Observed, Outcome, ReportName, Reques
 use netsplit_machines::detection::Wake;
 use netsplit_machines::events::{End, EventChange, Input, Subscription};
 
-use super::ages::Ages;
+use super::ages::RetentionTracker;
 use super::log::{self, Log, Published};
-use super::members::{DeliveryId, Members, Sign};
+use super::members::{DeliveryId, GroupInput, Members};
 use super::plan::{Settings, SubscriptionPlan};
 
 /// The subscriptions of a broker, and the events that some of them still need.
@@ -28,44 +28,44 @@ pub(super) struct BrokerDriver {
     /// The index range of each topic's subscriptions.
     topics: SortedMap<RequestKind, Range<usize>>,
     /// Events by number, as long as any subscription needs them.
-    events: SortedMap<u32, Kept>,
+    events: SortedMap<u32, RetainedEvent>,
     /// The events that are subject to retention.
-    ages: Ages,
+    ages: RetentionTracker,
     log: Log,
     /// The publish calls seen so far, for the idempotent producer. A replicated log keeps its own set.
     known: SortedSet<CallId>,
     /// The purpose of each running timer, by generation.
-    alarms: SortedMap<u32, Alarm>,
+    timer_purposes: SortedMap<u32, TimerPurpose>,
     timers: u32,
     /// The last event number. It survives restarts, so numbers are never reused.
-    numbered: u32,
+    last_event_number: u32,
     /// Number of unfinished events, counted once per subscription.
     backlog: u64,
 }
 
 /// The driver's own timer number, after those of a replicated log.
-const OWN_TIMER: u32 = 3;
+const DRIVER_TIMER: u32 = 3;
 
 /// The purpose of a timer. A `usize` is the index of a subscription.
 #[derive(Clone, Copy)]
-enum Alarm {
+enum TimerPurpose {
     /// The redelivery delay of an event has passed.
-    Waited(usize, u32),
+    Redelivery(usize, u32),
     /// A consumer's session may have timed out.
-    Silent(usize, Wake),
+    SessionTimeout(usize, Wake),
     /// The poll interval of a delivery is over.
     PollDue(usize, DeliveryId),
     /// A topic's retention check is due.
-    Old(RequestKind),
+    Retention(RequestKind),
 }
 
 /// An event that some subscriptions need.
 #[derive(Clone, Copy)]
-struct Kept {
+struct RetainedEvent {
     request: Request,
-    /// Number of these subscriptions.
-    needed: u32,
-    /// Time from which it is in memory.
+    /// The number of subscriptions that still need the event.
+    references: u32,
+    /// When the event entered memory.
     since: Instant,
 }
 
@@ -73,33 +73,33 @@ impl BrokerDriver {
     /// Creates the driver of process `number`.
     pub(super) fn new(settings: Settings, number: u32) -> Self {
         let mut topics: SortedMap<_, Range<usize>> = SortedMap::new();
-        for (place, own) in settings.subscriptions.iter().enumerate() {
-            topics.entry(own.topic).or_insert(place..place).end = place + 1;
+        for (index, subscription) in settings.subscriptions.iter().enumerate() {
+            topics.entry(subscription.topic).or_insert(index..index).end = index + 1;
         }
         Self {
             subscriptions: subscriptions(&settings.subscriptions),
             groups: groups(&settings.subscriptions),
-            ages: Ages::new(&settings.subscriptions),
+            ages: RetentionTracker::new(&settings.subscriptions),
             log: Log::new(&settings, number),
             settings,
             topics,
             events: SortedMap::new(),
             known: SortedSet::new(),
-            alarms: SortedMap::new(),
+            timer_purposes: SortedMap::new(),
             timers: 0,
-            numbered: 0,
+            last_event_number: 0,
             backlog: 0,
         }
     }
 
     /// Handles a publish request at an unreplicated broker.
-    fn take(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {
+    fn handle_publish(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {
         if self.settings.idempotent && !self.known.insert(request.call) {
-            return self.confirm(task, run);
+            return self.acknowledge_duplicate(task, run);
         }
-        self.numbered += 1;
+        self.last_event_number += 1;
         let topic = request.event_id().topic();
-        let event = log::event(request, topic, self.numbered);
+        let event = log::event(request, topic, self.last_event_number);
         if let Log::Disk(log) = &mut self.log {
             let published = Published {
                 event,
@@ -115,7 +115,7 @@ impl BrokerDriver {
     }
 
     /// Acknowledges a duplicate publish once the original is durable.
-    fn confirm(&mut self, task: TaskId, run: &mut dyn Runtime) {
+    fn acknowledge_duplicate(&mut self, task: TaskId, run: &mut dyn Runtime) {
         let is_kept = match &mut self.log {
             Log::Disk(log) => log.disk.wait((task, None)).is_some(),
             Log::Memory | Log::Replicated(_) => true,
@@ -142,7 +142,7 @@ impl BrokerDriver {
         if let Log::Disk(log) = &mut self.log
             && !self.settings.idempotent
         {
-            log.clean_up(|event| self.events.contains_key(&event));
+            log.compact(|event| self.events.contains_key(&event));
         }
     }
 
@@ -153,13 +153,13 @@ impl BrokerDriver {
     /// The subscription that delivers an event on a route.
     fn subscription_on(&self, route: u16, event: EventId) -> Option<usize> {
         let mut places = self.subscribed(event.topic());
-        places.find(|place| self.settings.subscriptions[*place].route == route)
+        places.find(|index| self.settings.subscriptions[*index].route == route)
     }
 
     /// Registers the purpose of a timer and returns its generation.
-    fn note_alarm(&mut self, alarm: Alarm) -> u32 {
+    fn register_timer(&mut self, alarm: TimerPurpose) -> u32 {
         self.timers += 1;
-        self.alarms.insert(self.timers, alarm);
+        self.timer_purposes.insert(self.timers, alarm);
         self.timers
     }
 
@@ -170,9 +170,9 @@ impl BrokerDriver {
 }
 
 /// The key of one of the driver's own timers.
-fn own_timer(setting: u32) -> TimerKey {
+fn driver_timer(setting: u32) -> TimerKey {
     TimerKey {
-        timer: OWN_TIMER,
+        timer: DRIVER_TIMER,
         setting,
     }
 }
@@ -189,10 +189,10 @@ fn subscriptions(plans: &[SubscriptionPlan]) -> Vec<Subscription> {
 
 /// The groups of those subscriptions that have one.
 fn groups(plans: &[SubscriptionPlan]) -> SortedMap<usize, Members> {
-    let all = plans.iter().enumerate();
-    let groups = all.filter_map(|(place, plan)| {
+    let indexed = plans.iter().enumerate();
+    let groups = indexed.filter_map(|(index, plan)| {
         let members = Members::new(plan.group?, plan.settings.parallel);
-        Some((place, members))
+        Some((index, members))
     });
     groups.collect()
 }
@@ -203,15 +203,15 @@ fn observe(event: &Request, change: EventChange, run: &mut dyn Runtime) {
 }
 
 impl Driver for BrokerDriver {
-    fn recover(&mut self, life: u32, run: &mut dyn Runtime) {
+    fn recover(&mut self, incarnation: u32, run: &mut dyn Runtime) {
         match &mut self.log {
-            Log::Memory => self.go_on(&[], life == 0, run),
+            Log::Memory => self.resume_from_log(&[], incarnation == 0, run),
             Log::Disk(log) => {
                 let records = log.disk.durable().to_vec();
-                self.go_on(&records, life == 0, run);
+                self.resume_from_log(&records, incarnation == 0, run);
             }
             Log::Replicated(log) => {
-                log.replica.recover(life, run);
+                log.replica.recover(incarnation, run);
                 self.follow_log(run);
             }
         }
@@ -220,16 +220,16 @@ impl Driver for BrokerDriver {
     /// Handles a publish request, or a heartbeat whose key identifies the consumer.
     fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {
         if request.verb != Verb::Event {
-            return self.take_heartbeat(task, request, run);
+            return self.handle_heartbeat(task, request, run);
         }
         if let Log::Replicated(log) = &mut self.log {
             log.replica.act(task, request, run);
             return self.follow_log(run);
         }
-        self.take(task, request, run);
+        self.handle_publish(task, request, run);
     }
 
-    /// A delivery has ended.
+    /// Handles the result of a delivery.
     fn finished(
         &mut self,
         program: u16,
@@ -238,49 +238,55 @@ impl Driver for BrokerDriver {
         enclosed: u32,
         run: &mut dyn Runtime,
     ) {
-        let place = program as usize;
+        let index = program as usize;
         let end = match outcome {
             _ if outcome.is_success() => End::Acknowledged,
-            // Its owner is gone, and nobody else may have it before the group knows.
-            Outcome::Refused if self.groups.contains_key(&place) => End::Unreached,
+            // The partition's owner is down, and no other member may get the event before a rebalance.
+            Outcome::Refused if self.groups.contains_key(&index) => End::Unreached,
             _ => End::Failed,
         };
         let (number, delivery) = (event.event_id().number(), event.attempt.into());
-        if let Some(group) = self.groups.get_mut(&place) {
+        if let Some(group) = self.groups.get_mut(&index) {
             group.finished((number, event.attempt));
         }
-        // Of a delivery that was given up nothing counts.
-        if end == End::Acknowledged && self.subscriptions[place].awaits(number, delivery) {
-            self.take_enclosed(place, event, enclosed, run);
+        // Discard the output events of a delivery that the broker has abandoned.
+        if end == End::Acknowledged && self.subscriptions[index].awaits(number, delivery) {
+            self.store_transactional_events(index, event, enclosed, run);
         }
         let input = Input::Ended {
             event: number,
             delivery,
             end,
         };
-        self.step(place, input, run);
+        self.step(index, input, run);
         self.follow_log(run);
     }
 
-    fn receive(&mut self, from: u32, packet: &Packet, letter: Letter, run: &mut dyn Runtime) {
+    fn receive(&mut self, from: u32, packet: &Packet, payload: Letter, run: &mut dyn Runtime) {
         if let Log::Replicated(log) = &mut self.log {
-            log.replica.receive(from, packet, letter, run);
+            log.replica.receive(from, packet, payload, run);
             self.follow_log(run);
         }
     }
 
     fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
-        if key.timer != OWN_TIMER {
+        if key.timer != DRIVER_TIMER {
             if let Log::Replicated(log) = &mut self.log {
                 log.replica.timer(key, run);
             }
             return self.follow_log(run);
         }
-        match self.alarms.remove(&key.setting) {
-            Some(Alarm::Waited(place, event)) => self.step(place, Input::Waited(event), run),
-            Some(Alarm::Silent(place, wake)) => self.hear(place, Sign::Woken(wake), run),
-            Some(Alarm::PollDue(place, delivery)) => self.hear(place, Sign::PollDue(delivery), run),
-            Some(Alarm::Old(topic)) => self.drop_old(topic, run),
+        match self.timer_purposes.remove(&key.setting) {
+            Some(TimerPurpose::Redelivery(index, event)) => {
+                self.step(index, Input::Waited(event), run)
+            }
+            Some(TimerPurpose::SessionTimeout(index, wake)) => {
+                self.step_group(index, GroupInput::Woken(wake), run)
+            }
+            Some(TimerPurpose::PollDue(index, delivery)) => {
+                self.step_group(index, GroupInput::PollDue(delivery), run)
+            }
+            Some(TimerPurpose::Retention(topic)) => self.drop_expired(topic, run),
             None => {}
         }
     }
@@ -296,14 +302,14 @@ impl Driver for BrokerDriver {
         }
     }
 
-    /// Memory is gone: what is not on disk is lost.
+    /// Drops all state that is not on disk.
     fn crash(&mut self, run: &mut dyn Runtime) {
         match &mut self.log {
             Log::Memory => {}
             Log::Disk(log) => log.disk.crash(),
             Log::Replicated(log) => log.crash(run),
         }
-        self.drop_forgotten(run);
+        self.record_lost_events(run);
         self.clear(run);
     }
 
@@ -318,8 +324,11 @@ impl Driver for BrokerDriver {
     fn stored_events(&self) -> Vec<(u16, u32)> {
         let open: Vec<_> = match &self.log {
             Log::Memory => {
-                let all = self.subscriptions.iter().enumerate();
-                all.flat_map(|(place, own)| own.open().map(move |event| (event, place)))
+                let subscriptions = self.subscriptions.iter().enumerate();
+                subscriptions
+                    .flat_map(|(index, subscription)| {
+                        subscription.open().map(move |event| (event, index))
+                    })
                     .collect()
             }
             Log::Disk(log) => self.open(log.disk.durable()).into_keys().collect(),
@@ -327,28 +336,32 @@ impl Driver for BrokerDriver {
         };
         let plans = &self.settings.subscriptions;
         open.into_iter()
-            .map(|(event, place)| (plans[place].route, event))
+            .map(|(event, index)| (plans[index].route, event))
             .collect()
     }
 
     fn batch_neighbours(&self, route: u16, key: u32, value: u32) -> (bool, bool) {
         let event = EventId(value);
         self.subscription_on(route, event)
-            .map_or((false, false), |place| {
-                self.subscriptions[place].batch_neighbours(event.number(), key)
+            .map_or((false, false), |index| {
+                self.subscriptions[index].batch_neighbours(event.number(), key)
             })
     }
 
     fn callee(&self, route: u16, key: u32, value: u32) -> Option<u32> {
-        let place = self.subscription_on(route, EventId(value))?;
-        let partition = self.subscriptions[place].lane(key);
-        self.groups.get(&place)?.owner(partition)
+        let index = self.subscription_on(route, EventId(value))?;
+        let partition = self.subscriptions[index].lane(key);
+        self.groups.get(&index)?.owner(partition)
     }
 
     fn consumer_lag(&self, route: u16) -> Option<u64> {
-        let all = self.subscriptions.iter().zip(&self.settings.subscriptions);
-        let own = all.filter(|(_, plan)| plan.route == route);
-        Some(own.map(|(own, _)| own.backlog() as u64).sum())
+        let subscriptions = self.subscriptions.iter().zip(&self.settings.subscriptions);
+        let on_route = subscriptions.filter(|(_, plan)| plan.route == route);
+        Some(
+            on_route
+                .map(|(subscription, _)| subscription.backlog() as u64)
+                .sum(),
+        )
     }
 
     fn deregister(&mut self, run: &mut dyn Runtime) {
@@ -373,7 +386,7 @@ impl Driver for BrokerDriver {
 
     fn under_way(&self) -> Vec<Instant> {
         let events = self.events.values();
-        let needs = events.map(|kept| std::iter::repeat_n(kept.since, kept.needed as usize));
+        let needs = events.map(|kept| std::iter::repeat_n(kept.since, kept.references as usize));
         needs.flatten().collect()
     }
 
@@ -384,9 +397,11 @@ impl Driver for BrokerDriver {
                 log.replica.configure(settings);
             }
             let plans = settings.subscriptions.iter();
-            for (place, (own, plan)) in self.subscriptions.iter_mut().zip(plans).enumerate() {
-                own.configure(plan.settings);
-                if let (Some(group), Some(plan)) = (self.groups.get_mut(&place), plan.group) {
+            for (index, (subscription, plan)) in
+                self.subscriptions.iter_mut().zip(plans).enumerate()
+            {
+                subscription.configure(plan.settings);
+                if let (Some(group), Some(plan)) = (self.groups.get_mut(&index), plan.group) {
                     group.configure(plan);
                 }
             }

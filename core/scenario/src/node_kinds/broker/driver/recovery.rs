@@ -10,33 +10,38 @@ use netsplit_machines::events::{EventChange, Input};
 use super::{BrokerDriver, groups, observe, observe_published, subscriptions};
 use crate::node_kinds::broker::log::{Log, Record};
 use crate::node_kinds::broker::members::Members;
-use crate::node_kinds::broker::replicated::News;
+use crate::node_kinds::broker::replicated::LogEvent;
 
 impl BrokerDriver {
     /// Resumes from a log: delivers every event whose consumption is not committed, possibly again.
-    pub(super) fn go_on(&mut self, records: &[Record], first: bool, run: &mut dyn Runtime) {
-        self.gather_groups(first, run);
+    pub(super) fn resume_from_log(
+        &mut self,
+        records: &[Record],
+        first: bool,
+        run: &mut dyn Runtime,
+    ) {
+        self.start_groups(first, run);
         if self.settings.idempotent {
             self.known = records.iter().filter_map(Record::call).collect();
         }
         let open = self.open(records);
         for (event, _) in open.values() {
-            self.keep(event, run);
+            self.retain_event(event, run);
         }
         let mut last = None;
-        for ((event, place), (request, since)) in open {
+        for ((event, index), (request, since)) in open {
             let id = request.event_id();
-            if self.ages.is_old(id, since, run.local_now()) {
-                self.log.forget(place, event, run);
-                let to = self.settings.subscriptions[place].route;
-                self.end(event, EventChange::Expired { to }, run);
+            if self.ages.is_expired(id, since, run.local_now()) {
+                self.log.forget(index, event, run);
+                let to = self.settings.subscriptions[index].route;
+                self.release_event(event, EventChange::Expired { to }, run);
                 continue;
             }
             if last.replace(event) != Some(event) {
-                self.note_age(id, since, run);
+                self.track_retention(id, since, run);
             }
             let key = request.key;
-            self.step(place, Input::Published { event, key }, run);
+            self.step(index, Input::Published { event, key }, run);
         }
         self.log.begin_sync(run);
         self.report(run);
@@ -49,12 +54,12 @@ impl BrokerDriver {
             for event in record.published() {
                 let id = event.event_id();
                 let since = record.since().unwrap_or_default();
-                for place in self.subscribed(id.topic()) {
-                    open.insert((id.number(), place), (event, since));
+                for index in self.subscribed(id.topic()) {
+                    open.insert((id.number(), index), (event, since));
                 }
             }
-            if let Some((place, event)) = record.committed() {
-                open.remove(&(event, place));
+            if let Some((index, event)) = record.committed() {
+                open.remove(&(event, index));
             }
         }
         open
@@ -63,20 +68,20 @@ impl BrokerDriver {
     /// Handles the changes of the replicated log until there are no more.
     pub(super) fn follow_log(&mut self, run: &mut dyn Runtime) {
         while let Log::Replicated(log) = &mut self.log {
-            let news = log.news();
-            if news.is_empty() {
+            let log_events = log.log_events();
+            if log_events.is_empty() {
                 return;
             }
-            for one in news {
-                self.hear_news(one, run);
+            for log_event in log_events {
+                self.handle_log_event(log_event, run);
             }
         }
     }
 
-    fn hear_news(&mut self, news: News, run: &mut dyn Runtime) {
-        match news {
-            News::Deposed => self.clear(run),
-            News::Leads { last, open } => {
+    fn handle_log_event(&mut self, log_events: LogEvent, run: &mut dyn Runtime) {
+        match log_events {
+            LogEvent::Deposed => self.clear(run),
+            LogEvent::Elected { last, open } => {
                 let change = EventChange::Led;
                 run.observe(Observed::Event {
                     event: last,
@@ -86,36 +91,36 @@ impl BrokerDriver {
                     observe_published(&event, run);
                 }
             }
-            News::Told(event) => observe_published(&event, run),
-            News::Gathered(records) => {
-                // Who is up it has to learn anew.
+            LogEvent::Acknowledged(event) => observe_published(&event, run),
+            LogEvent::Recovered(records) => {
+                // Group membership must be learned again from heartbeats.
                 self.groups = groups(&self.settings.subscriptions);
                 self.groups.values_mut().for_each(Members::forget_consumers);
-                self.go_on(&records, true, run);
+                self.resume_from_log(&records, true, run);
             }
-            News::Kept(event) => self.hand_out(&event, run),
+            LogEvent::Committed(event) => self.dispatch(&event, run),
         }
     }
 
     /// Records the events lost in a crash: those held only in memory, and at-most-once deliveries in flight.
-    pub(super) fn drop_forgotten(&mut self, run: &mut dyn Runtime) {
+    pub(super) fn record_lost_events(&mut self, run: &mut dyn Runtime) {
         let records = match &self.log {
             Log::Memory => None,
             Log::Disk(log) => Some(log.disk.durable()),
-            // Who leads next tells what is left.
+            // The next leader reports which events survived.
             Log::Replicated(_) => return,
         };
         let committed = records.map(|records| {
             let committed = records.iter().filter_map(Record::committed);
             committed.collect::<SortedSet<_>>()
         });
-        let is_gone = |place, event| {
+        let is_gone = |index, event| {
             let committed = committed.as_ref();
-            committed.is_none_or(|committed| committed.contains(&(place, event)))
+            committed.is_none_or(|committed| committed.contains(&(index, event)))
         };
         let plans = self.settings.subscriptions.iter();
-        for (place, (plan, own)) in plans.zip(&self.subscriptions).enumerate() {
-            let gone = own.open().filter(|event| is_gone(place, *event));
+        for (index, (plan, subscription)) in plans.zip(&self.subscriptions).enumerate() {
+            let gone = subscription.open().filter(|event| is_gone(index, *event));
             for kept in gone.filter_map(|event| self.events.get(&event)) {
                 let to = plan.route;
                 observe(&kept.request, EventChange::Dropped { to }, run);
@@ -130,7 +135,7 @@ impl BrokerDriver {
             run.left(since);
         }
         self.events.clear();
-        self.alarms.clear();
+        self.timer_purposes.clear();
         self.groups.values_mut().for_each(Members::forget_consumers);
         self.ages.clear();
         self.backlog = 0;

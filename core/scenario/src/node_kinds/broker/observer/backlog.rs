@@ -6,17 +6,17 @@ use netsplit_engine::observer::{Derived, Facts, IN_TRANSIT};
 use netsplit_engine::vocabulary::{Observed, ReplicaRole};
 use netsplit_machines::replication::in_sync::Acknowledge;
 
-use super::journeys::{Fate, Journey, Journeys};
+use super::histories::{DeliveryHistories, DeliveryHistory, Fate};
 use crate::node_kinds::broker::plan::Settings;
 
 /// The state of a pending event.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Pending {
-    /// It is stored durably, or its delivery is in progress.
+    /// The event is stored durably, or its delivery is in progress.
     Safe,
-    /// It exists only in memory, or its survival depends on the next leader election.
+    /// The event exists only in memory, or its survival depends on the next leader election.
     AtRisk,
-    /// No process can deliver it any more.
+    /// No process can deliver the event any more.
     Lost,
 }
 
@@ -50,36 +50,36 @@ impl Derived for Brokers {
 fn last_leader(facts: &Facts<'_>, broker: &NodeShape) -> u32 {
     let leaders = facts
         .observations_of(broker)
-        .filter_map(|seen| match seen.what {
+        .filter_map(|observation| match observation.what {
             Observed::Became {
                 role: ReplicaRole::Leader,
                 term,
-            } => Some((term, seen.process)),
+            } => Some((term, observation.process)),
             _ => None,
         });
     leaders.max().map_or(broker.first, |(_, process)| process)
 }
 
 /// Classifies an event that its subscriber has not processed, and that its broker has not reported as discarded.
-pub(super) fn classify(facts: &Facts<'_>, own: &Journey) -> Pending {
+pub(super) fn classify(facts: &Facts<'_>, history: &DeliveryHistory) -> Pending {
     let (shape, unfinished) = (&facts.plan.shape, &facts.recording.unfinished);
-    let route = &shape.routes[own.to as usize];
+    let route = &shape.routes[history.to as usize];
     let broker = &shape.topology.nodes[route.from as usize];
     let Storage { leader, is_durable } = facts.get::<Brokers>().0[&broker.first];
-    let has_work = |node| own.delivered.is_some() && unfinished.has_at(own.request, node);
+    let has_work = |node| history.delivered.is_some() && unfinished.has_at(history.request, node);
     let is_recent = |at| facts.recording.end - at < IN_TRANSIT;
-    let is_in_transit = own.delivered.is_some_and(is_recent);
+    let is_in_transit = history.delivered.is_some_and(is_recent);
     if has_work(route.to) || has_work(route.from) && is_in_transit {
         return Pending::Safe;
     }
-    let stores = |process| unfinished.stores_event(process, own.to, own.event.number());
+    let stores = |process| unfinished.stores_event(process, history.to, history.event.number());
     // If the leader is down, any running replica may succeed it.
     let replicas = broker.first..broker.first + broker.members();
     let mut successors = replicas
         .filter(|process| unfinished.is_unready(leader) && !unfinished.is_unready(*process));
     if successors.any(|process| stores(process) != stores(leader)) {
         Pending::AtRisk
-    } else if stores(leader) && (is_durable || is_recent(own.published)) {
+    } else if stores(leader) && (is_durable || is_recent(history.published)) {
         Pending::Safe
     } else if stores(leader) || has_work(route.from) || is_in_transit {
         Pending::AtRisk
@@ -93,9 +93,12 @@ pub(super) const AT_RISK: &str = "events that may not be durable";
 
 /// The number of pending deliveries that prevent a pass.
 pub(super) fn at_risk(facts: &Facts<'_>) -> usize {
-    let all = facts.get::<Journeys>();
-    let pending = all.0.iter().filter(|own| own.fate() == Fate::Waits);
+    let histories = facts.get::<DeliveryHistories>();
+    let pending = histories
+        .0
+        .iter()
+        .filter(|history| history.fate() == Fate::Pending);
     pending
-        .filter(|own| classify(facts, own) != Pending::Safe)
+        .filter(|history| classify(facts, history) != Pending::Safe)
         .count()
 }

@@ -9,7 +9,7 @@ use netsplit_engine::observer::{Facts, MetricDefinition, Shown, mean, no_note, q
 use netsplit_engine::plan::{Op, Plan, Program};
 use netsplit_engine::vocabulary::{RequestKind, Verb};
 
-use super::journeys::{Fate, Journey, Journeys};
+use super::histories::{DeliveryHistories, DeliveryHistory, Fate};
 use super::transforms::{published, transforms};
 use crate::censoring::cut_off;
 use crate::node_kinds::broker::plan::Settings;
@@ -24,7 +24,7 @@ pub(super) const METRICS: [MetricDefinition; 3] = [
         shown: Shown::Later,
         line: None,
         text: "End-to-end latency (p99): the time from a request's first event until subscribers had processed every event that the request caused. If some of a request's events are never processed, the request's end-to-end latency is measured up to the end of the run. Requests with a lost or dead-lettered event are excluded from end-to-end latency, and so is an event that is still in an outbox.",
-        applies: has_several,
+        applies: has_several_deliveries,
         measure: |facts| {
             let [p99] = quantiles(&mut chains(facts), [0.99]);
             p99.map(Span::as_secs)
@@ -39,7 +39,7 @@ pub(super) const METRICS: [MetricDefinition; 3] = [
         shown: Shown::Later,
         line: None,
         text: "The mean time from a request's first event until subscribers had processed every event that the request caused.",
-        applies: has_several,
+        applies: has_several_deliveries,
         measure: |facts| mean(&chains(facts)),
         note: excluded_delay,
     },
@@ -58,7 +58,7 @@ pub(super) const METRICS: [MetricDefinition; 3] = [
 ];
 
 /// True if a request may lead to several deliveries.
-fn has_several(plan: &Plan) -> bool {
+fn has_several_deliveries(plan: &Plan) -> bool {
     let brokers = plan.nodes_with::<Settings>();
     let subscriptions = brokers.map(|(_, settings)| settings.subscriptions.len());
     subscriptions.sum::<usize>() > 1
@@ -67,18 +67,20 @@ fn has_several(plan: &Plan) -> bool {
 /// Time from the first event of each request of the measured window until all of its events were handled.
 fn chains(facts: &Facts<'_>) -> Vec<Span> {
     let ((from, to), end) = (facts.window(), cut_off(facts));
-    let over = |own: &Journey| match own.fate() {
-        Fate::Handled => own.handled[0],
-        Fate::Waits => Some(end),
-        Fate::Dead | Fate::Lost(_) => None,
+    let finished_at = |history: &DeliveryHistory| match history.fate() {
+        Fate::Handled => history.handled[0],
+        Fate::Pending => Some(end),
+        Fate::DeadLettered | Fate::Lost(_) => None,
     };
-    // By request: the first event, and the end of the last; none if one never comes to a good end.
+    // By request: when its first event was published and its last event finished; `None` if an event fails.
     let mut chains: SortedMap<u32, (Instant, Option<Instant>)> = SortedMap::new();
-    for own in &facts.get::<Journeys>().0 {
+    for history in &facts.get::<DeliveryHistories>().0 {
         let (_, last) = chains
-            .entry(own.request)
-            .or_insert((own.published, Some(own.published)));
-        *last = last.zip(over(own)).map(|(last, over)| last.max(over));
+            .entry(history.request)
+            .or_insert((history.published, Some(history.published)));
+        *last = last
+            .zip(finished_at(history))
+            .map(|(last, finished)| last.max(finished));
     }
     let measured = chains.values();
     let measured = measured.filter(|(first, _)| (from..to).contains(first));
@@ -88,17 +90,21 @@ fn chains(facts: &Facts<'_>) -> Vec<Span> {
 
 /// Counts the requests with more events in a topic than their handlers publish. Derived topics have their own verdict.
 fn published_twice(facts: &Facts<'_>) -> Option<f64> {
-    let (plan, journeys) = (facts.plan, facts.get::<Journeys>());
+    let (plan, histories) = (facts.plan, facts.get::<DeliveryHistories>());
     let ((from, to), operations) = (facts.window(), &facts.recording.operations);
     let (derived, uncounted) = (transforms(plan), uncounted_topics(plan));
     let brokers = plan.nodes_with::<Settings>();
-    let all = brokers.flat_map(|(_, settings)| &settings.subscriptions);
-    let mut topics: Vec<_> = all.map(|own| own.topic).collect();
+    let subscriptions = brokers.flat_map(|(_, settings)| &settings.subscriptions);
+    let mut topics: Vec<_> = subscriptions
+        .map(|subscription| subscription.topic)
+        .collect();
     topics.dedup();
-    topics.retain(|topic| !uncounted.contains(topic) && derived.iter().all(|way| way.to != *topic));
+    topics.retain(|topic| {
+        !uncounted.contains(topic) && derived.iter().all(|transform| transform.to != *topic)
+    });
     let mut repeated: Vec<u32> = Vec::new();
     for topic in topics {
-        for (request, events) in published(&journeys, topic) {
+        for (request, events) in published(&histories, topic) {
             if events > 1
                 && (from..to).contains(&operations[request as usize].arrived)
                 && events > due_events(facts, request, topic)
@@ -109,7 +115,7 @@ fn published_twice(facts: &Facts<'_>) -> Option<f64> {
     }
     sort::ascending(&mut repeated);
     repeated.dedup();
-    // Zero would deny duplicates in the uncounted topics.
+    // A result of zero would wrongly claim that the uncounted topics have no duplicates.
     (!repeated.is_empty() || uncounted.is_empty()).then_some(repeated.len() as f64)
 }
 
@@ -123,7 +129,7 @@ fn uncounted_topics(plan: &Plan) -> Vec<RequestKind> {
     background.chain(endpoints).flat_map(topics_of).collect()
 }
 
-/// Topics of the events that a program publishes, each as often as it may.
+/// The topic of each publish instruction in a program.
 fn topics_of(program: &Program) -> impl Iterator<Item = RequestKind> {
     let published = program.used_ops().filter_map(|(op, usage)| match op {
         Op::Publish { topic, .. } => Some(std::iter::repeat_n(*topic, usage.max as usize)),
@@ -141,13 +147,13 @@ pub(in crate::node_kinds) fn handlers<'a>(
     let verb = recording
         .operations
         .get(index)
-        .map_or(Verb::Write, |own| own.kind);
+        .map_or(Verb::Write, |operation| operation.kind);
     let kind = recording.kinds.get(index).copied().unwrap_or_default();
     let nodes = facts.plan.settings[0].nodes.iter();
     nodes.map(move |node| node.handlers.of(verb, kind))
 }
 
-/// Events of a topic that all handlers together publish for a request.
+/// The number of events that all handlers together should publish to a topic for a request.
 pub(in crate::node_kinds) fn due_events(
     facts: &Facts<'_>,
     request: u32,

@@ -8,16 +8,16 @@ use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::Observed;
 use netsplit_machines::events::{EventChange, GroupChange, Order};
 
-use super::journeys::{Fate, Journey, Journeys};
+use super::histories::{DeliveryHistories, DeliveryHistory, Fate};
 use crate::node_kinds::broker::plan::{Settings, SubscriptionPlan};
 use crate::node_kinds::log_history::{
     Assignment, Counter, LogHistory, PartitionHistory, Series, SubscriptionHistory,
 };
 
-/// The journeys and observations of one subscription.
+/// The delivery histories and observations of one subscription.
 #[derive(Clone, Default)]
 struct Records<'a> {
-    journeys: Vec<&'a Journey>,
+    histories: Vec<&'a DeliveryHistory>,
     /// The event number and time of every delivery.
     deliveries: Vec<(u32, Instant)>,
     group: Vec<(Instant, GroupChange)>,
@@ -28,15 +28,15 @@ pub fn index_log(facts: &Facts<'_>, node: usize, log: &mut LogHistory) {
     let Some(settings) = facts.plan.settings[0].nodes[node].machine_as::<Settings>() else {
         return;
     };
-    let (plans, journeys) = (&settings.subscriptions, facts.get::<Journeys>());
+    let (plans, histories) = (&settings.subscriptions, facts.get::<DeliveryHistories>());
     let place = |topic, route| {
-        let mut all = plans.iter();
-        all.position(|plan| (plan.topic, plan.route) == (topic, route))
+        let mut subscriptions = plans.iter();
+        subscriptions.position(|plan| (plan.topic, plan.route) == (topic, route))
     };
     let mut records = vec![Records::default(); plans.len()];
-    for journey in &journeys.0 {
-        if let Some(place) = place(journey.event.topic(), journey.to) {
-            records[place].journeys.push(journey);
+    for history in &histories.0 {
+        if let Some(index) = place(history.event.topic(), history.to) {
+            records[index].histories.push(history);
         }
     }
     let broker = &facts.plan.shape.topology.nodes[node];
@@ -49,8 +49,8 @@ pub fn index_log(facts: &Facts<'_>, node: usize, log: &mut LogHistory) {
                 event,
                 change: EventChange::Delivered { to },
             } => {
-                if let Some(place) = place(event.topic(), to) {
-                    records[place].deliveries.push((event.number(), at));
+                if let Some(index) = place(event.topic(), to) {
+                    records[index].deliveries.push((event.number(), at));
                 }
             }
             Observed::Event {
@@ -62,8 +62,8 @@ pub fn index_log(facts: &Facts<'_>, node: usize, log: &mut LogHistory) {
                 route,
                 change,
             } => {
-                if let Some(place) = place(topic, route) {
-                    records[place].group.push((at, change));
+                if let Some(index) = place(topic, route) {
+                    records[index].group.push((at, change));
                 }
             }
             _ => {}
@@ -90,7 +90,7 @@ impl Changes {
     fn append(
         &mut self,
         to: &mut PartitionHistory,
-        event: &Journey,
+        event: &DeliveryHistory,
         deliveries: &[(u32, Instant)],
     ) {
         let (offset, end) = (to.published.len() as u32, event.end.map(|(_, at)| at));
@@ -133,12 +133,13 @@ fn subscription(
     let mut changes = vec![Changes::default(); count];
     let [mut lost, mut dead, mut repeated, mut rebalances] = [const { Vec::new() }; 4];
     sort::ascending(&mut records.deliveries);
-    for event in records.journeys {
-        let (all, number) = (&records.deliveries, event.event.number());
-        let [from, to] = [number, number + 1].map(|next| all.partition_point(|one| one.0 < next));
+    for event in records.histories {
+        let (deliveries, number) = (&records.deliveries, event.event.number());
+        let [from, to] = [number, number + 1]
+            .map(|next| deliveries.partition_point(|&(delivered, _)| delivered < next));
         let index = event.key as usize % count;
-        changes[index].append(&mut partitions[index], event, &all[from..to]);
-        repeated.extend(all[from..to].iter().skip(1).map(|(_, at)| (*at, 1)));
+        changes[index].append(&mut partitions[index], event, &deliveries[from..to]);
+        repeated.extend(deliveries[from..to].iter().skip(1).map(|(_, at)| (*at, 1)));
         match (event.fate(), event.end) {
             (Fate::Lost(at), _) => lost.push((at, 1)),
             (_, Some((EventChange::Dead { .. }, at))) => dead.push((at, 1)),

@@ -14,12 +14,12 @@ use netsplit_engine::vocabulary::{Observed, RequestKind};
 use netsplit_machines::detection::Opinion;
 use netsplit_machines::events::GroupChange;
 
-use super::journeys::{Journey, Journeys};
+use super::histories::{DeliveryHistories, DeliveryHistory};
 use super::{longest_backlog, waiting};
 use crate::node_kinds::broker::plan::{Settings, SubscriptionPlan};
 
 /// The maximum number of partitions of one subscriber that are drawn.
-const DRAWN: u32 = 12;
+const MAX_DRAWN_PARTITIONS: u32 = 12;
 
 pub(super) const METRICS: [MetricDefinition; 3] = [
     MetricDefinition {
@@ -61,7 +61,7 @@ pub(super) const METRICS: [MetricDefinition; 3] = [
         applies: has_groups,
         measure: |facts| {
             let lags = by_partition(facts);
-            let lags = lags.values().map(|journeys| longest_backlog(journeys).0);
+            let lags = lags.values().map(|histories| longest_backlog(histories).0);
             Some(lags.max().unwrap_or(0) as f64)
         },
         note: no_note,
@@ -72,12 +72,17 @@ pub(super) const CHART: ChartDefinition = ChartDefinition {
     id: "partition-lag",
     title: "Consumer lag by partition",
     unit: Unit::Count,
-    applies: |plan| has_groups(plan) && groups(plan).all(|own| own.settings.parallel <= DRAWN),
+    applies: |plan| {
+        has_groups(plan)
+            && groups(plan)
+                .all(|subscription| subscription.settings.parallel <= MAX_DRAWN_PARTITIONS)
+    },
     lines: |facts| {
-        let all = by_partition(facts);
-        let lines = all.iter();
-        let lines =
-            lines.map(|(place, own)| Line::new(name(facts.plan, *place), waiting(facts, own)));
+        let partitions = by_partition(facts);
+        let lines = partitions.iter();
+        let lines = lines.map(|(partition_id, histories)| {
+            Line::new(name(facts.plan, *partition_id), waiting(facts, histories))
+        });
         lines.collect()
     },
 };
@@ -89,51 +94,60 @@ pub(super) const TIMELINE: TimelineDefinition = TimelineDefinition {
 
 fn groups(plan: &Plan) -> impl Iterator<Item = &SubscriptionPlan> {
     let brokers = plan.nodes_with::<Settings>();
-    let all = brokers.flat_map(|(_, settings)| &settings.subscriptions);
-    all.filter(|own| own.group.is_some())
+    let subscriptions = brokers.flat_map(|(_, settings)| &settings.subscriptions);
+    subscriptions.filter(|subscription| subscription.group.is_some())
 }
 
 pub(super) fn has_groups(plan: &Plan) -> bool {
     groups(plan).next().is_some()
 }
 
-/// A partition of a topic for one subscriber, by the route to it.
-type Place = (RequestKind, u16, u16);
+/// Identifies a partition: its topic, the route to the subscriber, and its number.
+type PartitionId = (RequestKind, u16, u16);
 
 /// A partition's display name: `orders 3`, from 1.
-fn name(plan: &Plan, (topic, _, partition): Place) -> String {
+fn name(plan: &Plan, (topic, _, partition): PartitionId) -> String {
     format!("{} {}", plan.shape.topic_name(topic), partition + 1)
 }
 
 /// The deliveries in each partition of a consumer group.
-fn by_partition(facts: &Facts<'_>) -> SortedMap<Place, Vec<Journey>> {
-    let parallel = groups(facts.plan).map(|own| ((own.topic, own.route), own.settings.parallel));
+fn by_partition(facts: &Facts<'_>) -> SortedMap<PartitionId, Vec<DeliveryHistory>> {
+    let parallel = groups(facts.plan).map(|subscription| {
+        (
+            (subscription.topic, subscription.route),
+            subscription.settings.parallel,
+        )
+    });
     let parallel: SortedMap<_, _> = parallel.collect();
-    let mut all: SortedMap<_, Vec<Journey>> = SortedMap::new();
-    for own in &facts.get::<Journeys>().0 {
-        if let Some(parallel) = parallel.get(&(own.event.topic(), own.to)) {
-            let place = (own.event.topic(), own.to, (own.key % parallel) as u16);
-            all.entry(place).or_default().push(*own);
+    let mut partitions: SortedMap<_, Vec<DeliveryHistory>> = SortedMap::new();
+    for history in &facts.get::<DeliveryHistories>().0 {
+        if let Some(parallel) = parallel.get(&(history.event.topic(), history.to)) {
+            let partition_id = (
+                history.event.topic(),
+                history.to,
+                (history.key % parallel) as u16,
+            );
+            partitions.entry(partition_id).or_default().push(*history);
         }
     }
-    all
+    partitions
 }
 
 /// The owners of each partition over the run.
 #[derive(Default)]
 struct Owners {
     rebalances: u32,
-    partitions: SortedMap<Place, Partition>,
+    partitions: SortedMap<PartitionId, Partition>,
 }
 
 #[derive(Default)]
 struct Partition {
     state: State,
     since: Instant,
-    spans: Vec<Owned>,
+    spans: Vec<OwnershipPeriod>,
 }
 
-/// The owner of a partition, if it has one, as an index of its process.
+/// The ownership state of a partition.
 #[derive(Clone, Copy, PartialEq, Eq, Default)]
 struct State {
     owner: Option<u32>,
@@ -147,14 +161,14 @@ impl State {
     }
 }
 
-struct Owned {
+struct OwnershipPeriod {
     from: Instant,
     to: Instant,
     state: State,
 }
 
 impl Partition {
-    /// The longest time without an owner that was up, whatever else changed meanwhile.
+    /// The longest continuous time without a running owner.
     fn longest_gap(&self) -> Span {
         let (mut since, mut longest) = (None, Span::ZERO);
         for span in &self.spans {
@@ -171,7 +185,7 @@ impl Partition {
     /// The broker has revoked the partition. If its owner restarted less than a session ago, the new process never consumed it.
     fn revoke(&mut self, at: Instant, session: Span) {
         let (owner, is_recent) = (self.state.owner, at - self.since < session);
-        let was_down = |last: &mut Owned| last.state.is_down && last.state.owner == owner;
+        let was_down = |last: &mut OwnershipPeriod| last.state.is_down && last.state.owner == owner;
         if is_recent && let Some(last) = self.spans.pop_if(was_down) {
             (self.since, self.state) = (last.from, last.state);
         }
@@ -179,7 +193,7 @@ impl Partition {
 
     fn change(&mut self, at: Instant, state: State) {
         if state != self.state && self.since < at {
-            self.spans.push(Owned {
+            self.spans.push(OwnershipPeriod {
                 from: self.since,
                 to: at,
                 state: self.state,
@@ -192,35 +206,35 @@ impl Partition {
 
 impl Derived for Owners {
     fn of(facts: &Facts<'_>) -> Self {
-        let mut all = Self::default();
+        let mut owners = Self::default();
         let mut down = SortedMap::new();
-        for seen in &facts.recording.observations {
-            all.observe(facts.plan, seen, &mut down);
+        for observation in &facts.recording.observations {
+            owners.observe(facts.plan, observation, &mut down);
         }
         let end = facts.recording.end;
-        for own in all.partitions.values_mut() {
-            let (from, state) = (own.since, own.state);
-            own.spans.push(Owned {
+        for partition in owners.partitions.values_mut() {
+            let (from, state) = (partition.since, partition.state);
+            partition.spans.push(OwnershipPeriod {
                 from,
                 to: end,
                 state,
             });
         }
-        all
+        owners
     }
 }
 
 impl Owners {
-    fn observe(&mut self, plan: &Plan, seen: &Observation, down: &mut SortedMap<u32, bool>) {
-        match seen.what {
-            // What a process says of itself is true.
-            Observed::Thinks { of, opinion } if of == seen.process => {
+    fn observe(&mut self, plan: &Plan, observation: &Observation, down: &mut SortedMap<u32, bool>) {
+        match observation.what {
+            // A process's report about itself is its actual state.
+            Observed::Thinks { of, opinion } if of == observation.process => {
                 let is_down = opinion == Opinion::Failed;
                 down.insert(of, is_down);
                 let owned = self.partitions.values_mut();
-                for own in owned.filter(|own| own.state.owner == Some(of)) {
+                for partition in owned.filter(|partition| partition.state.owner == Some(of)) {
                     let owner = Some(of);
-                    own.change(seen.at, State { owner, is_down });
+                    partition.change(observation.at, State { owner, is_down });
                 }
             }
             Observed::Group {
@@ -238,20 +252,22 @@ impl Owners {
                 let node = plan.shape.routes[route as usize].to;
                 let first = plan.shape.topology.nodes[node as usize].first;
                 let owner = by.map(|by| first + u32::from(by));
-                let is_down = owner.is_some_and(|own| down.get(&own) == Some(&true));
-                let own = self
+                let is_down = owner.is_some_and(|process| down.get(&process) == Some(&true));
+                let ownership = self
                     .partitions
                     .entry((topic, route, partition))
                     .or_default();
                 if matches!(change, GroupChange::Orphaned { .. })
                     && let Some(group) = groups(plan)
-                        .find(|own| (own.topic, own.route) == (topic, route))
-                        .and_then(|own| own.group)
+                        .find(|subscription| {
+                            (subscription.topic, subscription.route) == (topic, route)
+                        })
+                        .and_then(|subscription| subscription.group)
                     && !group.is_static
                 {
-                    own.revoke(seen.at, group.session);
+                    ownership.revoke(observation.at, group.session);
                 }
-                own.change(seen.at, State { owner, is_down });
+                ownership.change(observation.at, State { owner, is_down });
             }
             _ => {}
         }
@@ -265,15 +281,15 @@ fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
     let of = |group: &SubscriptionPlan| {
         let node = plan.shape.routes[group.route as usize].to;
         let node = &plan.shape.topology.nodes[node as usize];
-        let partitions = 0..group.settings.parallel.min(DRAWN) as u16;
+        let partitions = 0..group.settings.parallel.min(MAX_DRAWN_PARTITIONS) as u16;
         let row = |partition| StateTimelineRow {
             label: name(plan, (group.topic, group.route, partition)),
             spans: owners
                 .partitions
                 .get(&(group.topic, group.route, partition))
                 .into_iter()
-                .flat_map(|own| &own.spans)
-                .map(|span| shown(plan, span))
+                .flat_map(|ownership| &ownership.spans)
+                .map(|span| timeline_span(plan, span))
                 .collect(),
         };
         StateTimeline {
@@ -296,7 +312,7 @@ fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
     groups(plan).map(of).collect()
 }
 
-fn shown(plan: &Plan, span: &Owned) -> StateTimelineSpan {
+fn timeline_span(plan: &Plan, span: &OwnershipPeriod) -> StateTimelineSpan {
     let name = |process: u32| plan.process_label(process).to_owned();
     let (says, tone) = match (span.state.owner, span.state.is_down) {
         (None, _) => ("unassigned".to_owned(), Tone::Bad),
@@ -312,12 +328,12 @@ fn shown(plan: &Plan, span: &Owned) -> StateTimelineSpan {
 }
 
 /// The log line for a rebalance.
-pub(super) fn tell(facts: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {
+pub(super) fn tell(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
     let Observed::Group {
         topic,
         route,
         change,
-    } = seen.what
+    } = observation.what
     else {
         return None;
     };

@@ -12,7 +12,7 @@ use netsplit_engine::plan::Shape;
 use super::backlog;
 use super::groups::has_groups;
 use super::has_brokers;
-use super::journeys::{Fate, Journey, Journeys};
+use super::histories::{DeliveryHistories, DeliveryHistory, Fate};
 
 pub(super) const VERDICTS: [VerdictDefinition; 3] = [
     VerdictDefinition {
@@ -21,7 +21,7 @@ pub(super) const VERDICTS: [VerdictDefinition; 3] = [
         applies: has_brokers,
         check: check_losses,
     },
-    // A topic that delivers at least once never promised this, so it is judged where somebody asks for it.
+    // At-least-once delivery allows duplicates, so this check runs only on request.
     VerdictDefinition {
         id: "no-event-twice",
         name: "At-most-once processing",
@@ -38,79 +38,114 @@ pub(super) const VERDICTS: [VerdictDefinition; 3] = [
 
 /// Checks that no event is lost.
 fn check_losses(facts: &Facts<'_>) -> Judgement {
-    let all = facts.get::<Journeys>();
-    let count = |fate: Fate| all.0.iter().filter(|own| own.fate() == fate).count();
-    let dead = all.0.iter().filter(|own| own.is_dead_letter()).count();
+    let histories = facts.get::<DeliveryHistories>();
+    let count = |fate: Fate| {
+        histories
+            .0
+            .iter()
+            .filter(|history| history.fate() == fate)
+            .count()
+    };
+    let dead = histories
+        .0
+        .iter()
+        .filter(|history| history.is_dead_letter())
+        .count();
     // A dead letter may have been handled too late; it counts once.
-    let handled = count(Fate::Handled) + count(Fate::Dead) - dead;
-    let wait = count(Fate::Waits);
-    let lost = all.0.iter().filter_map(|own| match own.fate() {
-        Fate::Lost(at) => Some((own, at)),
-        Fate::Handled | Fate::Dead | Fate::Waits => None,
-    });
+    let handled = count(Fate::Handled) + count(Fate::DeadLettered) - dead;
+    let wait = count(Fate::Pending);
+    let lost = histories
+        .0
+        .iter()
+        .filter_map(|history| match history.fate() {
+            Fate::Lost(at) => Some((history, at)),
+            Fate::Handled | Fate::DeadLettered | Fate::Pending => None,
+        });
     let lost: Vec<_> = lost.collect();
     let says = format!(
         "Expected event deliveries: {} (processed: {handled}; dead-lettered: {dead}; pending: {wait}; lost: {}).",
-        all.0.len(),
+        histories.0.len(),
         lost.len()
     );
-    let requests = lost.iter().take(20).map(|(own, _)| own.request).collect();
-    let evidence = lost.first().map(|(own, at)| {
+    let requests = lost
+        .iter()
+        .take(20)
+        .map(|(history, _)| history.request)
+        .collect();
+    let evidence = lost.first().map(|(history, at)| {
         let shape = &facts.plan.shape;
         let says = format!(
             "Event {}, published at {:.3} s, was never processed by {}. The broker no longer had the event at {:.3} s.",
-            name(shape, own),
-            own.published.as_secs(),
-            subscriber(shape, own),
+            name(shape, history),
+            history.published.as_secs(),
+            subscriber(shape, history),
             at.as_secs()
         );
-        evidence(shape, own, *at, requests, says)
+        evidence(shape, history, *at, requests, says)
     });
     Judgement::checked(handled + dead, "completed event deliveries", says, evidence)
         .unless_unfinished(backlog::at_risk(facts), backlog::AT_RISK)
 }
 
 fn check_repetitions(facts: &Facts<'_>) -> Judgement {
-    let all = facts.get::<Journeys>();
-    let twice = all.0.iter().filter_map(|own| match own.handled {
-        [Some(first), Some(second)] => Some((own, first, second)),
-        _ => None,
-    });
+    let histories = facts.get::<DeliveryHistories>();
+    let twice = histories
+        .0
+        .iter()
+        .filter_map(|history| match history.handled {
+            [Some(first), Some(second)] => Some((history, first, second)),
+            _ => None,
+        });
     let twice: Vec<_> = twice.collect();
     let says = match twice.len() {
         0 => "No subscriber processed an event more than once.".to_owned(),
         count => format!("Events processed more than once by the same subscriber: {count}."),
     };
-    let requests = twice.iter().take(20).map(|(own, ..)| own.request).collect();
-    let evidence = twice.first().map(|(own, first, second)| {
+    let requests = twice
+        .iter()
+        .take(20)
+        .map(|(history, ..)| history.request)
+        .collect();
+    let evidence = twice.first().map(|(history, first, second)| {
         let shape = &facts.plan.shape;
         let says = format!(
             "{} processed event {} at {:.3} s and again at {:.3} s.",
-            subscriber(shape, own),
-            name(shape, own),
+            subscriber(shape, history),
+            name(shape, history),
             first.as_secs(),
             second.as_secs()
         );
-        evidence(shape, own, *second, requests, says)
+        evidence(shape, history, *second, requests, says)
     });
-    let handled = all.0.iter().filter(|own| own.fate() == Fate::Handled);
+    let handled = histories
+        .0
+        .iter()
+        .filter(|history| history.fate() == Fate::Handled);
     Judgement::checked(handled.count(), "processed events", says, evidence)
 }
 
 /// Checks that the handled events of each topic and key were handled in publication order.
 fn check_order(facts: &Facts<'_>) -> Judgement {
-    let all = facts.get::<Journeys>();
-    let handled = all.0.iter().filter_map(|own| Some((own, own.handled[0]?)));
+    let histories = facts.get::<DeliveryHistories>();
+    let handled = histories
+        .0
+        .iter()
+        .filter_map(|history| Some((history, history.handled[0]?)));
     let mut handled: Vec<_> = handled.collect();
-    sort::by_key(&mut handled, |(own, _)| {
-        (own.to, own.event.topic(), own.key, own.event)
+    sort::by_key(&mut handled, |(history, _)| {
+        (
+            history.to,
+            history.event.topic(),
+            history.key,
+            history.event,
+        )
     });
-    let of_one = |own: &Journey| (own.to, own.event.topic(), own.key);
+    let ordering_key = |history: &DeliveryHistory| (history.to, history.event.topic(), history.key);
     let neighbours = handled.windows(2).filter_map(|pair| {
         let [(before, first), (after, second)] = *pair else {
             return None;
         };
-        (of_one(before) == of_one(after) && second < first)
+        (ordering_key(before) == ordering_key(after) && second < first)
             .then_some((before, first, after, second))
     });
     let crossed: Vec<_> = neighbours.collect();
@@ -136,7 +171,7 @@ fn check_order(facts: &Facts<'_>) -> Judgement {
     });
     let pairs = handled
         .windows(2)
-        .filter(|pair| of_one(pair[0].0) == of_one(pair[1].0));
+        .filter(|pair| ordering_key(pair[0].0) == ordering_key(pair[1].0));
     Judgement::checked(
         pairs.count(),
         "processed events with the same key",
@@ -146,24 +181,24 @@ fn check_order(facts: &Facts<'_>) -> Judgement {
 }
 
 /// The event's display name: `order-created 17`.
-pub(super) fn name(shape: &Shape, own: &Journey) -> String {
-    let topic = shape.topic_name(own.event.topic());
-    format!("{topic} {}", own.event.number())
+pub(super) fn name(shape: &Shape, history: &DeliveryHistory) -> String {
+    let topic = shape.topic_name(history.event.topic());
+    format!("{topic} {}", history.event.number())
 }
 
-pub(super) fn subscriber<'a>(shape: &'a Shape, own: &Journey) -> &'a str {
-    let node = shape.routes[own.to as usize].to;
+pub(super) fn subscriber<'a>(shape: &'a Shape, history: &DeliveryHistory) -> &'a str {
+    let node = shape.routes[history.to as usize].to;
     &shape.topology.nodes[node as usize].label
 }
 
 pub(super) fn evidence(
     shape: &Shape,
-    own: &Journey,
+    history: &DeliveryHistory,
     at: Instant,
     requests: Vec<u32>,
     says: String,
 ) -> Evidence {
-    let route = &shape.routes[own.to as usize];
+    let route = &shape.routes[history.to as usize];
     let first = |node: u16| shape.topology.nodes[node as usize].first;
     Evidence {
         at: at.as_secs(),

@@ -6,7 +6,7 @@ mod chains;
 pub(crate) mod figure;
 mod groups;
 mod guarantees;
-mod journeys;
+mod histories;
 mod replicas;
 mod transforms;
 mod waits;
@@ -27,8 +27,8 @@ use netsplit_machines::events::EventChange;
 
 use super::plan::Settings;
 pub(in crate::node_kinds) use chains::{due_events, handlers};
-pub(crate) use journeys::is_pending;
-use journeys::{Fate, Journey, Journeys};
+pub(crate) use histories::is_pending;
+use histories::{DeliveryHistories, DeliveryHistory, Fate};
 pub(crate) use waits::longest_wait;
 
 use crate::censoring::cut_off;
@@ -109,7 +109,7 @@ const METRICS: [MetricDefinition; 8] = [
         line: Some(("backlog", "all")),
         text: "Peak consumer lag: the largest number of published events that were waiting to be processed, summed over all subscribers.",
         applies: has_brokers,
-        measure: |facts| Some(longest_backlog(&facts.get::<Journeys>().0).0 as f64),
+        measure: |facts| Some(longest_backlog(&facts.get::<DeliveryHistories>().0).0 as f64),
         note: no_note,
     },
     MetricDefinition {
@@ -121,7 +121,7 @@ const METRICS: [MetricDefinition; 8] = [
         line: Some(("backlog", "all")),
         text: "Drain time: the time from the end of the last fault until every published event, and every event that an outbox held at that time, had been delivered at least once to each subscriber. The drain time is not reported if the backlog of events never drained.",
         applies: |plan| has_brokers(plan) && last_fault(plan).is_some(),
-        measure: drained,
+        measure: drain_time,
         note: no_note,
     },
     MetricDefinition {
@@ -133,7 +133,11 @@ const METRICS: [MetricDefinition; 8] = [
         line: None,
         text: "Lost events: the number of events that a broker acknowledged but discarded before a subscriber processed them, over the whole run. An event that is lost for several subscribers is counted once for each of those subscribers.",
         applies: has_brokers,
-        measure: |facts| Some(count(facts, |own| matches!(own.fate(), Fate::Lost(_)))),
+        measure: |facts| {
+            Some(count(facts, |history| {
+                matches!(history.fate(), Fate::Lost(_))
+            }))
+        },
         note: no_note,
     },
     MetricDefinition {
@@ -145,7 +149,7 @@ const METRICS: [MetricDefinition; 8] = [
         line: None,
         text: "Number of events moved to the dead-letter queue after too many failed deliveries, over the whole run. An event can be both dead-lettered and processed, if the subscriber finishes processing it after the delivery timeout.",
         applies: has_brokers,
-        measure: |facts| Some(count(facts, Journey::is_dead_letter)),
+        measure: |facts| Some(count(facts, DeliveryHistory::is_dead_letter)),
         note: no_note,
     },
     MetricDefinition {
@@ -158,9 +162,9 @@ const METRICS: [MetricDefinition; 8] = [
         text: "Redeliveries: the number of times that an event was delivered again to the same subscriber, over the whole run.",
         applies: has_brokers,
         measure: |facts| {
-            let again = |own: &Journey| u64::from(own.deliveries.saturating_sub(1));
-            let all = facts.get::<Journeys>();
-            Some(all.0.iter().map(again).sum::<u64>() as f64)
+            let again = |history: &DeliveryHistory| u64::from(history.deliveries.saturating_sub(1));
+            let histories = facts.get::<DeliveryHistories>();
+            Some(histories.0.iter().map(again).sum::<u64>() as f64)
         },
         note: no_note,
     },
@@ -173,9 +177,10 @@ const METRICS: [MetricDefinition; 8] = [
         line: None,
         text: "Duplicate processing: the number of events that a subscriber processed more than once because the acknowledgement was lost or late, over the whole run.",
         applies: has_brokers,
-        measure: |facts| Some(count(facts, |own| own.handled[1].is_some())),
+        measure: |facts| Some(count(facts, |history| history.handled[1].is_some())),
         note: |facts| {
-            let is_cut_short = |own: &Journey| own.deliveries > 1 && own.handled[1].is_none();
+            let is_cut_short =
+                |history: &DeliveryHistory| history.deliveries > 1 && history.handled[1].is_none();
             (count(facts, is_cut_short) > 0.0)
                 .then(|| "Counts only handlers that ran to their end twice.".to_owned())
         },
@@ -186,40 +191,44 @@ fn has_brokers(plan: &Plan) -> bool {
     plan.nodes_with::<Settings>().next().is_some()
 }
 
-fn count(facts: &Facts<'_>, which: impl Fn(&Journey) -> bool) -> f64 {
-    let all = facts.get::<Journeys>();
-    all.0.iter().filter(|own| which(own)).count() as f64
+fn count(facts: &Facts<'_>, predicate: impl Fn(&DeliveryHistory) -> bool) -> f64 {
+    let histories = facts.get::<DeliveryHistories>();
+    histories
+        .0
+        .iter()
+        .filter(|history| predicate(history))
+        .count() as f64
 }
 
 /// Time until each event of the measured window was handled, or until the end of the run for those that still wait.
 fn waits(facts: &Facts<'_>) -> Vec<Span> {
     let ((from, to), end) = (facts.window(), cut_off(facts));
-    let all = facts.get::<Journeys>();
-    let measured = all
+    let histories = facts.get::<DeliveryHistories>();
+    let measured = histories
         .0
         .iter()
-        .filter(|own| (from..to).contains(&own.published));
-    let wait = |own: &Journey| match own.fate() {
-        Fate::Handled => own.handled[0].map(|at| at - own.published),
-        Fate::Waits => Some(end - own.published),
-        Fate::Dead | Fate::Lost(_) => None,
+        .filter(|history| (from..to).contains(&history.published));
+    let wait = |history: &DeliveryHistory| match history.fate() {
+        Fate::Handled => history.handled[0].map(|at| at - history.published),
+        Fate::Pending => Some(end - history.published),
+        Fate::DeadLettered | Fate::Lost(_) => None,
     };
     measured.filter_map(wait).collect()
 }
 
-/// Moments of events, in order.
+/// Collects instants in ascending order.
 fn sorted(moments: impl Iterator<Item = Instant>) -> Vec<Instant> {
     let mut moments: Vec<Instant> = moments.collect();
     sort::ascending(&mut moments);
     moments
 }
 
-/// The peak backlog, and the index of the journey that first reaches it.
-fn longest_backlog(journeys: &[Journey]) -> (usize, usize) {
-    let ends = sorted(journeys.iter().filter_map(Journey::over));
+/// The peak backlog, and the index of the delivery history that first reaches it.
+fn longest_backlog(histories: &[DeliveryHistory]) -> (usize, usize) {
+    let ends = sorted(histories.iter().filter_map(DeliveryHistory::finished_at));
     let (mut gone, mut peak) = (0, (0, 0));
-    for (index, journey) in journeys.iter().enumerate() {
-        while ends.get(gone).is_some_and(|at| *at <= journey.published) {
+    for (index, history) in histories.iter().enumerate() {
+        while ends.get(gone).is_some_and(|at| *at <= history.published) {
             gone += 1;
         }
         if index + 1 > peak.0 + gone {
@@ -229,7 +238,7 @@ fn longest_backlog(journeys: &[Journey]) -> (usize, usize) {
     peak
 }
 
-/// End of the last fault that does something.
+/// The end of the last fault that has an effect.
 fn last_fault(plan: &Plan) -> Option<Instant> {
     let faults = plan.faults.iter();
     let faults = faults.filter(|fault| fault.effect.is_some() && fault.does_something());
@@ -238,14 +247,18 @@ fn last_fault(plan: &Plan) -> Option<Instant> {
 }
 
 /// Time from the end of the last fault until no event was waiting to be delivered.
-fn drained(facts: &Facts<'_>) -> Option<f64> {
+fn drain_time(facts: &Facts<'_>) -> Option<f64> {
     let last = last_fault(facts.plan)?;
     // A broker that has just restarted looks empty until the outboxes reach it.
     let flushed = outboxes_flushed(facts, last)?;
-    let journeys = facts.get::<Journeys>();
-    let published = |at: Instant| journeys.0.partition_point(|own| own.published <= at);
-    let left = |own: &Journey| own.delivered.or(own.over());
-    let ends = sorted(journeys.0.iter().filter_map(left));
+    let histories = facts.get::<DeliveryHistories>();
+    let published = |at: Instant| {
+        histories
+            .0
+            .partition_point(|history| history.published <= at)
+    };
+    let left = |history: &DeliveryHistory| history.delivered.or(history.finished_at());
+    let ends = sorted(histories.0.iter().filter_map(left));
     let before = ends.partition_point(|end| *end <= flushed);
     if published(flushed) == before {
         return Some((flushed - last).as_secs());
@@ -257,13 +270,13 @@ fn drained(facts: &Facts<'_>) -> Option<f64> {
 }
 
 /// The number of these events that are pending at each sample point.
-fn waiting(facts: &Facts<'_>, journeys: &[Journey]) -> Vec<f64> {
+fn waiting(facts: &Facts<'_>, histories: &[DeliveryHistory]) -> Vec<f64> {
     let course = Course::of(facts.recording);
     let mut changes = vec![0; course.bins()];
-    for own in journeys {
-        changes[course.bin_of(own.published)] += 1;
-        if let Some(over) = own.over() {
-            changes[course.bin_of(over)] -= 1;
+    for history in histories {
+        changes[course.bin_of(history.published)] += 1;
+        if let Some(finished) = history.finished_at() {
+            changes[course.bin_of(finished)] -= 1;
         }
     }
     levels(0, &changes)
@@ -271,19 +284,23 @@ fn waiting(facts: &Facts<'_>, journeys: &[Journey]) -> Vec<f64> {
 
 /// The backlog over time: in total, and per subscriber if there are several.
 fn lines(facts: &Facts<'_>) -> Vec<Line> {
-    let (course, all) = (Course::of(facts.recording), facts.get::<Journeys>());
+    let (course, histories) = (
+        Course::of(facts.recording),
+        facts.get::<DeliveryHistories>(),
+    );
     let brokers = facts.plan.nodes_with::<Settings>();
     let subscriptions = brokers.flat_map(|(_, settings)| &settings.subscriptions);
-    // By route: how many more events came than went, bin by bin.
+    // By route: the net change of the backlog in each time bin.
     let none = || vec![0_i64; course.bins()];
-    let mut changes: SortedMap<u16, Vec<i64>> =
-        subscriptions.map(|own| (own.route, none())).collect();
+    let mut changes: SortedMap<u16, Vec<i64>> = subscriptions
+        .map(|subscription| (subscription.route, none()))
+        .collect();
     let mut sum = none();
-    for own in &all.0 {
-        let Some(change) = changes.get_mut(&own.to) else {
+    for history in &histories.0 {
+        let Some(change) = changes.get_mut(&history.to) else {
             continue;
         };
-        let moments = [(Some(own.published), 1), (own.over(), -1)];
+        let moments = [(Some(history.published), 1), (history.finished_at(), -1)];
         for (at, by) in moments.into_iter().filter_map(|(at, by)| Some((at?, by))) {
             change[course.bin_of(at)] += by;
             sum[course.bin_of(at)] += by;
@@ -294,36 +311,37 @@ fn lines(facts: &Facts<'_>) -> Vec<Line> {
         let node = shape.routes[route as usize].to;
         &shape.topology.nodes[node as usize].label
     };
-    let is_one = changes.len() == 1;
-    let each = changes.iter().filter(|_| !is_one);
-    let each = each.map(|(route, changes)| Line::new(label(*route), levels(0, changes)));
-    let all = Line::new("all", levels(0, &sum));
-    std::iter::once(all).chain(each).collect()
+    let has_single_subscriber = changes.len() == 1;
+    let per_subscriber = changes.iter().filter(|_| !has_single_subscriber);
+    let per_subscriber =
+        per_subscriber.map(|(route, changes)| Line::new(label(*route), levels(0, changes)));
+    let total = Line::new("all", levels(0, &sum));
+    std::iter::once(total).chain(per_subscriber).collect()
 }
 
 /// The log line for a delivery problem.
-fn tell(facts: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {
-    let Observed::Event { event, change } = seen.what else {
+fn tell(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+    let Observed::Event { event, change } = observation.what else {
         return None;
     };
     let shape = &facts.plan.shape;
-    let what = format!("{} {}", shape.topic_name(event.topic()), event.number());
+    let event_name = format!("{} {}", shape.topic_name(event.topic()), event.number());
     let name = |route: u16| {
         let node = shape.routes[route as usize].to;
         &shape.topology.nodes[node as usize].label
     };
     let says = match change {
         EventChange::Dead { to } => format!(
-            "moves event {what} to the dead-letter queue after repeated failures at {}",
+            "moves event {event_name} to the dead-letter queue after repeated failures at {}",
             name(to)
         ),
         EventChange::Dropped { to } => format!(
-            "drops event {what} without an acknowledgement from {}",
+            "drops event {event_name} without an acknowledgement from {}",
             name(to)
         ),
         EventChange::Expired { to } => {
             format!(
-                "deletes event {what} at the end of its retention period, unacknowledged by {}",
+                "deletes event {event_name} at the end of its retention period, unacknowledged by {}",
                 name(to)
             )
         }

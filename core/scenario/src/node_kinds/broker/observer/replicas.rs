@@ -47,9 +47,9 @@ fn has_replicas(plan: &Plan) -> bool {
 
 /// Every observed ISR size.
 fn sizes<'a>(facts: &Facts<'a>) -> impl Iterator<Item = (&'a Observation, u32)> + use<'a> {
-    let all = facts.recording.observations.iter();
-    all.filter_map(|seen| match seen.what {
-        Observed::InSync { replicas } => Some((seen, replicas)),
+    let observations = facts.recording.observations.iter();
+    observations.filter_map(|observation| match observation.what {
+        Observed::InSync { replicas } => Some((observation, replicas)),
         _ => None,
     })
 }
@@ -62,11 +62,11 @@ fn out_of_sync(facts: &Facts<'_>) -> Option<f64> {
         .filter(|fault| fault.effect.is_some());
     let first: Instant = faults.map(|fault| fault.from).min()?;
     let mut before = None;
-    let fell = sizes(facts).find(|(seen, replicas)| {
-        let known = before.replace((seen.process, *replicas));
+    let fell = sizes(facts).find(|(observation, replicas)| {
+        let known = before.replace((observation.process, *replicas));
         let is_fewer =
-            known.is_some_and(|(leader, most)| leader == seen.process && *replicas < most);
-        is_fewer && seen.at >= first
+            known.is_some_and(|(leader, max)| leader == observation.process && *replicas < max);
+        is_fewer && observation.at >= first
     });
-    fell.map(|(seen, _)| (seen.at - first).as_secs())
+    fell.map(|(observation, _)| (observation.at - first).as_secs())
 }

@@ -9,7 +9,7 @@ use netsplit_engine::observer::{Facts, IN_TRANSIT, Judgement, VerdictDefinition}
 use netsplit_engine::plan::{Op, Plan};
 use netsplit_engine::vocabulary::{RequestKind, Verb};
 
-use super::journeys::{Fate, Journey, Journeys, is_pending};
+use super::histories::{DeliveryHistories, DeliveryHistory, Fate, is_pending};
 use super::{backlog, guarantees};
 use crate::node_kinds::broker::plan::{Settings, SubscriptionPlan};
 
@@ -26,64 +26,68 @@ pub(super) struct Transform {
     /// The route to the subscriber.
     by: u16,
     pub(super) to: RequestKind,
-    /// Number of times for each event.
+    /// The number of output events per input event.
     times: usize,
 }
 
 /// The events that each handler publishes, as its steps say.
 pub(super) fn transforms(plan: &Plan) -> Vec<Transform> {
-    let all = plan.nodes_with::<Settings>();
-    let all = all.flat_map(|(_, settings)| &settings.subscriptions);
-    let of_handler = |own: &SubscriptionPlan| {
-        let node = plan.shape.routes[own.route as usize].to;
+    let brokers = plan.nodes_with::<Settings>();
+    let subscriptions = brokers.flat_map(|(_, settings)| &settings.subscriptions);
+    let of_handler = |subscription: &SubscriptionPlan| {
+        let node = plan.shape.routes[subscription.route as usize].to;
         let handlers = &plan.settings[0].nodes[node as usize].handlers;
         let mut topics: SortedMap<RequestKind, usize> = SortedMap::new();
-        for op in handlers.of(Verb::Event, own.topic).ops() {
+        for op in handlers.of(Verb::Event, subscription.topic).ops() {
             if let Op::Publish { topic, .. } | Op::Enclose(topic) = op {
                 *topics.entry(*topic).or_default() += 1;
             }
         }
-        let made = topics.into_iter().map(|(to, times)| Transform {
-            from: own.topic,
-            by: own.route,
+        let outputs = topics.into_iter().map(|(to, times)| Transform {
+            from: subscription.topic,
+            by: subscription.route,
             to,
             times,
         });
-        made.collect::<Vec<_>>()
+        outputs.collect::<Vec<_>>()
     };
-    all.flat_map(of_handler).collect()
+    subscriptions.flat_map(of_handler).collect()
 }
 
-/// Events of a topic for each request, each counted once however many subscribe.
-pub(super) fn published(journeys: &Journeys, topic: RequestKind) -> SortedMap<u32, usize> {
-    let mut events: Vec<_> = journeys
+/// The number of distinct events in a topic, by request.
+pub(super) fn published(
+    histories: &DeliveryHistories,
+    topic: RequestKind,
+) -> SortedMap<u32, usize> {
+    let mut events: Vec<_> = histories
         .0
         .iter()
-        .map(|own| (own.event, own.request))
+        .map(|history| (history.event, history.request))
         .collect();
     events.retain(|(event, _)| event.topic() == topic);
     events.dedup();
-    let mut all = SortedMap::new();
+    let mut counts = SortedMap::new();
     for (_, request) in events {
-        *all.entry(request).or_default() += 1;
+        *counts.entry(request).or_default() += 1;
     }
-    all
+    counts
 }
 
 fn check(facts: &Facts<'_>) -> Judgement {
-    let (journeys, transforms) = (facts.get::<Journeys>(), transforms(facts.plan));
-    let is_sink = |own: &&Journey| {
-        let mut ways = transforms.iter();
-        !ways.any(|way| way.from == own.event.topic() && way.by == own.to)
+    let (histories, transforms) = (facts.get::<DeliveryHistories>(), transforms(facts.plan));
+    let is_sink = |history: &&DeliveryHistory| {
+        let mut candidates = transforms.iter();
+        !candidates
+            .any(|transform| transform.from == history.event.topic() && transform.by == history.to)
     };
-    let sinks = journeys.0.iter().filter(is_sink);
+    let sinks = histories.0.iter().filter(is_sink);
     let result = if transforms.is_empty() {
         check_sinks(facts, sinks)
     } else if sinks.clone().next().is_none() {
-        check_transforms(facts, &journeys, &transforms)
+        check_transforms(facts, &histories, &transforms)
     } else {
         combine(
-            check_transforms(facts, &journeys, &transforms),
+            check_transforms(facts, &histories, &transforms),
             check_sinks(facts, sinks),
         )
     };
@@ -102,20 +106,30 @@ fn combine(outputs: Judgement, sinks: Judgement) -> Judgement {
 }
 
 /// Each event must be handled once: not lost, dead-lettered or repeated.
-fn check_sinks<'a>(facts: &Facts<'_>, all: impl Iterator<Item = &'a Journey> + Clone) -> Judgement {
-    let repeated = all
+fn check_sinks<'a>(
+    facts: &Facts<'_>,
+    histories: impl Iterator<Item = &'a DeliveryHistory> + Clone,
+) -> Judgement {
+    let repeated = histories
         .clone()
-        .filter_map(|own| Some((own, own.handled[1]?, "was processed a second time")));
-    let lost = all.clone().filter_map(|own| match own.fate() {
-        Fate::Lost(at) => Some((own, at, "was lost")),
-        Fate::Handled | Fate::Dead | Fate::Waits => None,
-    });
-    let dead = all.clone().filter(|own| is_abandoned(facts, own));
-    let dead = dead.filter_map(|own| Some((own, own.over()?, "was dead-lettered")));
-    let handled = all.filter(|own| own.fate() == Fate::Handled).count();
-    let (twice, never) = (repeated.clone().count(), lost.clone().count());
+        .filter_map(|history| Some((history, history.handled[1]?, "was processed a second time")));
+    let lost = histories
+        .clone()
+        .filter_map(|history| match history.fate() {
+            Fate::Lost(at) => Some((history, at, "was lost")),
+            Fate::Handled | Fate::DeadLettered | Fate::Pending => None,
+        });
+    let dead = histories
+        .clone()
+        .filter(|history| is_abandoned(facts, history));
+    let dead =
+        dead.filter_map(|history| Some((history, history.finished_at()?, "was dead-lettered")));
+    let handled = histories
+        .filter(|history| history.fate() == Fate::Handled)
+        .count();
+    let (twice, missing) = (repeated.clone().count(), lost.clone().count());
     let says = format!(
-        "Events that final subscribers processed once: {}; more than once: {twice}; lost: {never}; dead-lettered: {}.",
+        "Events that final subscribers processed once: {}; more than once: {twice}; lost: {missing}; dead-lettered: {}.",
         handled - twice,
         dead.clone().count()
     );
@@ -123,89 +137,108 @@ fn check_sinks<'a>(facts: &Facts<'_>, all: impl Iterator<Item = &'a Journey> + C
         .chain(lost)
         .chain(dead)
         .min_by_key(|(_, at, _)| *at);
-    let violation = first.map(|(own, at, what)| {
+    let violation = first.map(|(history, at, problem)| {
         let shape = &facts.plan.shape;
         let (event, to) = (
-            guarantees::name(shape, own),
-            guarantees::subscriber(shape, own),
+            guarantees::name(shape, history),
+            guarantees::subscriber(shape, history),
         );
-        let says = format!("Event {event} for {to} {what} at {:.3} s.", at.as_secs());
-        guarantees::evidence(shape, own, at, vec![own.request], says)
+        let says = format!("Event {event} for {to} {problem} at {:.3} s.", at.as_secs());
+        guarantees::evidence(shape, history, at, vec![history.request], says)
     });
     Judgement::checked(handled, "processed events", says, violation)
 }
 
 /// True if an event was dead-lettered, and its subscriber is not still processing it.
-fn is_abandoned(facts: &Facts<'_>, own: &Journey) -> bool {
-    let subscriber = facts.plan.shape.routes[own.to as usize].to;
-    own.fate() == Fate::Dead && !facts.recording.unfinished.has_at(own.request, subscriber)
+fn is_abandoned(facts: &Facts<'_>, history: &DeliveryHistory) -> bool {
+    let subscriber = facts.plan.shape.routes[history.to as usize].to;
+    history.fate() == Fate::DeadLettered
+        && !facts
+            .recording
+            .unfinished
+            .has_at(history.request, subscriber)
 }
 
 /// Each input event must lead to the events that its handler publishes, once.
-fn check_transforms(facts: &Facts<'_>, journeys: &Journeys, transforms: &[Transform]) -> Judgement {
+fn check_transforms(
+    facts: &Facts<'_>,
+    histories: &DeliveryHistories,
+    transforms: &[Transform],
+) -> Judgement {
     let (_, cool_down) = facts.window();
     let is_pending = is_pending(facts);
-    let is_recent = |own: &Journey| {
-        own.over()
+    let is_recent = |history: &DeliveryHistory| {
+        history
+            .finished_at()
             .is_some_and(|at| at + IN_TRANSIT > facts.recording.end)
     };
-    let (mut right, mut never, mut often, mut pending) = (0, 0, 0, 0);
-    let mut first: Option<(&Journey, RequestKind, usize)> = None;
-    for way in transforms {
-        let made = published(journeys, way.to);
-        let causes = published(journeys, way.from);
-        let handled = journeys.0.iter().filter(|own| {
-            own.event.topic() == way.from
-                && own.to == way.by
-                && (matches!(own.fate(), Fate::Handled | Fate::Lost(_)) || is_abandoned(facts, own))
+    let (mut exact, mut missing, mut duplicated, mut pending) = (0, 0, 0, 0);
+    let mut first: Option<(&DeliveryHistory, RequestKind, usize)> = None;
+    for transform in transforms {
+        let outputs = published(histories, transform.to);
+        let causes = published(histories, transform.from);
+        let handled = histories.0.iter().filter(|history| {
+            history.event.topic() == transform.from
+                && history.to == transform.by
+                && (matches!(history.fate(), Fate::Handled | Fate::Lost(_))
+                    || is_abandoned(facts, history))
         });
-        for own in handled {
-            let count = |all: &SortedMap<u32, usize>| all.get(&own.request).copied().unwrap_or(0);
-            let (found, due) = (count(&made), count(&causes) * way.times);
-            match found.cmp(&due) {
-                std::cmp::Ordering::Equal => right += 1,
+        for history in handled {
+            let count =
+                |counts: &SortedMap<u32, usize>| counts.get(&history.request).copied().unwrap_or(0);
+            let (actual, due) = (count(&outputs), count(&causes) * transform.times);
+            match actual.cmp(&due) {
+                std::cmp::Ordering::Equal => exact += 1,
                 // The output of an event from the cool-down may still be on its way.
                 std::cmp::Ordering::Less
-                    if own.published >= cool_down
-                        && (is_pending(own.request) || is_recent(own)) =>
+                    if history.published >= cool_down
+                        && (is_pending(history.request) || is_recent(history)) =>
                 {
                     continue;
                 }
-                std::cmp::Ordering::Less if is_pending(own.request) => {
+                std::cmp::Ordering::Less if is_pending(history.request) => {
                     pending += 1;
                     continue;
                 }
-                std::cmp::Ordering::Less => never += 1,
-                std::cmp::Ordering::Greater => often += 1,
+                std::cmp::Ordering::Less => missing += 1,
+                std::cmp::Ordering::Greater => duplicated += 1,
             }
-            if found != due {
-                first.get_or_insert((own, way.to, found));
+            if actual != due {
+                first.get_or_insert((history, transform.to, actual));
             }
         }
     }
     let says = format!(
-        "Consumed events: {} (with exactly one output event: {right}; with duplicate output: {often}; with missing output: {never}).",
-        right + never + often
+        "Consumed events: {} (with exactly one output event: {exact}; with duplicate output: {duplicated}; with missing output: {missing}).",
+        exact + missing + duplicated
     );
-    let violation = first.map(|(own, to, found)| evidence(facts, own, to, found));
-    Judgement::checked(right, "processed events", says, violation)
+    let violation = first.map(|(history, to, actual)| evidence(facts, history, to, actual));
+    Judgement::checked(exact, "processed events", says, violation)
         .unless_unfinished(pending, "events")
 }
 
-fn evidence(facts: &Facts<'_>, own: &Journey, to: RequestKind, found: usize) -> Evidence {
+fn evidence(
+    facts: &Facts<'_>,
+    history: &DeliveryHistory,
+    to: RequestKind,
+    actual: usize,
+) -> Evidence {
     let shape = &facts.plan.shape;
-    let route = &shape.routes[own.to as usize];
+    let route = &shape.routes[history.to as usize];
     let node = |node: u16| &shape.topology.nodes[node as usize];
-    let (cause, made) = (shape.topic_name(own.event.topic()), shape.topic_name(to));
-    let at = own.over().unwrap_or(own.published).as_secs();
+    let (cause, output_topic) = (
+        shape.topic_name(history.event.topic()),
+        shape.topic_name(to),
+    );
+    let at = history.finished_at().unwrap_or(history.published).as_secs();
     Evidence {
         at,
-        requests: vec![own.request],
+        requests: vec![history.request],
         processes: vec![node(route.from).first, node(route.to).first],
         says: format!(
-            "{} finished input event {cause} {} at {at:.3} s. Output events that it published to topic {made}: {found}.",
+            "{} finished input event {cause} {} at {at:.3} s. Output events that it published to topic {output_topic}: {actual}.",
             node(route.to).label,
-            own.event.number()
+            history.event.number()
         ),
     }
 }

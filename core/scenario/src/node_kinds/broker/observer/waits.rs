@@ -3,7 +3,7 @@
 use netsplit_base::time::Instant;
 use netsplit_engine::observer::Facts;
 
-use super::journeys::{Journey, Journeys};
+use super::histories::{DeliveryHistories, DeliveryHistory};
 
 /// The longest wait of an event for its first delivery.
 pub(crate) struct Wait {
@@ -16,18 +16,18 @@ pub(crate) struct Wait {
 }
 
 pub(crate) fn longest_wait(facts: &Facts<'_>) -> Option<Wait> {
-    let (all, end) = (facts.get::<Journeys>(), facts.recording.end);
-    let sent = |event: &Journey| event.delivered.or(event.over()).unwrap_or(end);
-    let longest = all
+    let (histories, end) = (facts.get::<DeliveryHistories>(), facts.recording.end);
+    let sent = |event: &DeliveryHistory| event.delivered.or(event.finished_at()).unwrap_or(end);
+    let longest = histories
         .0
         .iter()
         .max_by_key(|event| sent(event).since(event.published))?;
     let (from, to) = (longest.published, sent(longest));
-    let overlap = |event: &Journey| {
+    let overlap = |event: &DeliveryHistory| {
         let acknowledged = event.end.map_or(end, |(_, at)| at);
         acknowledged.min(to).since(sent(event).max(from)).as_secs()
     };
-    let others = all
+    let others = histories
         .0
         .iter()
         .filter(|event| event.to == longest.to && event.deliveries == 1);

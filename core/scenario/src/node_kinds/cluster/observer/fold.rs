@@ -14,47 +14,47 @@ use super::Settings;
 pub(super) struct Crash {
     pub(super) at: Instant,
     /// The time of the first detection.
-    pub(super) noticed: Option<Instant>,
+    pub(super) first_detected: Option<Instant>,
     /// The time by which all live members had detected the crash.
-    pub(super) known: Option<Instant>,
-    /// Time at which the process was back.
-    pub(super) over: Option<Instant>,
+    pub(super) detected_by_all: Option<Instant>,
+    /// When the process restarted.
+    pub(super) restarted: Option<Instant>,
 }
 
 /// A member's actual state, combined with the detectors' view of it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum State {
     /// Up and not suspected.
-    Well,
+    Healthy,
     /// Up, but suspected by some member.
     Suspected,
     /// Up, but declared failed by some member: a false positive.
-    Mistaken,
+    FalsePositive,
     /// Down and not yet detected.
-    Unnoticed,
+    Undetected,
     /// Down and detected.
-    Noticed,
+    Detected,
 }
 
 /// An instant with two leaders (split brain).
 #[derive(Clone, Copy, Debug)]
 pub(super) struct TwoLeaders {
     pub(super) at: Instant,
-    /// Their numbers.
+    /// The member numbers of the two leaders.
     pub(super) leaders: [u32; 2],
 }
 
 /// The failure detection history of one cluster.
-pub(super) struct Course {
+pub(super) struct DetectionHistory {
     size: usize,
-    /// By watching process, then by the one that it watches.
+    /// Indexed by observing member, then by observed member.
     opinions: Vec<Opinion>,
     members: Vec<Member>,
     /// Number of processes that are up.
     up: u32,
     pub(super) crashes: Vec<Crash>,
     /// The times of false positives.
-    pub(super) alarms: Vec<Instant>,
+    pub(super) false_positives: Vec<Instant>,
     /// The times at which a live member came under suspicion.
     pub(super) suspicions: Vec<Instant>,
     /// Changes of state, each with the process.
@@ -64,7 +64,7 @@ pub(super) struct Course {
 
 #[derive(Clone, Copy, Debug)]
 struct Member {
-    /// Its crash, while it is down.
+    /// The index of the member's crash, while it is down.
     crash: Option<usize>,
     suspected_by: u32,
     failed_by: u32,
@@ -73,20 +73,24 @@ struct Member {
 }
 
 /// The history of each cluster.
-pub(super) struct Courses(pub(super) Vec<Course>);
+pub(super) struct DetectionHistories(pub(super) Vec<DetectionHistory>);
 
-impl Derived for Courses {
+impl Derived for DetectionHistories {
     fn of(facts: &Facts<'_>) -> Self {
         let clusters = facts.plan.nodes_with::<Settings>();
-        Self(clusters.map(|(node, _)| Course::of(facts, node)).collect())
+        Self(
+            clusters
+                .map(|(node, _)| DetectionHistory::of(facts, node))
+                .collect(),
+        )
     }
 }
 
-impl Course {
+impl DetectionHistory {
     fn of(facts: &Facts<'_>, node: &NodeShape) -> Self {
         let mut course = Self::new(node.replicas as usize);
-        for seen in facts.observations_of(node) {
-            course.observe(node, seen);
+        for observation in facts.observations_of(node) {
+            course.observe(node, observation);
         }
         course
     }
@@ -97,7 +101,7 @@ impl Course {
             suspected_by: 0,
             failed_by: 0,
             leads: number == 0,
-            state: State::Well,
+            state: State::Healthy,
         };
         Self {
             size,
@@ -105,62 +109,62 @@ impl Course {
             members: (0..size).map(member).collect(),
             up: size as u32,
             crashes: Vec::new(),
-            alarms: Vec::new(),
+            false_positives: Vec::new(),
             suspicions: Vec::new(),
             states: Vec::new(),
             two_leaders: None,
         }
     }
 
-    fn observe(&mut self, node: &NodeShape, seen: &Observation) {
-        let Observed::Thinks { of, opinion } = seen.what else {
+    fn observe(&mut self, node: &NodeShape, observation: &Observation) {
+        let Observed::Thinks { of, opinion } = observation.what else {
             return;
         };
-        let [own, of] = [seen.process, of].map(|process| process - node.first);
-        if of != own {
-            self.thinks(seen.at, own, of, opinion);
+        let [observer, of] = [observation.process, of].map(|process| process - node.first);
+        if of != observer {
+            self.record_opinion(observation.at, observer, of, opinion);
         } else if opinion == Opinion::Failed {
-            self.crashes(seen.at, own);
+            self.record_crash(observation.at, observer);
         } else {
-            self.returns(seen.at, own);
+            self.record_restart(observation.at, observer);
         }
-        self.see_who_leads(seen.at, own);
+        self.update_leadership(observation.at, observer);
     }
 
-    fn crashes(&mut self, at: Instant, own: u32) {
-        self.forget_opinions_of(at, own);
+    fn record_crash(&mut self, at: Instant, crashed: u32) {
+        self.forget_opinions_of(at, crashed);
         self.up -= 1;
-        self.members[own as usize].crash = Some(self.crashes.len());
+        self.members[crashed as usize].crash = Some(self.crashes.len());
         self.crashes.push(Crash {
             at,
-            noticed: None,
-            known: None,
-            over: None,
+            first_detected: None,
+            detected_by_all: None,
+            restarted: None,
         });
-        // Those that are left may all know of others that are down.
+        // With one observer fewer, all live members may now have detected another crash.
         for member in 0..self.size as u32 {
-            self.look(at, member);
+            self.update_state(at, member);
         }
     }
 
-    fn returns(&mut self, at: Instant, own: u32) {
+    fn record_restart(&mut self, at: Instant, restarted: u32) {
         self.up += 1;
-        if let Some(crash) = self.members[own as usize].crash.take() {
-            self.crashes[crash].over = Some(at);
+        if let Some(crash) = self.members[restarted as usize].crash.take() {
+            self.crashes[crash].restarted = Some(at);
         }
-        self.look(at, own);
+        self.update_state(at, restarted);
     }
 
     /// Drops the opinions of a process.
-    fn forget_opinions_of(&mut self, at: Instant, own: u32) {
+    fn forget_opinions_of(&mut self, at: Instant, observer: u32) {
         for of in 0..self.size as u32 {
-            self.change(own, of, Opinion::Up);
-            self.look(at, of);
+            self.replace_opinion(observer, of, Opinion::Up);
+            self.update_state(at, of);
         }
     }
 
-    fn thinks(&mut self, at: Instant, own: u32, of: u32, opinion: Opinion) {
-        let before = self.change(own, of, opinion);
+    fn record_opinion(&mut self, at: Instant, observer: u32, of: u32, opinion: Opinion) {
+        let before = self.replace_opinion(observer, of, opinion);
         let member = self.members[of as usize];
         if member.crash.is_none() {
             if before == Opinion::Up {
@@ -168,16 +172,16 @@ impl Course {
             }
             let is_first = member.failed_by == 1 && before != Opinion::Failed;
             if is_first && opinion == Opinion::Failed {
-                self.alarms.push(at);
+                self.false_positives.push(at);
             }
         }
-        self.look(at, of);
+        self.update_state(at, of);
     }
 
-    /// Notes an opinion, and returns the one before.
-    fn change(&mut self, own: u32, of: u32, opinion: Opinion) -> Opinion {
-        let place = own as usize * self.size + of as usize;
-        let before = std::mem::replace(&mut self.opinions[place], opinion);
+    /// Records an opinion and returns the previous opinion.
+    fn replace_opinion(&mut self, observer: u32, of: u32, opinion: Opinion) -> Opinion {
+        let index = observer as usize * self.size + of as usize;
+        let before = std::mem::replace(&mut self.opinions[index], opinion);
         let member = &mut self.members[of as usize];
         for (opinion, change) in [(before, -1), (opinion, 1)] {
             match opinion {
@@ -194,44 +198,44 @@ impl Course {
     }
 
     /// Updates a member's state and detection times.
-    fn look(&mut self, at: Instant, of: u32) {
+    fn update_state(&mut self, at: Instant, of: u32) {
         let member = &mut self.members[of as usize];
         if let Some(crash) = member.crash {
             let crash = &mut self.crashes[crash];
             if member.failed_by > 0 {
-                crash.noticed.get_or_insert(at);
+                crash.first_detected.get_or_insert(at);
             }
             if member.failed_by == self.up {
-                crash.known.get_or_insert(at);
+                crash.detected_by_all.get_or_insert(at);
             }
         }
         let state = match (member.crash, member.failed_by, member.suspected_by) {
-            (Some(_), 0, _) => State::Unnoticed,
-            (Some(_), _, _) => State::Noticed,
-            (None, 0, 0) => State::Well,
+            (Some(_), 0, _) => State::Undetected,
+            (Some(_), _, _) => State::Detected,
+            (None, 0, 0) => State::Healthy,
             (None, 0, _) => State::Suspected,
-            (None, _, _) => State::Mistaken,
+            (None, _, _) => State::FalsePositive,
         };
         if std::mem::replace(&mut member.state, state) != state {
             self.states.push((at, of, state));
         }
     }
 
-    /// A process leads if it is up and thinks that all before it have failed.
-    fn see_who_leads(&mut self, at: Instant, own: u32) {
-        let first = own as usize * self.size;
-        let mut before = self.opinions[first..first + own as usize].iter();
-        let is_up = self.members[own as usize].crash.is_none();
+    /// A member leads if it is up and considers all lower-numbered members failed.
+    fn update_leadership(&mut self, at: Instant, candidate: u32) {
+        let first = candidate as usize * self.size;
+        let mut before = self.opinions[first..first + candidate as usize].iter();
+        let is_up = self.members[candidate as usize].crash.is_none();
         let leads = is_up && before.all(|opinion| *opinion == Opinion::Failed);
-        let did = std::mem::replace(&mut self.members[own as usize].leads, leads);
-        if !leads || did || self.two_leaders.is_some() {
+        let was_leader = std::mem::replace(&mut self.members[candidate as usize].leads, leads);
+        if !leads || was_leader || self.two_leaders.is_some() {
             return;
         }
         let mut others = (0..).zip(&self.members);
-        let other = others.find(|(other, member)| *other != own && member.leads);
+        let other = others.find(|(other, member)| *other != candidate && member.leads);
         self.two_leaders = other.map(|(other, _)| TwoLeaders {
             at,
-            leaders: [other.min(own), other.max(own)],
+            leaders: [other.min(candidate), other.max(candidate)],
         });
     }
 }

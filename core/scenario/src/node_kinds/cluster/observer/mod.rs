@@ -16,7 +16,7 @@ use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{Observed, ReportName};
 
 use super::plan::Settings;
-use fold::{Courses, Crash, State};
+use fold::{Crash, DetectionHistories, State};
 
 /// The observer of clusters.
 pub(in crate::node_kinds) const CLUSTERS: Observer = Observer {
@@ -25,7 +25,7 @@ pub(in crate::node_kinds) const CLUSTERS: Observer = Observer {
         id: "one-leader",
         name: "Single leader",
         applies: has_clusters,
-        check: one_leader,
+        check: check_single_leader,
     }],
     charts: &[ChartDefinition {
         id: "failed",
@@ -54,7 +54,7 @@ const METRICS: [MetricDefinition; 5] = [
         line: None,
         text: "Detection time: the mean time from a cluster member's crash until another member first declared it failed. If a crash is never detected and the crashed member does not restart, the detection time is measured until the run ends.",
         applies: has_clusters,
-        measure: |facts| mean_time(facts, |crash| crash.noticed),
+        measure: |facts| mean_time(facts, |crash| crash.first_detected),
         note: unnoticed,
     },
     MetricDefinition {
@@ -66,7 +66,7 @@ const METRICS: [MetricDefinition; 5] = [
         line: None,
         text: "The mean time from a cluster member's crash until all running members had declared that member failed.",
         applies: has_clusters,
-        measure: |facts| mean_time(facts, |crash| crash.known),
+        measure: |facts| mean_time(facts, |crash| crash.detected_by_all),
         note: no_note,
     },
     MetricDefinition {
@@ -78,7 +78,7 @@ const METRICS: [MetricDefinition; 5] = [
         line: Some(("failed", "declared failed")),
         text: "False positives: the number of times in the measurement window that a running or paused member was declared failed. If several members wrongly declare the same member failed at the same time, that counts as one false positive.",
         applies: has_clusters,
-        measure: |facts| Some(count(facts, |course| &course.alarms)),
+        measure: |facts| Some(count(facts, |course| &course.false_positives)),
         note: no_note,
     },
     MetricDefinition {
@@ -114,15 +114,15 @@ fn has_clusters(plan: &Plan) -> bool {
 /// The crashes in the measured window that were detected or have not ended.
 fn crashes(facts: &Facts<'_>) -> Vec<Crash> {
     let (from, to) = facts.window();
-    let courses = facts.get::<Courses>();
-    let all = courses.0.iter().flat_map(|course| &course.crashes);
-    let measured = all.filter(|crash| (from..to).contains(&crash.at));
+    let histories = facts.get::<DetectionHistories>();
+    let crashes = histories.0.iter().flat_map(|course| &course.crashes);
+    let measured = crashes.filter(|crash| (from..to).contains(&crash.at));
     measured.copied().collect()
 }
 
 fn mean_time(facts: &Facts<'_>, until: fn(&Crash) -> Option<Instant>) -> Option<f64> {
     let crashes = crashes(facts);
-    let time = |crash: &Crash| match (until(crash), crash.over) {
+    let time = |crash: &Crash| match (until(crash), crash.restarted) {
         (Some(until), _) => Some(until - crash.at),
         (None, None) => Some(facts.recording.end - crash.at),
         (None, Some(_)) => None,
@@ -133,20 +133,22 @@ fn mean_time(facts: &Facts<'_>, until: fn(&Crash) -> Option<Instant>) -> Option<
 
 fn unnoticed(facts: &Facts<'_>) -> Option<String> {
     let crashes = crashes(facts);
-    let missed = crashes.iter().filter(|crash| crash.noticed.is_none());
+    let missed = crashes
+        .iter()
+        .filter(|crash| crash.first_detected.is_none());
     let missed = missed.count();
     (missed > 0).then(|| {
-        let all = crashes.len();
-        format!("Undetected crashes: {missed} of {all}.")
+        let total = crashes.len();
+        format!("Undetected crashes: {missed} of {total}.")
     })
 }
 
-/// Number of these moments that are in the measured window.
-fn count(facts: &Facts<'_>, of: fn(&fold::Course) -> &Vec<Instant>) -> f64 {
+/// Counts the selected instants that fall in the measured window.
+fn count(facts: &Facts<'_>, of: fn(&fold::DetectionHistory) -> &Vec<Instant>) -> f64 {
     let (from, to) = facts.window();
-    let courses = facts.get::<Courses>();
-    let all = courses.0.iter().flat_map(of);
-    all.filter(|at| (from..to).contains(at)).count() as f64
+    let histories = facts.get::<DetectionHistories>();
+    let times = histories.0.iter().flat_map(of);
+    times.filter(|at| (from..to).contains(at)).count() as f64
 }
 
 fn messages(facts: &Facts<'_>) -> Option<f64> {
@@ -162,9 +164,9 @@ fn messages(facts: &Facts<'_>) -> Option<f64> {
     Some(facts.rate(messages)? / f64::from(members))
 }
 
-fn one_leader(facts: &Facts<'_>) -> Judgement {
-    let courses = facts.get::<Courses>();
-    let clusters = facts.plan.nodes_with::<Settings>().zip(&courses.0);
+fn check_single_leader(facts: &Facts<'_>) -> Judgement {
+    let histories = facts.get::<DetectionHistories>();
+    let clusters = facts.plan.nodes_with::<Settings>().zip(&histories.0);
     let mut both = clusters.filter_map(|((node, _), course)| Some((node, course.two_leaders?)));
     let evidence = both.next().map(|(node, both)| {
         let processes = both.leaders.map(|leader| node.first + leader);
@@ -198,15 +200,15 @@ fn one_leader(facts: &Facts<'_>) -> Judgement {
 /// Chart lines for the members that are down, and for those declared failed.
 fn lines(facts: &Facts<'_>) -> Vec<Line> {
     let course = Course::of(facts.recording);
-    let courses = facts.get::<Courses>();
+    let histories = facts.get::<DetectionHistories>();
     let count = |counts: fn(State) -> bool| {
         let mut changes = vec![0_i32; course.bins()];
-        for own in &courses.0 {
+        for cluster in &histories.0 {
             let mut before = netsplit_base::internal::SortedMap::new();
-            for (at, member, state) in &own.states {
+            for (at, member, state) in &cluster.states {
                 let now = i32::from(counts(*state));
-                let was = before.insert(*member, now).unwrap_or(0);
-                changes[course.bin_of(*at)] += now - was;
+                let previous = before.insert(*member, now).unwrap_or(0);
+                changes[course.bin_of(*at)] += now - previous;
             }
         }
         let sums = changes.iter().scan(0, |sum, change| {
@@ -215,8 +217,8 @@ fn lines(facts: &Facts<'_>) -> Vec<Line> {
         });
         std::iter::once(0.0).chain(sums).collect()
     };
-    let down = |state| matches!(state, State::Unnoticed | State::Noticed);
-    let thought = |state| matches!(state, State::Mistaken | State::Noticed);
+    let down = |state| matches!(state, State::Undetected | State::Detected);
+    let thought = |state| matches!(state, State::FalsePositive | State::Detected);
     vec![
         Line::new("down", count(down)),
         Line::new("declared failed", count(thought)),
@@ -226,14 +228,14 @@ fn lines(facts: &Facts<'_>) -> Vec<Line> {
 /// State timelines of the members that were ever down or suspected.
 fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
     let clusters = facts.plan.nodes_with::<Settings>().enumerate();
-    let of = |(place, (node, _)): (usize, (&netsplit_base::topology::NodeShape, _))| {
-        let course = &facts.get::<Courses>().0[place];
+    let of = |(index, (node, _)): (usize, (&netsplit_base::topology::NodeShape, _))| {
+        let course = &facts.get::<DetectionHistories>().0[index];
         let rows = node.processes().map(|process| StateTimelineRow {
             label: facts.plan.process_label(process).to_owned(),
             spans: Vec::new(),
         });
         let mut rows: Vec<_> = rows.collect();
-        let mut since = vec![(Instant::ZERO, State::Well); rows.len()];
+        let mut since = vec![(Instant::ZERO, State::Healthy); rows.len()];
         for (at, member, state) in &course.states {
             let before = std::mem::replace(&mut since[*member as usize], (*at, *state));
             rows[*member as usize].spans.extend(span(before, *at));
@@ -253,11 +255,11 @@ fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
 
 fn span((from, state): (Instant, State), to: Instant) -> Option<StateTimelineSpan> {
     let (says, tone) = match state {
-        State::Well => return None,
+        State::Healthy => return None,
         State::Suspected => ("up, but suspected", Tone::Busy),
-        State::Mistaken => ("up, but declared failed", Tone::Bad),
-        State::Unnoticed => ("down, undetected", Tone::Bad),
-        State::Noticed => ("down, detected", Tone::Good),
+        State::FalsePositive => ("up, but declared failed", Tone::Bad),
+        State::Undetected => ("down, undetected", Tone::Bad),
+        State::Detected => ("down, detected", Tone::Good),
     };
     (from < to).then(|| StateTimelineSpan {
         from: from.as_secs(),
@@ -267,15 +269,15 @@ fn span((from, state): (Instant, State), to: Instant) -> Option<StateTimelineSpa
     })
 }
 
-fn tell(facts: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {
+fn tell(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
     use netsplit_machines::detection::Opinion;
-    let Observed::Thinks { of, opinion } = seen.what else {
+    let Observed::Thinks { of, opinion } = observation.what else {
         return None;
     };
     let name = facts.plan.process_label(of);
     match opinion {
-        // The log has crashes and returns already.
-        _ if of == seen.process => None,
+        // Crashes and restarts already have log lines.
+        _ if of == observation.process => None,
         Opinion::Up => Some((format!("marks {name} as up again"), false)),
         Opinion::Suspected => Some((format!("suspects {name}"), false)),
         Opinion::Failed => Some((format!("declares {name} failed"), true)),
@@ -284,10 +286,10 @@ fn tell(facts: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {
 
 /// Marks the members that consider themselves the leader.
 fn mark(moment: &Moment<'_>, process: u32) -> Option<Mark> {
-    let own = moment.plan.shape.processes[process as usize].replica;
+    let replica = moment.plan.shape.processes[process as usize].replica;
     let leader = moment.report(process, ReportName::Leader)?;
     let is_up = moment.condition(process).is_running();
-    (is_up && leader == u64::from(own) + 1).then(|| Mark {
+    (is_up && leader == u64::from(replica) + 1).then(|| Mark {
         letter: "L".to_owned(),
         says: "acts as leader".to_owned(),
         tone: Tone::Good,

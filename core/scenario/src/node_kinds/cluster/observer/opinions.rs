@@ -24,12 +24,16 @@ pub(super) fn of(plan: &Plan, recording: &Recording, node: u32) -> Option<Box<dy
     plan.settings[0].nodes[node as usize].machine_as::<Settings>()?;
     let shape = &plan.shape.topology.nodes[node as usize];
     let (first, size) = (shape.first, shape.replicas);
-    let own = recording.observations.iter();
-    let own = own.filter(|seen| (first..first + size).contains(&seen.process));
-    let changes = own.filter_map(|seen| match seen.what {
-        Observed::Thinks { of, opinion } => {
-            Some((seen.at, seen.process - first, of - first, opinion))
-        }
+    let observations = recording.observations.iter();
+    let observations =
+        observations.filter(|observation| (first..first + size).contains(&observation.process));
+    let changes = observations.filter_map(|observation| match observation.what {
+        Observed::Thinks { of, opinion } => Some((
+            observation.at,
+            observation.process - first,
+            of - first,
+            opinion,
+        )),
         _ => None,
     });
     Some(Box::new(Opinions {
@@ -44,19 +48,25 @@ impl NodeTable for Opinions {
         let size = self.size as usize;
         let mut opinions = vec![Opinion::Up; size * size];
         let past = self.changes.partition_point(|change| change.0 <= moment.at);
-        for (_, own, of, opinion) in &self.changes[..past] {
-            let row = *own as usize * size;
-            if own == of {
-                // Whoever crashes forgets what it thought.
+        for (_, observer, of, opinion) in &self.changes[..past] {
+            let row = *observer as usize * size;
+            if observer == of {
+                // A crash resets the member's view of the others.
                 opinions[row..row + size].fill(Opinion::Up);
             }
             opinions[row + *of as usize] = *opinion;
         }
         let name = |member: usize| moment.name(self.first + member as u32);
-        let row = |own: usize| StateTableRow {
-            label: name(own).to_owned(),
+        let row = |observer: usize| StateTableRow {
+            label: name(observer).to_owned(),
             cells: (0..size)
-                .map(|of| cell(opinions[own * size + of], (own, of), [name(own), name(of)]))
+                .map(|of| {
+                    cell(
+                        opinions[observer * size + of],
+                        (observer, of),
+                        [name(observer), name(of)],
+                    )
+                })
                 .collect(),
         };
         StateTable {
@@ -67,13 +77,31 @@ impl NodeTable for Opinions {
     }
 }
 
-fn cell(opinion: Opinion, (own, of): (usize, usize), [who, whom]: [&str; 2]) -> Cell {
+fn cell(
+    opinion: Opinion,
+    (observer, of): (usize, usize),
+    [observer_name, subject_name]: [&str; 2],
+) -> Cell {
     let (text, says, tone) = match opinion {
-        Opinion::Up if own == of => ("up", format!("{who} is up."), Tone::Good),
-        Opinion::Failed if own == of => ("down", format!("{who} is down."), Tone::Bad),
-        Opinion::Up => ("", format!("{who} considers {whom} up."), Tone::Plain),
-        Opinion::Suspected => ("?", format!("{who} suspects {whom}."), Tone::Busy),
-        Opinion::Failed => ("x", format!("{who} has declared {whom} failed."), Tone::Bad),
+        Opinion::Up if observer == of => ("up", format!("{observer_name} is up."), Tone::Good),
+        Opinion::Failed if observer == of => {
+            ("down", format!("{observer_name} is down."), Tone::Bad)
+        }
+        Opinion::Up => (
+            "",
+            format!("{observer_name} considers {subject_name} up."),
+            Tone::Plain,
+        ),
+        Opinion::Suspected => (
+            "?",
+            format!("{observer_name} suspects {subject_name}."),
+            Tone::Busy,
+        ),
+        Opinion::Failed => (
+            "x",
+            format!("{observer_name} has declared {subject_name} failed."),
+            Tone::Bad,
+        ),
     };
     Cell {
         text: text.to_owned(),

@@ -19,7 +19,7 @@ pub(super) struct IdempotencyKey {
 }
 
 impl IdempotencyKey {
-    /// Reads have none, nor do transactions without a client request.
+    /// The key of a request; `None` for reads and for transactions without a client request.
     pub(super) fn of(request: &Request, run: &dyn Runtime) -> Option<Self> {
         let (value, transaction) = match request.payload() {
             Payload::Transaction(_) if request.request == NO_REQUEST => return None,
@@ -48,7 +48,7 @@ impl DatabaseDriver {
         run.note_seen(query.task, self.log.position());
         let wal = self.log.wal();
         let earlier = wal.find(self.recovered.head, Subject::Idempotency(key));
-        earlier.is_none_or(|own| keys.admits_recovered(query.task, key, own.at, run))
+        earlier.is_none_or(|committed| keys.admits_recovered(query.task, key, committed.at, run))
             && keys.admits(query.task, key, run)
     }
 

@@ -17,7 +17,7 @@ use crate::node_kinds::database::settings::{Settings, Storage};
 pub(super) enum LogEvent {
     /// This process is now the primary, and its log ends here.
     Promoted(Lsn),
-    /// It is no longer the primary. The fate of its unacknowledged records is unknown.
+    /// This process is no longer the primary. The fate of its unacknowledged records is unknown.
     Demoted,
     /// The records up to here are durable.
     Acknowledged(Lsn),
@@ -35,7 +35,7 @@ pub(super) struct Log {
     acknowledged: Lsn,
     /// The records of an unreplicated database.
     disk: Disk<Lsn, ()>,
-    /// True if they are acknowledged before they reach the disk.
+    /// True if records are acknowledged before they reach the disk.
     is_volatile: bool,
     replication: Option<Replication>,
     events: VecDeque<LogEvent>,
@@ -181,10 +181,10 @@ impl Log {
         self.disk.durable().last().copied().unwrap_or_default()
     }
 
-    pub(super) fn recover(&mut self, node: u16, life: u32, run: &mut dyn Runtime) {
+    pub(super) fn recover(&mut self, node: u16, incarnation: u32, run: &mut dyn Runtime) {
         if self.replication.is_some() {
             self.wal = run.letters().shared(node);
-            self.drive(run, |store, run| store.recover(life, run));
+            self.drive(run, |store, run| store.recover(incarnation, run));
         } else {
             self.events.push_back(LogEvent::Promoted(self.durable()));
         }
@@ -232,8 +232,10 @@ impl Log {
     }
 
     pub(super) fn records(&self) -> u64 {
-        let own = self.replication.as_ref();
-        own.map_or(self.disk.records(), |own| own.store().records())
+        let replication = self.replication.as_ref();
+        replication.map_or(self.disk.records(), |replication| {
+            replication.store().records()
+        })
     }
 
     pub(super) fn must_hand_over(&self) -> Option<bool> {
@@ -241,15 +243,16 @@ impl Log {
     }
 
     pub(super) fn leads(&self) -> Option<u64> {
-        let own = self.replication.as_ref();
-        own.map_or(Some(0), |own| own.store().leads())
+        let replication = self.replication.as_ref();
+        replication.map_or(Some(0), |replication| replication.store().leads())
     }
 
     pub(super) fn configure(&mut self, settings: &Settings) {
         self.is_volatile = matches!(settings.storage, Storage::Memory);
-        if let (Some(own), Storage::Replicated(store)) = (&mut self.replication, &settings.storage)
+        if let (Some(replication), Storage::Replicated(store)) =
+            (&mut self.replication, &settings.storage)
         {
-            own.store_mut().configure(&**store);
+            replication.store_mut().configure(&**store);
         }
     }
 }

@@ -81,7 +81,7 @@ pub(super) struct DatabaseDriver {
     commits: Vec<u32>,
     /// The last owner of each distributed lock, by client request.
     fence: Fence<u32>,
-    /// By transaction number.
+    /// The open transactions, by number.
     running: SortedMap<u32, Running>,
     idempotency: Option<Keys<IdempotencyKey>>,
     relay: Relay,
@@ -150,7 +150,7 @@ impl DatabaseDriver {
         }
     }
 
-    /// Continues the transactions that got their locks, and handles the news from the log, until nothing is left to do.
+    /// Resumes the transactions that got their locks and handles log events, until neither remain.
     fn settle(&mut self, run: &mut dyn Runtime) {
         loop {
             while let Some(transaction) = self.database.next_woken() {
@@ -238,8 +238,8 @@ impl DatabaseDriver {
 }
 
 impl Driver for DatabaseDriver {
-    fn recover(&mut self, life: u32, run: &mut dyn Runtime) {
-        self.log.recover(self.settings.node, life, run);
+    fn recover(&mut self, incarnation: u32, run: &mut dyn Runtime) {
+        self.log.recover(self.settings.node, incarnation, run);
         self.settle_and_report(run);
     }
 
@@ -273,12 +273,12 @@ impl Driver for DatabaseDriver {
         self.settle_and_report(run);
     }
 
-    fn receive(&mut self, from: u32, packet: &Packet, letter: Letter, run: &mut dyn Runtime) {
-        match run.letters().open(letter) {
-            Some(order) => self.take_order(from, packet, order, run),
+    fn receive(&mut self, from: u32, packet: &Packet, payload: Letter, run: &mut dyn Runtime) {
+        match run.letters().open(payload) {
+            Some(order) => self.handle_coordinator_command(from, packet, order, run),
             None => self
                 .log
-                .drive(run, |store, run| store.receive(from, packet, letter, run)),
+                .drive(run, |store, run| store.receive(from, packet, payload, run)),
         }
         self.settle_and_report(run);
     }
@@ -286,9 +286,9 @@ impl Driver for DatabaseDriver {
     fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
         match (EmbeddedStore::timer_key(key), key.timer) {
             (Some(key), _) => self.log.drive(run, |store, run| store.timer(key, run)),
-            (None, timers::STATEMENT) => self.statement_worked(key.setting, run),
+            (None, timers::STATEMENT) => self.finish_statement_work(key.setting, run),
             (None, timers::DEADLOCK) => self.check_deadlock(key.setting, run),
-            (None, timers::PLAIN) => self.plain_worked(key.setting, run),
+            (None, timers::PLAIN) => self.finish_plain_work(key.setting, run),
             (None, timers::INQUIRY) => self.inquiry_due(key, run),
             (None, _) => self.poll_outbox(key, run),
         }
@@ -301,7 +301,7 @@ impl Driver for DatabaseDriver {
         self.settle_and_report(run);
     }
 
-    /// Open transactions are gone, as if they had never begun.
+    /// Discards the open transactions.
     fn crash(&mut self, run: &mut dyn Runtime) {
         self.log.crash(run);
         self.running.clear();

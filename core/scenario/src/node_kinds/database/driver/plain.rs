@@ -31,7 +31,7 @@ impl DatabaseDriver {
         run.wake_after(time, key);
     }
 
-    pub(super) fn plain_worked(&mut self, number: u32, run: &mut dyn Runtime) {
+    pub(super) fn finish_plain_work(&mut self, number: u32, run: &mut dyn Runtime) {
         if let Some((query, time)) = self.plain.remove(&number) {
             run.note_worked(query.task, time);
             self.route(query, run);

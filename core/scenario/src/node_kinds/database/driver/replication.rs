@@ -31,7 +31,7 @@ const BARRIER: u32 = 1;
 enum Purpose {
     /// The first step of the promotion in a term.
     Barrier(u64),
-    /// The second step.
+    /// The second step of the promotion: reads the head.
     Head(u64),
     Append(u64, Lsn),
     Read(Query),
@@ -54,9 +54,9 @@ pub(super) struct Replication {
 /// The user's write that an entry of the store's log stands for; zeros if there is none.
 fn label(wal: &Wal, key: u32, value: u32) -> (u32, u32) {
     match wal.record(Lsn(value)) {
-        Some(Record::Committed(own)) if key == HEAD => {
-            own.value.map_or((0, 0), |value| (own.request.key, value))
-        }
+        Some(Record::Committed(committed)) if key == HEAD => committed
+            .value
+            .map_or((0, 0), |value| (committed.request.key, value)),
         Some(_) | None => (0, 0),
     }
 }

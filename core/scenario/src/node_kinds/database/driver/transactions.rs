@@ -32,7 +32,7 @@ pub(super) struct Running {
     execution: Execution,
     /// When its current lock wait is checked for a deadlock.
     deadlock_check: Option<Instant>,
-    /// On a standby: its row as of a head.
+    /// On a standby: the LSN and the snapshot that the transaction reads.
     standby: Option<Box<(Lsn, Database)>>,
 }
 
@@ -95,7 +95,7 @@ impl DatabaseDriver {
         let mut standby = standby.map(|head| Box::new((head, self.snapshot(head, request.key))));
         let database = standby
             .as_mut()
-            .map_or(&mut self.database, |own| &mut own.1);
+            .map_or(&mut self.database, |snapshot| &mut snapshot.1);
         if self.settings.fencing && token(&request) > 0 {
             // The fence orders this transaction after the commits of earlier lock holders. Its response waits for them.
             database.expose_commits();
@@ -141,7 +141,8 @@ impl DatabaseDriver {
     fn snapshot(&self, head: Lsn, key: u32) -> Database {
         let wal = self.log.wal();
         let columns = self.row(key).zip(&self.settings.start);
-        let row = columns.map(|(item, start)| wal.item(head, item).map_or(*start, |own| own.value));
+        let row = columns
+            .map(|(item, start)| wal.item(head, item).map_or(*start, |version| version.value));
         Database::recover(Isolation::Snapshot, row.collect(), &[])
     }
 
@@ -168,7 +169,7 @@ impl DatabaseDriver {
         run.wake_after(time, key);
     }
 
-    pub(super) fn statement_worked(&mut self, transaction: u32, run: &mut dyn Runtime) {
+    pub(super) fn finish_statement_work(&mut self, transaction: u32, run: &mut dyn Runtime) {
         if let Some(running) = self.running.get(&transaction)
             && let Owner::Caller(query, _) = running.owner
         {
@@ -185,7 +186,7 @@ impl DatabaseDriver {
         let statement = &self.settings.transactions[running.procedure][running.statement];
         let timeout = self.settings.deadlock_timeout;
         let standby = running.standby.as_mut();
-        let database = standby.map_or(&mut self.database, |own| &mut own.1);
+        let database = standby.map_or(&mut self.database, |snapshot| &mut snapshot.1);
         database.defer_deadlock_detection(timeout > Span::ZERO);
         running.deadlock_check = None;
         match running.execution.carry_out(&statement.statement, database) {
@@ -222,7 +223,7 @@ impl DatabaseDriver {
         }
     }
 
-    /// A transaction has executed all statements, or is aborted.
+    /// Ends a transaction that has executed all its statements or was aborted.
     fn end(&mut self, transaction: u32, end: Result<(), Abort>, run: &mut dyn Runtime) {
         let Some(running) = self.running.remove(&transaction) else {
             return;
@@ -236,7 +237,11 @@ impl DatabaseDriver {
                 let (head, mut database) = *standby;
                 let mut end = end.and_then(|()| database.commit(transaction));
                 for (item, commit) in end.iter_mut().flat_map(|commit| &mut commit.reads) {
-                    *commit = self.log.wal().item(head, *item).map_or(0, |own| own.commit);
+                    *commit = self
+                        .log
+                        .wal()
+                        .item(head, *item)
+                        .map_or(0, |version| version.commit);
                 }
                 for observed in observations(query.request.request, &end) {
                     run.observe(observed);
@@ -277,7 +282,7 @@ impl DatabaseDriver {
         let is_settled = !wrote
             && end
                 .as_ref()
-                .is_ok_and(|own| self.saw_only_acknowledged(own));
+                .is_ok_and(|commit| self.saw_only_acknowledged(commit));
         // A saga sends every step as a write, and observers then expect it in the replicated log.
         let is_logged = wrote || self.can_lose_commits && request.verb.mutates();
         if let Some(commit) = end.ok().filter(|_| is_logged) {
@@ -314,7 +319,7 @@ impl DatabaseDriver {
         for (item, number) in &mut commit.reads {
             let recovered = || {
                 wal.item(self.recovered.head, *item)
-                    .map_or(0, |own| own.commit)
+                    .map_or(0, |version| version.commit)
             };
             let index = (*number as usize).checked_sub(1);
             *number = index.map_or_else(recovered, |index| self.commits[index]);
@@ -336,17 +341,17 @@ impl DatabaseDriver {
         request: &Request,
         end: &Result<Commit, Abort>,
     ) -> Vec<Observed> {
-        let mut all = observations(request.request, end);
+        let mut observed = observations(request.request, end);
         if self.can_lose_commits && end.as_ref().is_ok_and(|commit| commit.number > 0) {
             let (wal, last) = (self.log.wal(), self.log.last());
             let versions = self
                 .row(request.key)
                 .filter_map(|item| wal.item(last, item));
-            let commit = versions.map(|own| own.commit).max().unwrap_or(0);
+            let commit = versions.map(|version| version.commit).max().unwrap_or(0);
             let (request, change) = (request.request, TransactionChange::Follows { commit });
-            all.insert(0, Observed::Transaction { request, change });
+            observed.insert(0, Observed::Transaction { request, change });
         }
-        all
+        observed
     }
 
     /// A demoted primary rolls back its open transactions. They have had no effect.

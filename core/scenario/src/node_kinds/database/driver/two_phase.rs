@@ -51,7 +51,7 @@ struct InDoubt {
     request: Request,
     /// The versions that it read.
     reads: Vec<(u32, u32)>,
-    /// Waits for the decision so far.
+    /// The number of inquiry timeouts so far, for the backoff.
     waits: u32,
 }
 
@@ -66,14 +66,17 @@ impl Branches {
     }
 
     pub(super) fn arrivals(&self) -> Vec<Instant> {
-        self.executing.values().map(|own| own.arrived).collect()
+        self.executing
+            .values()
+            .map(|branch| branch.arrived)
+            .collect()
     }
 
     pub(super) fn in_doubt(&self) -> u64 {
         self.in_doubt.len() as u64
     }
 
-    /// The process has crashed or was demoted.
+    /// Drops all branches after a crash or a demotion.
     pub(super) fn clear(&mut self, run: &mut dyn Runtime) {
         for executing in std::mem::take(&mut self.executing).into_values() {
             executing.end(run);
@@ -97,8 +100,8 @@ impl Executing {
 }
 
 impl DatabaseDriver {
-    /// Takes a message from a process of a coordinator. The coordinator repeats messages that fail.
-    pub(super) fn take_order(
+    /// Handles a coordinator's command. The coordinator retries commands that fail.
+    pub(super) fn handle_coordinator_command(
         &mut self,
         process: u32,
         packet: &Packet,
@@ -155,7 +158,7 @@ impl DatabaseDriver {
         self.next_statement(transaction, run);
     }
 
-    /// The statements of a branch have ended.
+    /// Votes on a branch whose statements have finished.
     pub(super) fn vote(
         &mut self,
         branch: Key,
@@ -207,11 +210,11 @@ impl DatabaseDriver {
     }
 
     fn set_inquiry_timer(&mut self, branch: Key, run: &mut dyn Runtime) {
-        if let Some(own) = self.branches.in_doubt.get_mut(&branch)
-            && let Some(timeouts) = self.settings.coordinators.timeouts(own.coordinator)
+        if let Some(in_doubt) = self.branches.in_doubt.get_mut(&branch)
+            && let Some(timeouts) = self.settings.coordinators.timeouts(in_doubt.coordinator)
         {
-            own.waits += 1;
-            let (min, max) = timeouts.wait(own.waits);
+            in_doubt.waits += 1;
+            let (min, max) = timeouts.wait(in_doubt.waits);
             run.set_timer(self.branches.timers.set(branch), min, max);
         }
     }
@@ -226,10 +229,10 @@ impl DatabaseDriver {
 
     /// Asks the coordinator for the decision on a branch in doubt.
     fn inquire(&self, branch: Key, run: &mut dyn Runtime) {
-        if let Some(own) = self.branches.in_doubt.get(&branch) {
+        if let Some(in_doubt) = self.branches.in_doubt.get(&branch) {
             self.settings
                 .coordinators
-                .answer(own.coordinator, Answer::Ask(branch), run);
+                .answer(in_doubt.coordinator, Answer::Ask(branch), run);
         }
     }
 
@@ -239,31 +242,31 @@ impl DatabaseDriver {
         if self.has_committed(branch) {
             return self.when_acknowledged(done, run);
         }
-        let Some(own) = self.branches.decide(branch) else {
+        let Some(in_doubt) = self.branches.decide(branch) else {
             return;
         };
         self.branches.committed.insert(branch);
         // A prepared transaction always commits.
         let commit = self
             .database
-            .begin_commit(own.transaction)
+            .begin_commit(in_doubt.transaction)
             .unwrap_or_default();
         let reads = Vec::new();
         let commit = Commit {
-            reads: own.reads,
+            reads: in_doubt.reads,
             ..self.identify(Commit { reads, ..commit })
         };
         let committed = Committed {
-            request: own.request,
+            request: in_doubt.request,
             at: run.local_now(),
             commit: commit.number,
             writes: commit.writes.clone(),
             value: None,
             branch: Some(branch),
         };
-        let mut all = self.commit_observations(&own.request, &Ok(commit));
-        all.push(reached(branch, Turn::Committed));
-        self.commit(committed, all, done, run);
+        let mut observed = self.commit_observations(&in_doubt.request, &Ok(commit));
+        observed.push(reached(branch, Turn::Committed));
+        self.commit(committed, observed, done, run);
     }
 
     fn abort_branch(&mut self, branch: Key, run: &mut dyn Runtime) {
@@ -271,8 +274,8 @@ impl DatabaseDriver {
             executing.end(run);
             self.running.remove(&executing.transaction);
             self.database.abort(executing.transaction);
-        } else if let Some(own) = self.branches.decide(branch) {
-            self.database.abort(own.transaction);
+        } else if let Some(in_doubt) = self.branches.decide(branch) {
+            self.database.abort(in_doubt.transaction);
             let record = Rc::new(Record::RolledBack(branch));
             self.log
                 .append(record, vec![reached(branch, Turn::Aborted)], run);

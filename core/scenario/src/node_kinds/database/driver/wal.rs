@@ -91,12 +91,12 @@ struct Entry {
     checkpoint: Option<Box<Checkpoint>>,
 }
 
-/// What observers know of a record.
+/// The visibility of a record to observers.
 enum Status {
-    /// Nothing yet: these observations follow when a replica exposes it.
+    /// Not yet visible. These observations are emitted when a replica exposes the record.
     Hidden(Vec<Observed>),
     Exposed,
-    /// It was exposed, and the newest primary does not have it.
+    /// The record was exposed, but the newest primary lacks it.
     Lost,
 }
 
@@ -163,7 +163,7 @@ impl Wal {
         self.expose(head, run);
         run.note_timeline(self.timelines.len() as u32);
         self.timelines
-            .push(head, self.entry(head).map(|own| own.timeline));
+            .push(head, self.entry(head).map(|entry| entry.timeline));
         (self.acknowledged, self.tail) = (head, head);
         for lsn in dropped {
             let entry = &mut self.entries[lsn.0 as usize - 1];
@@ -175,8 +175,8 @@ impl Wal {
             }
         }
         for lsn in returned {
-            if let Some(Record::Committed(own)) = self.record(lsn)
-                && let Some(branch) = own.branch
+            if let Some(Record::Committed(committed)) = self.record(lsn)
+                && let Some(branch) = committed.branch
             {
                 run.observe(reached(branch, Turn::Committed));
             }
@@ -184,11 +184,11 @@ impl Wal {
         self.timelines.len() - 1
     }
 
-    /// The records of the log that ends at `head` that the log that ends at `other` lacks, oldest first.
+    /// The records that are in the log ending at `head` but not in the log ending at `other`, oldest first.
     fn missing(&self, head: Lsn, other: Lsn) -> Vec<Lsn> {
         let is_missing = |lsn: &Lsn| *lsn > other || !self.contains(other, *lsn);
-        let all = self.backwards(head).map(|(lsn, _)| lsn);
-        let mut missing: Vec<_> = all.take_while(is_missing).collect();
+        let lsns = self.backwards(head).map(|(lsn, _)| lsn);
+        let mut missing: Vec<_> = lsns.take_while(is_missing).collect();
         missing.reverse();
         missing
     }
@@ -196,7 +196,11 @@ impl Wal {
     /// The commits of the newest timeline, if there has been a failover.
     pub(super) fn stored_commits(&self) -> Option<Vec<(u32, u32, u32)>> {
         let commit = |(_, entry): (Lsn, &Entry)| match &*entry.record {
-            Record::Committed(own) => Some((own.request.key, own.value.unwrap_or(0), own.commit)),
+            Record::Committed(committed) => Some((
+                committed.request.key,
+                committed.value.unwrap_or(0),
+                committed.commit,
+            )),
             Record::Prepared(_) | Record::RolledBack(_) | Record::Relayed(_) => None,
         };
         (self.timelines.len() > 1).then(|| self.backwards(self.tail).filter_map(commit).collect())
@@ -209,13 +213,13 @@ impl Wal {
         observations: Vec<Observed>,
     ) -> Lsn {
         let lsn = self.next();
-        if let Record::Committed(own) = &*record {
-            if let Some(value) = own.value {
-                let versions = self.values.entry(own.request.key).or_default();
+        if let Record::Committed(committed) = &*record {
+            if let Some(value) = committed.value {
+                let versions = self.values.entry(committed.request.key).or_default();
                 versions.push((lsn, value));
             }
-            for &(item, value) in &own.writes {
-                let commit = own.commit;
+            for &(item, value) in &committed.writes {
+                let commit = committed.commit;
                 let versions = self.items.entry(item).or_default();
                 versions.push((lsn, Version { commit, value }));
             }
@@ -258,7 +262,9 @@ impl Wal {
         for (lsn, entry) in self.backwards(head) {
             match &*entry.record {
                 _ if lsn <= relayed => break,
-                Record::Committed(own) if own.changes_data() => events.push((lsn, own.request)),
+                Record::Committed(committed) if committed.changes_data() => {
+                    events.push((lsn, committed.request))
+                }
                 Record::Relayed(last) => relayed = relayed.max(*last),
                 Record::Committed(_) | Record::Prepared(_) | Record::RolledBack(_) => {}
             }
@@ -267,13 +273,13 @@ impl Wal {
         events
     }
 
-    /// True if the log that ends at a head has a record that is no newer than the head.
+    /// True if the log ending at `head` contains `lsn`, which must not exceed `head`.
     fn contains(&self, head: Lsn, lsn: Lsn) -> bool {
         self.entry(head)
             .zip(self.entry(lsn))
-            .is_some_and(|(last, own)| {
-                last.timeline == own.timeline
-                    || self.timelines.fork_point(last.timeline, own.timeline) >= lsn
+            .is_some_and(|(last, earlier)| {
+                last.timeline == earlier.timeline
+                    || self.timelines.fork_point(last.timeline, earlier.timeline) >= lsn
             })
     }
 
@@ -299,15 +305,18 @@ impl Wal {
 impl Entry {
     /// `is_stale` is true if the newest primary does not have the record.
     fn expose(&mut self, is_stale: bool, run: &mut dyn Runtime) {
-        if let Status::Hidden(mut all) = std::mem::replace(&mut self.status, Status::Exposed) {
+        if let Status::Hidden(mut observations) =
+            std::mem::replace(&mut self.status, Status::Exposed)
+        {
             // The state of a 2PC branch is its state on the newest primary.
-            all.retain(|own| !(is_stale && matches!(own, Observed::Commitment { .. })));
-            for observed in all {
+            observations
+                .retain(|observed| !(is_stale && matches!(observed, Observed::Commitment { .. })));
+            for observed in observations {
                 run.observe(observed);
             }
         }
-        if let Record::Committed(own) = &*self.record {
-            run.note_commit(&own.request, own.commit, false);
+        if let Record::Committed(committed) = &*self.record {
+            run.note_commit(&committed.request, committed.commit, false);
         }
         if is_stale {
             self.lose(run);
@@ -316,13 +325,15 @@ impl Entry {
 
     fn lose(&mut self, run: &mut dyn Runtime) {
         self.status = Status::Lost;
-        let Record::Committed(own) = &*self.record else {
+        let Record::Committed(committed) = &*self.record else {
             return;
         };
-        run.note_commit(&own.request, own.commit, true);
-        if own.changes_data() {
-            let change = TransactionChange::Lost { commit: own.commit };
-            let request = own.request.request;
+        run.note_commit(&committed.request, committed.commit, true);
+        if committed.changes_data() {
+            let change = TransactionChange::Lost {
+                commit: committed.commit,
+            };
+            let request = committed.request.request;
             run.observe(Observed::Transaction { request, change });
         }
     }
@@ -332,8 +343,8 @@ impl Record {
     /// The 2PC branch whose vote or commit it holds.
     fn branch(&self) -> Option<Key> {
         match self {
-            Self::Committed(own) => own.branch,
-            Self::Prepared(own) => Some(own.branch),
+            Self::Committed(committed) => committed.branch,
+            Self::Prepared(prepared) => Some(prepared.branch),
             Self::RolledBack(_) | Self::Relayed(_) => None,
         }
     }

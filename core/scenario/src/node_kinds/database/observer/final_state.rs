@@ -18,9 +18,9 @@ use crate::stores::leadership::unless_failing_over;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Progress {
     Finished,
-    /// It arrived too late to finish.
+    /// The request arrived too late to finish.
     InFlight,
-    /// It has had the whole cool-down to finish.
+    /// The request is unfinished after the whole cool-down.
     Overdue,
 }
 
@@ -59,7 +59,10 @@ impl Versions<'_> {
     fn last_at_rest(&self) -> Option<usize> {
         let requests = self.0.iter().map(|(row, _)| row.ended.request);
         let last_of: SortedMap<_, _> = requests.zip(0..).collect();
-        let finished = self.0.iter().take_while(|own| own.1 == Progress::Finished);
+        let finished = self
+            .0
+            .iter()
+            .take_while(|(_, progress)| *progress == Progress::Finished);
         let (mut open_until, mut at_rest) = (0, None);
         for (index, (row, _)) in finished.enumerate() {
             open_until = last_of[&row.ended.request].max(open_until);
@@ -73,7 +76,11 @@ impl Versions<'_> {
     /// The final values, less the changes of the requests in flight.
     fn without_in_flight(&self, last: &Row<'_>) -> Vec<i64> {
         let mut values = last.after.clone();
-        for (row, _) in self.0.iter().filter(|own| own.1 == Progress::InFlight) {
+        for (row, _) in self
+            .0
+            .iter()
+            .filter(|(_, progress)| *progress == Progress::InFlight)
+        {
             for (value, (before, after)) in values.iter_mut().zip(row.before.iter().zip(&row.after))
             {
                 *value = value.wrapping_sub(after.wrapping_sub(*before));
@@ -84,7 +91,12 @@ impl Versions<'_> {
 
     fn check(&self, invariant: &Formula, last: &Row<'_>) -> Finding {
         let holds_finally = holds(invariant, &last.after);
-        let count = |wanted| self.0.iter().filter(|own| own.1 == wanted).count();
+        let count = |wanted| {
+            self.0
+                .iter()
+                .filter(|(_, progress)| *progress == wanted)
+                .count()
+        };
         if count(Progress::Finished) == self.0.len() {
             return if holds_finally {
                 Finding::Holds
@@ -108,10 +120,12 @@ impl Versions<'_> {
 }
 
 pub(super) fn check(facts: &Facts<'_>) -> Judgement {
-    let (all, progress) = (facts.get::<Transactions>(), progress(facts));
+    let (transactions, progress) = (facts.get::<Transactions>(), progress(facts));
     let (mut count, mut unknown, mut breaches) = (0, 0, Vec::new());
-    let databases = transactional(facts.plan).zip(&all.0);
-    for ((_, settings), ended) in databases.filter(|((_, own), _)| !own.at_rest.is_empty()) {
+    let databases = transactional(facts.plan).zip(&transactions.0);
+    for ((_, settings), ended) in
+        databases.filter(|((_, settings), _)| !settings.at_rest.is_empty())
+    {
         let mut rows: SortedMap<u32, Versions<'_>> = SortedMap::new();
         for row in written(settings, ended).filter(|row| !row.ended.is_lost) {
             let (number, progress) = (row.number, progress(row.ended.request));
@@ -121,14 +135,19 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
             let (last, _) = &versions.0[versions.0.len() - 1];
             let invariants = settings.at_rest.iter();
             let findings: Vec<_> = invariants
-                .map(|own| (own, versions.check(own, last)))
+                .map(|invariant| (invariant, versions.check(invariant, last)))
                 .collect();
-            let find = |wanted| findings.iter().find(|own| own.1 == wanted);
+            let find = |wanted| findings.iter().find(|(_, finding)| *finding == wanted);
             let violated = find(Finding::Violated);
             breaches
                 .extend(violated.map(|(invariant, _)| breach(settings, invariant, last.clone())));
             unknown += usize::from(find(Finding::Unknown).is_some());
-            count += usize::from(versions.0.iter().any(|own| own.1 == Progress::Finished));
+            count += usize::from(
+                versions
+                    .0
+                    .iter()
+                    .any(|(_, progress)| *progress == Progress::Finished),
+            );
         }
     }
     let first = breaches.iter().min_by_key(|breach| breach.ended.at);

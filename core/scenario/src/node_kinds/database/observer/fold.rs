@@ -36,7 +36,7 @@ impl Ended {
         self.end.ok()
     }
 
-    /// True if it was aborted because of others.
+    /// True if a conflict with another transaction aborted this transaction.
     pub fn is_aborted(&self) -> bool {
         matches!(
             self.end,
@@ -58,11 +58,11 @@ impl Transactions {
 impl Derived for Transactions {
     fn of(facts: &Facts<'_>) -> Self {
         let databases = transactional(facts.plan);
-        let all = databases.map(|(node, _)| {
+        let per_database = databases.map(|(node, _)| {
             let (mut ended, mut reads, mut writes) = (Vec::new(), Vec::new(), Vec::new());
             let (mut follows, mut lost) = (None, SortedSet::new());
-            for seen in facts.observations_of(node) {
-                let Observed::Transaction { request, change } = seen.what else {
+            for observation in facts.observations_of(node) {
+                let Observed::Transaction { request, change } = observation.what else {
                     continue;
                 };
                 let end = match change {
@@ -86,8 +86,8 @@ impl Derived for Transactions {
                     TransactionChange::Aborted(why) => Err(why),
                 };
                 ended.push(Ended {
-                    at: seen.at,
-                    process: seen.process,
+                    at: observation.at,
+                    process: observation.process,
                     request,
                     reads: std::mem::take(&mut reads),
                     writes: std::mem::take(&mut writes),
@@ -100,25 +100,27 @@ impl Derived for Transactions {
             let index = facts.plan.shape.processes[node.first as usize].node;
             let stored = stored_commits(facts.recording, index);
             let stored: Option<SortedSet<u32>> =
-                stored.map(|all| all.iter().map(|(.., commit)| *commit).collect());
+                stored.map(|commits| commits.iter().map(|(.., commit)| *commit).collect());
             let is_lost = |commit: u32| match &stored {
                 Some(stored) => commit > 0 && !stored.contains(&commit),
                 None => lost.contains(&commit),
             };
-            for one in &mut ended {
-                one.is_lost = one.commit().is_some_and(is_lost);
+            for transaction in &mut ended {
+                transaction.is_lost = transaction.commit().is_some_and(is_lost);
             }
             ended
         });
-        Self(all.collect())
+        Self(per_database.collect())
     }
 }
 
 /// The node and number of every commit that is still in its database at the end of the run.
 pub(in crate::node_kinds) fn surviving_commits(facts: &Facts<'_>) -> SortedSet<(u16, u32)> {
-    let all = facts.get::<Transactions>();
-    let node = |one: &Ended| facts.plan.shape.processes[one.process as usize].node;
-    let kept = all.ended().filter(|one| !one.is_lost);
-    kept.filter_map(|one| Some((node(one), one.commit()?)))
+    let transactions = facts.get::<Transactions>();
+    let node = |transaction: &Ended| facts.plan.shape.processes[transaction.process as usize].node;
+    let kept = transactions
+        .ended()
+        .filter(|transaction| !transaction.is_lost);
+    kept.filter_map(|transaction| Some((node(transaction), transaction.commit()?)))
         .collect()
 }

@@ -19,19 +19,22 @@ pub(super) struct Reports(Vec<Report>);
 
 impl Derived for Reports {
     fn of(facts: &Facts<'_>) -> Self {
-        let all = facts.get::<Transactions>();
+        let transactions = facts.get::<Transactions>();
         let report = |ended: &Vec<Ended>| isolation::check(&history(ended));
-        Self(all.0.iter().map(report).collect())
+        Self(transactions.0.iter().map(report).collect())
     }
 }
 
 impl Reports {
     /// The transactions that are part of a dependency cycle.
-    pub(super) fn entangled<'a>(&self, all: &'a Transactions) -> impl Iterator<Item = &'a Ended> {
-        let each = self.0.iter().zip(&all.0);
-        each.flat_map(|(report, ended)| {
+    pub(super) fn in_cycles<'a>(
+        &self,
+        transactions: &'a Transactions,
+    ) -> impl Iterator<Item = &'a Ended> {
+        let per_database = self.0.iter().zip(&transactions.0);
+        per_database.flat_map(|(report, ended)| {
             let places = report.entangled.iter();
-            places.map(|place| &ended[*place as usize])
+            places.map(|index| &ended[*index as usize])
         })
     }
 }
@@ -40,12 +43,12 @@ impl Reports {
 pub fn history(ended: &[Ended]) -> History {
     let mut writers = SortedMap::new();
     let mut versions: BTreeMap<_, Vec<_>> = BTreeMap::new();
-    for (place, one) in ended.iter().enumerate() {
-        if let Some(commit) = one.commit().filter(|commit| *commit > 0) {
-            writers.insert(commit, place as u32);
+    for (index, transaction) in ended.iter().enumerate() {
+        if let Some(commit) = transaction.commit().filter(|commit| *commit > 0) {
+            writers.insert(commit, index as u32);
         }
-        for (item, _) in &one.writes {
-            versions.entry(*item).or_default().push(place as u32);
+        for (item, _) in &transaction.writes {
+            versions.entry(*item).or_default().push(index as u32);
         }
     }
     let read = |(item, commit): &(u32, u32)| Read {
@@ -53,9 +56,9 @@ pub fn history(ended: &[Ended]) -> History {
         writer: writers.get(commit).copied(),
         intermediate: false,
     };
-    let transactions = ended.iter().map(|one| Transaction {
-        aborted: one.commit().is_none(),
-        reads: one.reads.iter().map(read).collect(),
+    let transactions = ended.iter().map(|transaction| Transaction {
+        aborted: transaction.commit().is_none(),
+        reads: transaction.reads.iter().map(read).collect(),
     });
     History {
         transactions: transactions.collect(),
@@ -65,23 +68,26 @@ pub fn history(ended: &[Ended]) -> History {
 }
 
 pub(super) fn check(facts: &Facts<'_>) -> Judgement {
-    let (all, reports) = (facts.get::<Transactions>(), facts.get::<Reports>());
-    let count = all.ended().filter(|one| one.commit().is_some()).count();
+    let (transactions, reports) = (facts.get::<Transactions>(), facts.get::<Reports>());
+    let count = transactions
+        .ended()
+        .filter(|transaction| transaction.commit().is_some())
+        .count();
     let committed = Unit::Count.print(count as f64);
     let databases = transactional(facts.plan);
-    let mut each = databases.zip(all.0.iter().zip(&reports.0));
-    let found = each.find_map(|((_, settings), (ended, report))| {
+    let mut per_database = databases.zip(transactions.0.iter().zip(&reports.0));
+    let violation = per_database.find_map(|((_, settings), (ended, report))| {
         Some((settings, ended, report.finding.as_ref()?))
     });
-    let Some((settings, ended, finding)) = found else {
+    let Some((settings, ended, finding)) = violation else {
         let says = format!(
             "The committed transactions ({committed}) are equivalent to a serial execution."
         );
         return Judgement::checked(count, "committed transactions", says, None);
     };
-    let entangled = Unit::Count.print(reports.entangled(&all).count() as f64);
+    let in_cycles = Unit::Count.print(reports.in_cycles(&transactions).count() as f64);
     let says = format!(
-        "The history contains {}. Committed transactions that are not serializable because they form a dependency cycle: {entangled} of {committed}.",
+        "The history contains {}. Committed transactions that are not serializable because they form a dependency cycle: {in_cycles} of {committed}.",
         finding.anomaly.name()
     );
     Judgement::failed(says, evidence(settings, ended, finding))
@@ -89,25 +95,28 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
 
 fn evidence(settings: &Settings, ended: &[Ended], finding: &Finding) -> Evidence {
     let edges = finding.edges.iter();
-    let told: Vec<_> = edges
+    let descriptions: Vec<_> = edges
         .clone()
-        .map(|edge| tell(settings, ended, edge))
+        .map(|edge| describe_edge(settings, ended, edge))
         .collect();
-    let on_circle = || edges.clone().map(|edge| &ended[edge.from as usize]);
-    let last = on_circle().map(|one| one.at).max().unwrap_or_default();
-    let mut processes: Vec<_> = on_circle().map(|one| one.process).collect();
+    let on_cycle = || edges.clone().map(|edge| &ended[edge.from as usize]);
+    let last = on_cycle()
+        .map(|transaction| transaction.at)
+        .max()
+        .unwrap_or_default();
+    let mut processes: Vec<_> = on_cycle().map(|transaction| transaction.process).collect();
     processes.dedup();
     Evidence {
         at: last.as_secs(),
-        requests: on_circle().map(|one| one.request).collect(),
+        requests: on_cycle().map(|transaction| transaction.request).collect(),
         processes,
-        says: format!("{}.", capital(&told.join(", and "))),
+        says: format!("{}.", capital(&descriptions.join(", and "))),
     }
 }
 
-/// A dependency in words.
-fn tell(settings: &Settings, ended: &[Ended], edge: &Edge) -> String {
-    let [from, to] = [edge.from, edge.to].map(|place| ended[place as usize].request);
+/// Describes a dependency edge.
+fn describe_edge(settings: &Settings, ended: &[Ended], edge: &Edge) -> String {
+    let [from, to] = [edge.from, edge.to].map(|index| ended[index as usize].request);
     let item = settings.name_of(edge.item);
     match edge.dependency {
         Dependency::Overwritten => {

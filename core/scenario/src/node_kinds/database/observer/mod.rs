@@ -42,7 +42,7 @@ pub(in crate::node_kinds) const DATABASES: Observer = Observer {
             id: "rules-hold",
             name: "Data invariants",
             applies: has_rules,
-            check: rules::always,
+            check: rules::check_after_each_commit,
         },
         VerdictDefinition {
             id: "adds-up",
@@ -60,10 +60,12 @@ pub(in crate::node_kinds) const DATABASES: Observer = Observer {
         unit: Unit::Share,
         applies: has_databases,
         lines: |facts| {
-            let (course, all) = (Course::of(facts.recording), facts.get::<Transactions>());
+            let (course, transactions) = (Course::of(facts.recording), facts.get::<Transactions>());
             let ends = |aborted_only: bool| {
-                let wanted = all.ended().filter(|one| one.is_aborted() || !aborted_only);
-                course.count(wanted.map(|one| one.at))
+                let wanted = transactions
+                    .ended()
+                    .filter(|transaction| transaction.is_aborted() || !aborted_only);
+                course.count(wanted.map(|transaction| transaction.at))
             };
             vec![Line::new(
                 "aborted",
@@ -87,9 +89,13 @@ const METRICS: [MetricDefinition; 2] = [
         text: "The percentage of transactions in the measurement window that were aborted by a conflict, a deadlock or a stale fencing token. Callers may retry aborted transactions.",
         applies: has_databases,
         measure: |facts| {
-            let all = facts.get::<Transactions>();
-            let aborted = measured(facts, &all).filter(|one| one.is_aborted());
-            share(aborted.count() as u64, measured(facts, &all).count() as u64)
+            let transactions = facts.get::<Transactions>();
+            let aborted =
+                measured(facts, &transactions).filter(|transaction| transaction.is_aborted());
+            share(
+                aborted.count() as u64,
+                measured(facts, &transactions).count() as u64,
+            )
         },
         note: no_note,
     },
@@ -103,12 +109,13 @@ const METRICS: [MetricDefinition; 2] = [
         text: "Serialization anomalies: the percentage of committed transactions in the measurement window that are part of a dependency cycle. Transactions in a dependency cycle produce results that no serial execution could produce.",
         applies: has_databases,
         measure: |facts| {
-            let (all, reports) = (facts.get::<Transactions>(), facts.get::<Reports>());
-            let committed = measured(facts, &all).filter(|one| one.commit().is_some());
-            let entangled = reports.entangled(&all);
+            let (transactions, reports) = (facts.get::<Transactions>(), facts.get::<Reports>());
+            let committed =
+                measured(facts, &transactions).filter(|transaction| transaction.commit().is_some());
+            let in_cycles = reports.in_cycles(&transactions);
             let (from, to) = facts.window();
-            let entangled = entangled.filter(|one| (from..to).contains(&one.at));
-            share(entangled.count() as u64, committed.count() as u64)
+            let in_cycles = in_cycles.filter(|transaction| (from..to).contains(&transaction.at));
+            share(in_cycles.count() as u64, committed.count() as u64)
         },
         note: no_note,
     },
@@ -124,14 +131,19 @@ fn has_rules(plan: &Plan) -> bool {
 }
 
 /// Transactions that ended in the measured window.
-fn measured<'a>(facts: &Facts<'_>, all: &'a Transactions) -> impl Iterator<Item = &'a Ended> {
+fn measured<'a>(
+    facts: &Facts<'_>,
+    transactions: &'a Transactions,
+) -> impl Iterator<Item = &'a Ended> {
     let (from, to) = facts.window();
-    all.ended().filter(move |one| (from..to).contains(&one.at))
+    transactions
+        .ended()
+        .filter(move |transaction| (from..to).contains(&transaction.at))
 }
 
 pub(crate) fn aborts(facts: &Facts<'_>) -> Vec<Part> {
-    let all = facts.get::<Transactions>();
-    let parts = measured(facts, &all)
+    let transactions = facts.get::<Transactions>();
+    let parts = measured(facts, &transactions)
         .filter(|ended| ended.is_aborted())
         .map(|ended| {
             let mechanism = match ended.end {
@@ -142,11 +154,11 @@ pub(crate) fn aborts(facts: &Facts<'_>) -> Vec<Part> {
             };
             mechanism.at(ended.process).hits(ended.request, ended.at)
         });
-    out_of(measured(facts, &all).count(), parts.collect())
+    out_of(measured(facts, &transactions).count(), parts.collect())
 }
 
 pub(crate) fn anomalies(facts: &Facts<'_>) -> Vec<Part> {
-    let (all, reports, (from, to)) = (
+    let (transactions, reports, (from, to)) = (
         facts.get::<Transactions>(),
         facts.get::<Reports>(),
         facts.window(),
@@ -160,22 +172,22 @@ pub(crate) fn anomalies(facts: &Facts<'_>) -> Vec<Part> {
         };
         mechanisms.extend([(race.request, mechanism), (race.rival, mechanism)]);
     }
-    let entangled = reports
-        .entangled(&all)
+    let in_cycles = reports
+        .in_cycles(&transactions)
         .filter(|ended| (from..to).contains(&ended.at));
-    let parts = entangled.map(|ended| {
+    let parts = in_cycles.map(|ended| {
         let mechanism = mechanisms
             .get(&ended.request)
             .unwrap_or(&Mechanism::Unknown);
         mechanism.at(ended.process).hits(ended.request, ended.at)
     });
-    let committed = measured(facts, &all).filter(|ended| ended.commit().is_some());
+    let committed = measured(facts, &transactions).filter(|ended| ended.commit().is_some());
     out_of(committed.count(), parts.collect())
 }
 
 /// The finished requests that committed some writes, but fewer than the median writer.
 pub(crate) fn partial_requests(facts: &Facts<'_>) -> Vec<Part> {
-    let (all, mut commits) = (facts.get::<Transactions>(), SortedMap::new());
+    let (transactions, mut commits) = (facts.get::<Transactions>(), SortedMap::new());
     let is_finished = |ended: &Ended| {
         facts
             .recording
@@ -183,7 +195,7 @@ pub(crate) fn partial_requests(facts: &Facts<'_>) -> Vec<Part> {
             .get(ended.request as usize)
             .is_some_and(|request| request.outcome.is_some())
     };
-    for ended in all
+    for ended in transactions
         .ended()
         .filter(|ended| ended.commit() > Some(0) && is_finished(ended))
     {

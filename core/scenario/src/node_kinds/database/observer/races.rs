@@ -37,7 +37,7 @@ pub enum RaceKind {
 pub struct Access {
     pub at: Instant,
     pub process: u32,
-    /// `checking = 100, savings = 0`.
+    /// The values read, as text: `checking = 100, savings = 0`.
     pub reads: String,
     pub writes: String,
     pub abort: Option<Abort>,
@@ -47,21 +47,21 @@ pub struct Access {
 
 /// Lost updates, write skews, and the aborts that prevent them.
 pub fn races(facts: &Facts<'_>) -> Vec<Race> {
-    let all = facts.get::<Transactions>();
+    let transactions = facts.get::<Transactions>();
     let mut races = Vec::new();
-    for ((_, settings), ended) in transactional(facts.plan).zip(&all.0) {
+    for ((_, settings), ended) in transactional(facts.plan).zip(&transactions.0) {
         races.extend(rules::breaches(settings, ended).iter().map(|breach| Race {
             kind: RaceKind::Violation,
             at: breach.ended.at,
             request: breach.ended.request,
             rival: breach.ended.request,
         }));
-        for (index, own) in ended.iter().enumerate() {
+        for (index, transaction) in ended.iter().enumerate() {
             let mut before = ended[..index].iter().rev().take(NEIGHBOURS);
             let mut after = ended[index..].iter().take(NEIGHBOURS);
-            let contends = |other: &&Ended| contends(facts, settings, own, other);
-            let found = match own.end {
-                Ok(1..) => before.find_map(|other| Some((other, anomaly(other, own)?))),
+            let contends = |other: &&Ended| contends(facts, settings, transaction, other);
+            let conflict = match transaction.end {
+                Ok(1..) => before.find_map(|other| Some((other, anomaly(other, transaction)?))),
                 Err(Abort::Conflict) => before
                     .chain(after)
                     .find(contends)
@@ -69,10 +69,10 @@ pub fn races(facts: &Facts<'_>) -> Vec<Race> {
                 Err(Abort::Deadlock) => after.find(contends).zip(Some(RaceKind::Deadlock)),
                 _ => None,
             };
-            races.extend(found.map(|(rival, kind)| Race {
+            races.extend(conflict.map(|(rival, kind)| Race {
                 kind,
-                at: own.at,
-                request: own.request,
+                at: transaction.at,
+                request: transaction.request,
                 rival: rival.request,
             }));
         }
@@ -97,36 +97,42 @@ fn anomaly(first: &Ended, second: &Ended) -> Option<RaceKind> {
 fn missed(reader: &Ended, writer: &Ended) -> impl Iterator<Item = u32> {
     let reads = reader.reads.iter();
     reads
-        .filter(|(item, seen)| Some(*seen) < writer.commit() && written(writer, *item).is_some())
+        .filter(|(item, observation)| {
+            Some(*observation) < writer.commit() && written(writer, *item).is_some()
+        })
         .map(|(item, _)| *item)
 }
 
 fn written(transaction: &Ended, item: u32) -> Option<i64> {
-    let write = transaction.writes.iter().find(|(own, _)| *own == item);
+    let write = transaction
+        .writes
+        .iter()
+        .find(|(written, _)| *written == item);
     write.map(|(_, value)| *value)
 }
 
 /// True if `other` wrote the row of an aborted transaction, and their requests overlapped.
 fn contends(facts: &Facts<'_>, settings: &Settings, aborted: &Ended, other: &Ended) -> bool {
-    let operation = |own: &Ended| facts.recording.operations.get(own.request as usize);
-    let (Some(own), Some(rival)) = (operation(aborted), operation(other)) else {
+    let operation =
+        |transaction: &Ended| facts.recording.operations.get(transaction.request as usize);
+    let (Some(victim), Some(rival)) = (operation(aborted), operation(other)) else {
         return false;
     };
     let row = other
         .writes
         .first()
         .map(|(item, _)| item / settings.columns.len() as u32);
-    row == Some(own.key % settings.rows)
+    row == Some(victim.key % settings.rows)
         && aborted.request != other.request
-        && own.arrived < other.at
+        && victim.arrived < other.at
         && rival.arrived < aborted.at
 }
 
 /// The transactions of a request. One that wrote the item `focus` is reduced to that item.
 pub fn accesses(facts: &Facts<'_>, request: u32, focus: Option<u32>) -> Vec<Access> {
-    let all = facts.get::<Transactions>();
+    let transactions = facts.get::<Transactions>();
     let mut accesses = Vec::new();
-    for ((_, settings), ended) in transactional(facts.plan).zip(&all.0) {
+    for ((_, settings), ended) in transactional(facts.plan).zip(&transactions.0) {
         let breaches = rules::breaches(settings, ended);
         let column = |item: u32| item as usize % settings.columns.len();
         let version = |&(item, commit): &(u32, u32)| {
@@ -136,20 +142,23 @@ pub fn accesses(facts: &Facts<'_>, request: u32, focus: Option<u32>) -> Vec<Acce
             let writer = ended.iter().find(|other| other.commit() == Some(commit))?;
             Some((item, written(writer, item)?))
         };
-        for own in ended.iter().filter(|own| own.request == request) {
-            let focus = focus.filter(|item| written(own, *item).is_some());
+        for transaction in ended
+            .iter()
+            .filter(|transaction| transaction.request == request)
+        {
+            let focus = focus.filter(|item| written(transaction, *item).is_some());
             let list = |values: &mut dyn Iterator<Item = (u32, i64)>| {
                 let values = values.filter(|(item, _)| focus.is_none_or(|focus| focus == *item));
                 let print = |(item, value)| format!("{} = {value}", settings.columns[column(item)]);
                 values.map(print).collect::<Vec<_>>().join(", ")
             };
-            let breach = breaches.iter().find(|breach| breach.ended == own);
+            let breach = breaches.iter().find(|breach| breach.ended == transaction);
             accesses.push(Access {
-                at: own.at,
-                process: own.process,
-                reads: list(&mut own.reads.iter().filter_map(version)),
-                writes: list(&mut own.writes.iter().copied()),
-                abort: own.end.err(),
+                at: transaction.at,
+                process: transaction.process,
+                reads: list(&mut transaction.reads.iter().filter_map(version)),
+                writes: list(&mut transaction.writes.iter().copied()),
+                abort: transaction.end.err(),
                 violates: breach.map(|breach| breach.condition.text().to_owned()),
             });
         }

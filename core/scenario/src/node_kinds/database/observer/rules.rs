@@ -10,7 +10,7 @@ use super::fold::{Ended, Transactions};
 use super::{Settings, transactional};
 
 /// A violated invariant, and the commit that violated it.
-pub(super) struct Breach<'a> {
+pub(super) struct Violation<'a> {
     settings: &'a Settings,
     pub(super) ended: &'a Ended,
     pub(super) condition: &'a Formula,
@@ -28,7 +28,7 @@ pub(super) struct Row<'a> {
     pub(super) ended: &'a Ended,
 }
 
-/// The rows that commits wrote, one commit after the other.
+/// The row version that each commit wrote, in commit order.
 pub(super) fn written<'a>(
     settings: &Settings,
     ended: &'a [Ended],
@@ -36,36 +36,38 @@ pub(super) fn written<'a>(
     let (columns, start) = (settings.start.len() as u32, settings.start.clone());
     let mut rows: SortedMap<u32, Vec<i64>> = SortedMap::new();
     let mut by_commit: SortedMap<u32, Vec<i64>> = SortedMap::new();
-    let commits = ended.iter().filter(|one| !one.writes.is_empty());
-    commits.map(move |one| {
-        let number = one.writes[0].0 / columns;
+    let commits = ended
+        .iter()
+        .filter(|transaction| !transaction.writes.is_empty());
+    commits.map(move |transaction| {
+        let number = transaction.writes[0].0 / columns;
         let values = rows.entry(number).or_insert_with(|| start.clone());
-        if let Some(previous) = one.follows {
+        if let Some(previous) = transaction.follows {
             values.clone_from(by_commit.get(&previous).unwrap_or(&start));
         }
         let before = values.clone();
-        for (item, value) in &one.writes {
+        for (item, value) in &transaction.writes {
             values[(item % columns) as usize] = *value;
         }
-        if let (Some(_), Some(commit)) = (one.follows, one.commit()) {
+        if let (Some(_), Some(commit)) = (transaction.follows, transaction.commit()) {
             by_commit.insert(commit, values.clone());
         }
         Row {
             number,
             before,
             after: values.clone(),
-            ended: one,
+            ended: transaction,
         }
     })
 }
 
-/// True if a condition holds. A number that does not fit into 64 bits breaks it.
+/// True if a condition holds. A 64-bit overflow counts as a violation.
 pub(super) fn holds(condition: &Formula, values: &[i64]) -> bool {
     condition.evaluate(|column| values[column as usize]) == Some(1)
 }
 
 /// The commits that violated an invariant which held before them.
-pub(super) fn breaches<'a>(settings: &'a Settings, ended: &'a [Ended]) -> Vec<Breach<'a>> {
+pub(super) fn breaches<'a>(settings: &'a Settings, ended: &'a [Ended]) -> Vec<Violation<'a>> {
     let broken = written(settings, ended).filter_map(|row| {
         let mut rules = settings.rules.iter();
         let broken = rules.find(|rule| holds(rule, &row.before) && !holds(rule, &row.after));
@@ -75,16 +77,18 @@ pub(super) fn breaches<'a>(settings: &'a Settings, ended: &'a [Ended]) -> Vec<Br
 }
 
 /// Checks the invariants after every commit.
-pub(super) fn always(facts: &Facts<'_>) -> Judgement {
-    let all = facts.get::<Transactions>();
+pub(super) fn check_after_each_commit(facts: &Facts<'_>) -> Judgement {
+    let transactions = facts.get::<Transactions>();
     let databases = || {
-        let all = transactional(facts.plan).zip(&all.0);
-        all.filter(|((_, settings), _)| !settings.rules.is_empty())
+        let databases = transactional(facts.plan).zip(&transactions.0);
+        databases.filter(|((_, settings), _)| !settings.rules.is_empty())
     };
     let breaches = databases().flat_map(|((_, settings), ended)| breaches(settings, ended));
     let breaches: Vec<_> = breaches.collect();
     let ended = databases().flat_map(|(_, ended)| ended);
-    let count = ended.filter(|one| !one.writes.is_empty()).count();
+    let count = ended
+        .filter(|transaction| !transaction.writes.is_empty())
+        .count();
     let commits = Unit::Count.print(count as f64);
     let says = match breaches.first() {
         None => format!(
@@ -108,8 +112,8 @@ pub(super) fn breach<'a>(
     settings: &'a Settings,
     condition: &'a Formula,
     row: Row<'a>,
-) -> Breach<'a> {
-    Breach {
+) -> Violation<'a> {
+    Violation {
         settings,
         ended: row.ended,
         condition,
@@ -118,15 +122,15 @@ pub(super) fn breach<'a>(
     }
 }
 
-pub(super) fn evidence(breach: &Breach<'_>) -> Evidence {
-    let Breach {
+pub(super) fn evidence(breach: &Violation<'_>) -> Evidence {
+    let Violation {
         settings, ended, ..
     } = breach;
     let columns = settings.columns.iter().zip(&breach.values);
     let values: Vec<_> = columns
         .map(|(name, value)| format!("{name} = {value}"))
         .collect();
-    let place = match settings.rows {
+    let index = match settings.rows {
         1 => String::new(),
         _ => format!(" in row {}", breach.row),
     };
@@ -135,7 +139,7 @@ pub(super) fn evidence(breach: &Breach<'_>) -> Evidence {
         requests: vec![ended.request],
         processes: vec![ended.process],
         says: format!(
-            "A transaction in request {} committed {}{place}, which violates the invariant {}.",
+            "A transaction in request {} committed {}{index}, which violates the invariant {}.",
             ended.request,
             values.join(", "),
             breach.condition.text()

@@ -11,7 +11,7 @@ use netsplit_engine::vocabulary::{Observed, TransactionChange};
 use super::Settings;
 
 /// The maximum number of rows shown.
-const ROWS: usize = 12;
+const MAX_ROWS: usize = 12;
 
 /// Writes to a database.
 #[derive(Debug)]
@@ -26,13 +26,13 @@ pub(super) fn of(plan: &Plan, recording: &Recording, node: u32) -> Option<Box<dy
     let settings: &Settings = plan.settings[0].nodes.get(node as usize)?.machine_as()?;
     settings.transactions.first()?;
     let processes = plan.shape.topology.nodes[node as usize].processes();
-    let own = recording.observations.iter();
-    let own = own.filter(|seen| processes.contains(&seen.process));
-    let writes = own.filter_map(|seen| match seen.what {
+    let observations = recording.observations.iter();
+    let observations = observations.filter(|observation| processes.contains(&observation.process));
+    let writes = observations.filter_map(|observation| match observation.what {
         Observed::Transaction {
             change: TransactionChange::Wrote { item, value },
             ..
-        } => Some((seen.at, item, value)),
+        } => Some((observation.at, item, value)),
         _ => None,
     });
     Some(Box::new(Rows {
@@ -45,14 +45,14 @@ impl NodeTable for Rows {
     fn at(&self, moment: &Moment<'_>) -> StateTable {
         let known = self.writes.partition_point(|(at, ..)| *at <= moment.at);
         let columns = self.settings.start.len() as u32;
-        // The last rows that were written, and then all that was ever written to them.
+        // Pick the most recently written rows, then replay all their writes.
         let mut shown: Vec<u32> = Vec::new();
         for (_, item, _) in self.writes[..known].iter().rev() {
             let row = item / columns;
             if !shown.contains(&row) {
                 shown.push(row);
             }
-            if shown.len() == ROWS {
+            if shown.len() == MAX_ROWS {
                 break;
             }
         }

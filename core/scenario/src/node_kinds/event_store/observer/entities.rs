@@ -20,7 +20,7 @@ use crate::cause::{Mechanism, Part, out_of};
 use crate::node_kinds::event_store::plan::Settings;
 use netsplit_base::params::counted;
 
-/// Entities whose state follows from events.
+/// The observer of event-sourced entities.
 pub(in crate::node_kinds) const ENTITIES: Observer = Observer {
     metrics: &METRICS,
     verdicts: &[VerdictDefinition {
@@ -42,7 +42,7 @@ pub(in crate::node_kinds) const ENTITIES: Observer = Observer {
             title: "Wrong balances",
             unit: Unit::Count,
             applies: has_event_stores,
-            lines: |facts| lines(facts, |own, at| own.wrong_at(at) as f64),
+            lines: |facts| lines(facts, |history, at| history.wrong_at(at) as f64),
         },
     ],
     tables: &[table::of],
@@ -125,12 +125,12 @@ fn replays<'a>(facts: &Facts<'a>) -> impl Iterator<Item = (u32, Span)> + use<'a>
     // A replay that has yet to finish may be the longest, so the others say nothing about the maximum.
     let mut stores = facts.plan.nodes_with::<Settings>();
     let is_known = !stores.any(|(node, _)| facts.recording.unfinished.is_unready(node.first));
-    let all = facts
+    let observations = facts
         .recording
         .observations
         .iter()
         .take_while(move |_| is_known);
-    all.filter_map(|seen| match seen.what {
+    observations.filter_map(|observation| match observation.what {
         Observed::Source(SourceChange::Replayed { events, took }) => Some((events, took.into())),
         _ => None,
     })
@@ -155,7 +155,7 @@ impl Account {
         self.turns.partition_point(|(turn, _)| *turn <= at) % 2 == 1
     }
 
-    /// The balance has changed, by an event or by a restart.
+    /// Records whether the balances have diverged or converged after an event or a restart.
     fn note(&mut self, at: Instant, event: Option<u32>) {
         if self.is_wrong() != (self.turns.len() % 2 == 1) {
             self.turns.push((at, event));
@@ -173,33 +173,33 @@ struct History {
     /// Snapshots: the time, and the number of events that each covers.
     snapshots: Vec<(Instant, u32)>,
     /// Times at which a balance became wrong, and at which it became right again.
-    parted: Vec<Instant>,
+    diverged: Vec<Instant>,
     met: Vec<Instant>,
 }
 
 impl History {
     fn of(facts: &Facts<'_>, node: usize, shape: &NodeShape) -> Self {
-        let mut own = Self {
+        let mut history = Self {
             node,
             accounts: SortedMap::new(),
             appended: Vec::new(),
             snapshots: Vec::new(),
-            parted: Vec::new(),
+            diverged: Vec::new(),
             met: Vec::new(),
         };
-        for seen in facts.observations_of(shape) {
-            if let Observed::Source(change) = seen.what {
-                own.take(seen.at, change);
+        for observation in facts.observations_of(shape) {
+            if let Observed::Source(change) = observation.what {
+                history.take(observation.at, change);
             }
         }
-        for account in own.accounts.values() {
+        for account in history.accounts.values() {
             let turns = account.turns.iter().map(|(at, _)| *at);
-            own.parted.extend(turns.clone().step_by(2));
-            own.met.extend(turns.skip(1).step_by(2));
+            history.diverged.extend(turns.clone().step_by(2));
+            history.met.extend(turns.skip(1).step_by(2));
         }
-        sort::ascending(&mut own.parted);
-        sort::ascending(&mut own.met);
-        own
+        sort::ascending(&mut history.diverged);
+        sort::ascending(&mut history.met);
+        history
     }
 
     fn take(&mut self, at: Instant, change: SourceChange) {
@@ -231,12 +231,12 @@ impl History {
 
     /// Number of balances that are wrong at the end.
     fn wrong(&self) -> usize {
-        self.parted.len() - self.met.len()
+        self.diverged.len() - self.met.len()
     }
 
     fn wrong_at(&self, at: Instant) -> usize {
-        let until = |all: &[Instant]| all.partition_point(|turn| *turn <= at);
-        until(&self.parted) - until(&self.met)
+        let until = |times: &[Instant]| times.partition_point(|turn| *turn <= at);
+        until(&self.diverged) - until(&self.met)
     }
 
     /// Events that a restart would have to replay.
@@ -282,9 +282,11 @@ pub(crate) fn wrong_states(facts: &Facts<'_>) -> Vec<Part> {
 
 /// Every change in the number of wrong balances of an event store.
 pub(super) fn wrong_balances(facts: &Facts<'_>, node: usize) -> Vec<(Instant, i64)> {
-    let own = History::of(facts, node, &facts.plan.shape.topology.nodes[node]);
-    let parted = own.parted.iter().map(|at| (*at, 1));
-    parted.chain(own.met.iter().map(|at| (*at, -1))).collect()
+    let history = History::of(facts, node, &facts.plan.shape.topology.nodes[node]);
+    let diverged = history.diverged.iter().map(|at| (*at, 1));
+    diverged
+        .chain(history.met.iter().map(|at| (*at, -1)))
+        .collect()
 }
 
 /// Chart lines for a value of the event stores over time.
@@ -293,8 +295,8 @@ fn lines(facts: &Facts<'_>, value: impl Fn(&History, Instant) -> f64) -> Vec<Lin
     let bin = facts.recording.bin.0;
     let at = |moment: usize| Instant(moment as u64 * bin).min(facts.recording.end);
     let sum = |moment| {
-        let all = histories.0.iter();
-        all.map(|own| value(own, at(moment))).sum()
+        let stores = histories.0.iter();
+        stores.map(|history| value(history, at(moment))).sum()
     };
     vec![Line::new("all", course.moments().map(sum).collect())]
 }
@@ -332,16 +334,19 @@ fn judged_reads(facts: &Facts<'_>) -> (Vec<Part>, usize) {
 fn check(facts: &Facts<'_>) -> Judgement {
     let histories = facts.get::<Histories>();
     // A store that is down or replaying has no state to compare yet.
-    let (replaying, ready): (Vec<_>, Vec<_>) = histories.0.iter().partition(|own| {
-        let process = facts.plan.shape.topology.nodes[own.node].first;
+    let (replaying, ready): (Vec<_>, Vec<_>) = histories.0.iter().partition(|history| {
+        let process = facts.plan.shape.topology.nodes[history.node].first;
         facts.recording.unfinished.is_unready(process)
     });
-    let accounts = ready.iter().flat_map(|own| own.accounts.values());
+    let accounts = ready.iter().flat_map(|history| history.accounts.values());
     let (entities, wrong) = (
         accounts.clone().count(),
-        accounts.clone().filter(|own| own.is_wrong()).count(),
+        accounts
+            .clone()
+            .filter(|account| account.is_wrong())
+            .count(),
     );
-    let events: u32 = accounts.map(|own| own.events).sum();
+    let events: u32 = accounts.map(|account| account.events).sum();
     let says = if wrong == 0 {
         format!(
             "Every entity's balance equals the sum of its event amounts (entities: {entities}; events: {events})."
@@ -351,20 +356,23 @@ fn check(facts: &Facts<'_>) -> Judgement {
             "Entities whose balance differs from the sum of their event amounts: {wrong} of {entities}."
         )
     };
-    let violation = ready.iter().find_map(|own| evidence(facts, own));
+    let violation = ready.iter().find_map(|history| evidence(facts, history));
     Judgement::checked(events as usize, "stored events", says, violation)
         .unless_unfinished(replaying.len(), "event store replays")
         .of_final_state(facts)
 }
 
 /// The entity whose balance has been wrong for longest.
-fn evidence(facts: &Facts<'_>, own: &History) -> Option<Evidence> {
-    let wrong = own.accounts.iter().filter(|(_, own)| own.is_wrong());
+fn evidence(facts: &Facts<'_>, history: &History) -> Option<Evidence> {
+    let wrong = history
+        .accounts
+        .iter()
+        .filter(|(_, account)| account.is_wrong());
     let since = |account: &Account| account.turns.last().copied();
-    let (entity, account) = wrong.min_by_key(|(_, own)| since(own).map(|(at, _)| at))?;
+    let (entity, account) = wrong.min_by_key(|(_, account)| since(account).map(|(at, _)| at))?;
     let (at, event) = since(account)?;
     let request = event.and_then(|id| id.checked_sub(written_by(0)));
-    let store = &facts.plan.shape.topology.nodes[own.node];
+    let store = &facts.plan.shape.topology.nodes[history.node];
     let how = match request {
         Some(request) => format!("since the event of request {request}"),
         None => "since a restart".to_owned(),
@@ -385,8 +393,8 @@ fn evidence(facts: &Facts<'_>, own: &History) -> Option<Evidence> {
 }
 
 /// The log line for a replay.
-fn tell(_: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {
-    match seen.what {
+fn tell(_: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+    match observation.what {
         Observed::Source(SourceChange::Replayed { events, took }) => Some((
             format!(
                 "replayed {} in {}",

@@ -23,9 +23,11 @@ fn changes<'a>(
     facts: &Facts<'a>,
     process: u32,
 ) -> impl Iterator<Item = (Instant, SourceChange)> + use<'a> {
-    let all = facts.recording.observations.iter();
-    all.filter_map(move |seen| match seen.what {
-        Observed::Source(change) if seen.process == process => Some((seen.at, change)),
+    let observations = facts.recording.observations.iter();
+    observations.filter_map(move |observation| match observation.what {
+        Observed::Source(change) if observation.process == process => {
+            Some((observation.at, change))
+        }
         _ => None,
     })
 }

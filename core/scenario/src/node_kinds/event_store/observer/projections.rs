@@ -14,7 +14,7 @@ use netsplit_machines::events::SourceChange;
 use crate::censoring::cut_off;
 use crate::node_kinds::event_store::plan::{ProjectionSettings, Settings};
 
-/// Projections of event stores.
+/// The observer of projections.
 pub(in crate::node_kinds) const PROJECTIONS: Observer = Observer {
     metrics: &[
         MetricDefinition {
@@ -53,7 +53,7 @@ pub(in crate::node_kinds) const PROJECTIONS: Observer = Observer {
             line: Some(("projections", "maximum")),
             text: "Peak projection backlog: the largest number of events waiting for one projection instance to apply them in the measurement window.",
             applies: has_projections,
-            measure: most_behind,
+            measure: max_lag,
             note: no_note,
         },
         MetricDefinition {
@@ -66,8 +66,8 @@ pub(in crate::node_kinds) const PROJECTIONS: Observer = Observer {
             text: "The longest time that a projection took to rebuild its state by replaying events. A projection rejects reads during a rebuild. The rebuild time is not reported if no projection was rebuilt.",
             applies: has_projections,
             measure: |facts| {
-                let all = facts.recording.observations.iter();
-                let took = all.filter_map(|seen| match seen.what {
+                let observations = facts.recording.observations.iter();
+                let took = observations.filter_map(|observation| match observation.what {
                     Observed::Source(SourceChange::Rebuilt { took }) => Some(Span::from(took)),
                     _ => None,
                 });
@@ -101,30 +101,30 @@ struct Follower {
     process: u32,
     /// The route to the event store.
     route: u16,
-    /// Index of the event store in [`Views::appended`].
+    /// Index of the event store in [`ProjectionHistories::appended`].
     store: usize,
-    /// Time at which it first showed each event.
+    /// When each event first became visible in the projection.
     shown: Vec<Instant>,
-    /// Every change: the time, and the number of events that it showed from then on.
+    /// The time and new value of each change of the offset.
     steps: Vec<(Instant, u32)>,
 }
 
-/// All events, and the projections that show them.
-struct Views {
-    /// Time at which each event store had each event.
+/// The history of all event stores and their projections.
+struct ProjectionHistories {
+    /// When each event was appended, by event store.
     appended: Vec<Vec<Instant>>,
-    /// The ids of those events.
+    /// The event ids, indexed like `appended`.
     ids: Vec<Vec<u32>>,
     followers: Vec<Follower>,
 }
 
-impl Derived for Views {
+impl Derived for ProjectionHistories {
     fn of(facts: &Facts<'_>) -> Self {
         let stores: Vec<_> = facts.plan.nodes_with::<Settings>().collect();
         let events = stores.iter().map(|(store, _)| {
-            let all = facts.observations_of(store);
-            let appended = all.filter_map(|seen| match seen.what {
-                Observed::Source(SourceChange::Appended { id, .. }) => Some((seen.at, id)),
+            let observations = facts.observations_of(store);
+            let appended = observations.filter_map(|observation| match observation.what {
+                Observed::Source(SourceChange::Appended { id, .. }) => Some((observation.at, id)),
                 _ => None,
             });
             appended.collect::<(Vec<_>, Vec<_>)>()
@@ -136,7 +136,7 @@ impl Derived for Views {
             let followed = shape.routes[settings.route as usize].to as usize;
             let first = shape.topology.nodes[followed].first;
             let store = stores.iter().position(|(store, _)| store.first == first);
-            let own = node.processes().map(|process| Follower {
+            let instances = node.processes().map(|process| Follower {
                 process,
                 route: settings.route,
                 store: store.unwrap_or_default(),
@@ -144,10 +144,11 @@ impl Derived for Views {
                 steps: Vec::new(),
             });
             let from = followers.len();
-            followers.extend(own);
-            for seen in facts.observations_of(node) {
-                if let Observed::Source(SourceChange::Shown { events }) = seen.what {
-                    followers[from + (seen.process - node.first) as usize].take(seen.at, events);
+            followers.extend(instances);
+            for observation in facts.observations_of(node) {
+                if let Observed::Source(SourceChange::Shown { events }) = observation.what {
+                    followers[from + (observation.process - node.first) as usize]
+                        .take(observation.at, events);
                 }
             }
         }
@@ -162,8 +163,8 @@ impl Derived for Views {
 impl Follower {
     fn take(&mut self, at: Instant, events: u32) {
         self.steps.push((at, events));
-        let most = self.shown.len().max(events as usize);
-        self.shown.resize(most, at);
+        let max = self.shown.len().max(events as usize);
+        self.shown.resize(max, at);
     }
 
     /// True if it made no progress in the cool-down, nor for twice its longest earlier pause.
@@ -173,7 +174,7 @@ impl Follower {
         last < cool_down && end - last > pauses.max().unwrap_or(Span::ZERO) * 2
     }
 
-    /// Number of events that it shows at a moment.
+    /// The projection's offset at an instant.
     fn at(&self, at: Instant) -> u32 {
         let steps = self.steps.partition_point(|(step, _)| *step <= at);
         steps.checked_sub(1).map_or(0, |last| self.steps[last].1)
@@ -183,79 +184,87 @@ impl Follower {
 /// Time until each event of the measured window was shown, or until the end of the run for those that were not.
 fn waits(facts: &Facts<'_>) -> Vec<Span> {
     let ((from, to), end) = (facts.window(), cut_off(facts));
-    let views = facts.get::<Views>();
-    let of_follower = |own: &Follower| {
-        let appended = views.appended[own.store].iter().enumerate();
+    let views = facts.get::<ProjectionHistories>();
+    let of_follower = |follower: &Follower| {
+        let appended = views.appended[follower.store].iter().enumerate();
         let measured = appended.filter(|(_, at)| (from..to).contains(*at));
-        let wait = |(event, at): (usize, &Instant)| *own.shown.get(event).unwrap_or(&end) - *at;
+        let wait =
+            |(event, at): (usize, &Instant)| *follower.shown.get(event).unwrap_or(&end) - *at;
         measured.map(wait).collect::<Vec<_>>()
     };
     views.followers.iter().flat_map(of_follower).collect()
 }
 
-fn most_behind(facts: &Facts<'_>) -> Option<f64> {
-    let ((from, to), views) = (facts.window(), facts.get::<Views>());
-    let of_follower = |own: &Follower| {
-        let appended = (1_u32..).zip(&views.appended[own.store]);
+fn max_lag(facts: &Facts<'_>) -> Option<f64> {
+    let ((from, to), views) = (facts.window(), facts.get::<ProjectionHistories>());
+    let of_follower = |follower: &Follower| {
+        let appended = (1_u32..).zip(&views.appended[follower.store]);
         let measured = appended.filter(|(_, at)| (from..to).contains(*at));
-        let behind = measured.map(|(events, at)| events.saturating_sub(own.at(*at)));
+        let behind = measured.map(|(events, at)| events.saturating_sub(follower.at(*at)));
         behind.max()
     };
-    let most = views.followers.iter().filter_map(of_follower).max();
-    most.map(f64::from)
+    let max = views.followers.iter().filter_map(of_follower).max();
+    max.map(f64::from)
 }
 
 /// The lag of the slowest projection instance over time, in events.
 fn lines(facts: &Facts<'_>) -> Vec<Line> {
-    let (course, views) = (Course::of(facts.recording), facts.get::<Views>());
+    let (course, views) = (
+        Course::of(facts.recording),
+        facts.get::<ProjectionHistories>(),
+    );
     let bin = facts.recording.bin.0;
-    let behind = |own: &Follower, at: Instant| {
-        let appended = views.appended[own.store].partition_point(|event| *event <= at);
-        appended as f64 - f64::from(own.at(at))
+    let behind = |follower: &Follower, at: Instant| {
+        let appended = views.appended[follower.store].partition_point(|event| *event <= at);
+        appended as f64 - f64::from(follower.at(at))
     };
-    let most = |moment: usize| {
+    let max = |moment: usize| {
         let at = Instant(moment as u64 * bin).min(facts.recording.end);
-        let all = views.followers.iter().map(|own| behind(own, at));
-        all.fold(0.0, f64::max)
+        let lags = views.followers.iter().map(|follower| behind(follower, at));
+        lags.fold(0.0, f64::max)
     };
-    vec![Line::new("maximum", course.moments().map(most).collect())]
+    vec![Line::new("maximum", course.moments().map(max).collect())]
 }
 
 /// Compares the final state of each projection with the log of its event store.
 ///
 /// A projection that is behind at the end fails only if it has stalled. One that still makes progress has a backlog.
 fn check(facts: &Facts<'_>) -> Judgement {
-    let (views, (_, to)) = (facts.get::<Views>(), facts.window());
-    let wanted = |own: &Follower| views.appended[own.store].partition_point(|at| *at < to);
+    let (views, (_, to)) = (facts.get::<ProjectionHistories>(), facts.window());
+    let wanted =
+        |follower: &Follower| views.appended[follower.store].partition_point(|at| *at < to);
     let end = facts.recording.end;
-    let behind = views.followers.iter().filter_map(|own| {
+    let behind = views.followers.iter().filter_map(|follower| {
         let is_missing = |id: &u32| {
             !facts
                 .recording
                 .unfinished
-                .stores_event(own.process, own.route, *id)
+                .stores_event(follower.process, follower.route, *id)
         };
-        let first = views.ids[own.store][..wanted(own)]
+        let first = views.ids[follower.store][..wanted(follower)]
             .iter()
             .position(is_missing)?;
-        Some((own, first))
+        Some((follower, first))
     });
     let behind: Vec<_> = behind.collect();
-    let Some(&(own, shown)) = behind.iter().find(|(own, _)| own.has_stalled(to, end)) else {
+    let Some(&(follower, shown)) = behind
+        .iter()
+        .find(|(follower, _)| follower.has_stalled(to, end))
+    else {
         let says = "Every projection applied all events of the measurement window.".to_owned();
         let events = views.followers.iter().map(wanted).sum();
         return Judgement::checked(events, "events to project", says, None)
             .unless_unfinished(behind.len(), "projections")
             .of_final_state(facts);
     };
-    let name = facts.plan.process_label(own.process);
-    let wanted = wanted(own);
+    let name = facts.plan.process_label(follower.process);
+    let wanted = wanted(follower);
     let says = format!("{name} had stalled at event {shown} of {wanted} when the run ended.");
-    let first = views.appended[own.store][shown];
+    let first = views.appended[follower.store][shown];
     let evidence = Evidence {
         at: first.as_secs(),
         requests: Vec::new(),
-        processes: vec![own.process],
+        processes: vec![follower.process],
         says: format!("The first event that the projection did not apply was appended at {first}."),
     };
     Judgement::failed(says, evidence).of_final_state(facts)

@@ -12,15 +12,15 @@ use netsplit_machines::events::SourceChange;
 use crate::node_kinds::event_store::plan::Settings;
 
 /// The maximum number of entities shown.
-const ENTITIES: usize = 12;
+const MAX_ENTITIES: usize = 12;
 
 /// The maximum number of events shown per entity.
-const EVENTS: usize = 8;
+const MAX_EVENTS: usize = 8;
 
 /// Balances of an event store, as they changed.
 #[derive(Debug)]
 struct Balances {
-    /// By time.
+    /// The changes in time order.
     changes: Vec<Change>,
     /// Indices in `changes` by entity.
     places: SortedMap<u32, Vec<u32>>,
@@ -40,10 +40,10 @@ struct Change {
 pub(super) fn of(plan: &Plan, recording: &Recording, node: u32) -> Option<Box<dyn NodeTable>> {
     let _: &Settings = plan.settings[0].nodes.get(node as usize)?.machine_as()?;
     let process = plan.shape.topology.nodes[node as usize].first;
-    let own = recording.observations.iter();
-    let own = own.filter(|seen| seen.process == process);
-    let changes = own.filter_map(|seen| {
-        let (entity, event, balance) = match seen.what {
+    let observations = recording.observations.iter();
+    let observations = observations.filter(|observation| observation.process == process);
+    let changes = observations.filter_map(|observation| {
+        let (entity, event, balance) = match observation.what {
             Observed::Source(SourceChange::Appended {
                 entity,
                 id,
@@ -54,7 +54,7 @@ pub(super) fn of(plan: &Plan, recording: &Recording, node: u32) -> Option<Box<dy
             _ => return None,
         };
         Some(Change {
-            at: seen.at,
+            at: observation.at,
             entity,
             event,
             balance,
@@ -70,13 +70,15 @@ pub(super) fn of(plan: &Plan, recording: &Recording, node: u32) -> Option<Box<dy
 
 impl NodeTable for Balances {
     fn at(&self, moment: &Moment<'_>) -> StateTable {
-        let known = self.changes.partition_point(|own| own.at <= moment.at);
+        let known = self
+            .changes
+            .partition_point(|change| change.at <= moment.at);
         let mut shown: Vec<u32> = Vec::new();
         for change in self.changes[..known].iter().rev() {
             if !shown.contains(&change.entity) {
                 shown.push(change.entity);
             }
-            if shown.len() == ENTITIES.min(self.places.len()) {
+            if shown.len() == MAX_ENTITIES.min(self.places.len()) {
                 break;
             }
         }
@@ -94,7 +96,7 @@ impl Balances {
     fn row(&self, entity: u32, known: u32) -> StateTableRow {
         let places = &self.places[&entity];
         let until = places.partition_point(|place| *place < known);
-        let from = until.saturating_sub(EVENTS);
+        let from = until.saturating_sub(MAX_EVENTS);
         let cells = (from..until).rev().map(|index| {
             let change = &self.changes[places[index] as usize];
             let before = index.checked_sub(1).map(|last| places[last] as usize);

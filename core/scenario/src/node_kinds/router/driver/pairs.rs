@@ -7,16 +7,16 @@ use netsplit_engine::vocabulary::{Observed, Outcome, Verb, written_by};
 use netsplit_machines::traffic::Move;
 use netsplit_machines::transactions::pairs::{Output, Pair, Pairs, Part, Record, Work};
 
-use super::{Aim, Note, Passed, RouterDriver, Timer, Visit};
+use super::{CallPurpose, Forwarded, KeyOperation, LogRecord, RouterDriver, Timer};
 
 /// The retry delay for a failed transaction write.
-const PAUSE: Span = Span::from_millis(100);
+const RETRY_DELAY: Span = Span::from_millis(100);
 
 impl RouterDriver {
-    /// A request arrives. Without transactions there are no locks.
-    pub(super) fn admit(&mut self, passed: Passed, request: u32, run: &mut dyn Runtime) {
+    /// Admits a request. It takes locks only if the router has cross-shard transactions.
+    pub(super) fn admit(&mut self, passed: Forwarded, request: u32, run: &mut dyn Runtime) {
         let Some(second) = self.settings.second_key(passed.key) else {
-            return self.ask(Visit::Request(passed), run);
+            return self.route_to_shard(KeyOperation::Request(passed), run);
         };
         let keys = [passed.key, second];
         let work = match passed.reach {
@@ -27,9 +27,9 @@ impl RouterDriver {
         self.step(run, |pairs, out| pairs.begin(passed, work, out));
     }
 
-    /// A request for one key has its answer.
-    pub(super) fn leave(&mut self, request: Passed, run: &mut dyn Runtime) {
-        self.done(request.key, run);
+    /// Releases the lock of a finished single-key request.
+    pub(super) fn leave(&mut self, request: Forwarded, run: &mut dyn Runtime) {
+        self.release_key(request.key, run);
         if let Some(ticket) = request.ticket {
             self.step(run, |pairs, out| pairs.leave(ticket, out));
         }
@@ -37,21 +37,22 @@ impl RouterDriver {
 
     pub(super) fn recover_pairs(&mut self, run: &mut dyn Runtime) {
         let records = self.disk.durable().iter().filter_map(|note| match note {
-            Note::Pair(record, _) => Some(*record),
-            Note::Moved(_) => None,
+            LogRecord::Pair(record, _) => Some(*record),
+            LogRecord::Moved(_) => None,
         });
         let log: Vec<_> = records.collect();
         self.step(run, |pairs, out| *pairs = Pairs::recover(&log, out));
     }
 
-    /// A decision is on disk.
+    /// Continues a transaction whose commit decision is durable.
     pub(super) fn commit(
         &mut self,
         Pair { request, keys }: Pair,
         ticket: u32,
         run: &mut dyn Runtime,
     ) {
-        let apart = self.noted[keys[0] as usize] != self.noted[keys[1] as usize];
+        let apart =
+            self.durable_placement[keys[0] as usize] != self.durable_placement[keys[1] as usize];
         run.observe(Observed::Paired {
             request,
             keys,
@@ -68,34 +69,35 @@ impl RouterDriver {
         (outcome, value): (Outcome, u32),
         run: &mut dyn Runtime,
     ) {
-        self.done(part.key, run);
+        self.release_key(part.key, run);
         if !errand.verb.mutates() {
             let value = (outcome == Outcome::Success).then_some(value);
             self.step(run, |pairs, out| pairs.read(part, value, out));
         } else if matches!(outcome, Outcome::Success | Outcome::Conflict) {
             self.step(run, |pairs, out| pairs.written(part.ticket, out));
         } else {
-            self.numbers += 1;
-            self.failed.insert(self.numbers, Visit::Part(part, errand));
-            run.wake_after(PAUSE, Timer::Again.key(self.numbers));
+            self.call_count += 1;
+            self.failed
+                .insert(self.call_count, KeyOperation::Part(part, errand));
+            run.wake_after(RETRY_DELAY, Timer::Retry.key(self.call_count));
         }
     }
 
-    /// Writes a key that moves by compare-and-set: a plain copy that has timed out could arrive late, and undo half of a transaction.
-    pub(super) fn replace(&mut self, next: Move, found: u32, value: u32, run: &mut dyn Runtime) {
-        if found == value {
+    /// Writes a migrating key by compare-and-set: a plain write that has timed out could arrive late, and undo half of a transaction.
+    pub(super) fn replace(&mut self, next: Move, current: u32, value: u32, run: &mut dyn Runtime) {
+        if current == value {
             return self.copied(next, run);
         }
         let Move { key, to, .. } = next;
         run.observe(Observed::Copied { key, to });
-        let errand = swap(value - written_by(0), key, found);
-        self.call(to, Aim::Write(next), errand, run);
+        let errand = swap(value - written_by(0), key, current);
+        self.call(to, CallPurpose::Write(next), errand, run);
     }
 
     fn step(
         &mut self,
         run: &mut dyn Runtime,
-        input: impl FnOnce(&mut Pairs<Passed>, &mut Vec<Output<Passed>>),
+        input: impl FnOnce(&mut Pairs<Forwarded>, &mut Vec<Output<Forwarded>>),
     ) {
         let mut out = Vec::new();
         input(&mut self.pairs, &mut out);
@@ -104,13 +106,13 @@ impl RouterDriver {
         }
     }
 
-    fn perform(&mut self, output: Output<Passed>, run: &mut dyn Runtime) {
+    fn perform(&mut self, output: Output<Forwarded>, run: &mut dyn Runtime) {
         match output {
             Output::Admit(request, ticket) => {
                 let ticket = Some(ticket);
-                self.ask(Visit::Request(Passed { ticket, ..request }), run);
+                self.route_to_shard(KeyOperation::Request(Forwarded { ticket, ..request }), run);
             }
-            Output::Read(request, part) => self.ask(read(request, part), run),
+            Output::Read(request, part) => self.route_to_shard(read(request, part), run),
             Output::Found(Pair { request, keys }, values) => {
                 for (key, value) in keys.into_iter().zip(values) {
                     run.observe(Observed::Found {
@@ -123,7 +125,7 @@ impl RouterDriver {
             Output::Persist(record, ticket) => self.persist(record, ticket, run),
             Output::Swap(pair, part, expected) => {
                 let errand = swap(pair.request, part.key, expected);
-                self.ask(Visit::Part(part, errand), run);
+                self.route_to_shard(KeyOperation::Part(part, errand), run);
             }
             Output::Reply(request, Some(value)) => run.reply(request.task, Outcome::Success, value),
             Output::Reply(request, None) => run.reply(request.task, Outcome::Error, 0),
@@ -132,7 +134,7 @@ impl RouterDriver {
 
     /// The end of a transaction needs no sync of its own: if it is lost, the writes are repeated.
     fn persist(&mut self, record: Record, ticket: u32, run: &mut dyn Runtime) {
-        let note = Note::Pair(record, ticket);
+        let note = LogRecord::Pair(record, ticket);
         self.disk.append(note);
         if let Record::Committed(..) = record {
             self.disk.wait(note);
@@ -141,17 +143,17 @@ impl RouterDriver {
     }
 }
 
-fn read(request: Passed, part: Part) -> Visit {
+fn read(request: Forwarded, part: Part) -> KeyOperation {
     let errand = Errand {
         verb: Verb::Read,
         key: part.key,
         value: 0,
         ..request.errand()
     };
-    Visit::Part(part, errand)
+    KeyOperation::Part(part, errand)
 }
 
-/// A write of a request's value in place of an expected one. It has no task, for it must outlast the deadline of that request.
+/// Builds a compare-and-set call. It belongs to no task, because it must outlast the request's deadline.
 fn swap(request: u32, key: u32, expected: u32) -> Errand {
     Errand {
         number: 0,

@@ -17,7 +17,7 @@ const DRAIN_TIMEOUT: Span = Span::from_millis(1_000);
 /// The interval at which a replica asks about a key that is still frozen.
 const POLL: Span = Span::from_millis(500);
 
-/// A router's part among its replicas.
+/// The state with which a router replica coordinates migrations with its peers.
 #[derive(Default)]
 pub(super) struct Replicas {
     number: u32,
@@ -85,7 +85,7 @@ impl RouterDriver {
         }
     }
 
-    pub(super) fn take_message(
+    pub(super) fn handle_handover_message(
         &mut self,
         from: u32,
         message: HandoverMessage,
@@ -100,9 +100,9 @@ impl RouterDriver {
             }
             HandoverStep::Thaw(shard) => {
                 if self.replicas.frozen.thaw(number, key) {
-                    self.noted[key as usize] = shard;
+                    self.durable_placement[key as usize] = shard;
                     let waiting = self.directory.thaw(key, shard);
-                    self.ask_again(waiting, run);
+                    self.route_waiting(waiting, run);
                 }
             }
             _ if !self.replicas.handovers.is_open(number) => {
@@ -126,7 +126,7 @@ impl RouterDriver {
     /// Aborts a handover if a replica has not drained its key in time.
     pub(super) fn drain_timed_out(&mut self, number: u32, run: &mut dyn Runtime) {
         if let Some(key) = self.replicas.handovers.timed_out(number) {
-            self.stay(key, run);
+            self.abort_migration(key, run);
         }
     }
 
@@ -152,6 +152,10 @@ impl RouterDriver {
     }
 
     fn thaw(&self, number: u32, key: u32) -> HandoverMessage {
-        HandoverMessage::new(number, key, HandoverStep::Thaw(self.noted[key as usize]))
+        HandoverMessage::new(
+            number,
+            key,
+            HandoverStep::Thaw(self.durable_placement[key as usize]),
+        )
     }
 }

@@ -11,7 +11,7 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::StoreCall;
 use netsplit_engine::vocabulary::{Observed, Outcome, Verb};
 
-use super::{has_routers, routers, shard_node, shards, wanted_calls};
+use super::{client_calls, has_routers, routers, shard_node, shards};
 use crate::node_kinds::router::params::Division;
 use crate::node_kinds::router::settings::{RouterSettings, region};
 
@@ -20,13 +20,13 @@ pub(super) const VERDICTS: [VerdictDefinition; 3] = [
         id: "one-shard-a-key",
         name: "Single owner per key",
         applies: has_routers,
-        check: one_shard_a_key,
+        check: check_single_owner,
     },
     VerdictDefinition {
         id: "data-at-home",
         name: "Data residency",
         applies: |plan| spans_regions(plan) && requires_residency(plan),
-        check: data_at_home,
+        check: check_residency,
     },
     super::pairs::BOTH_OR_NEITHER,
 ];
@@ -51,32 +51,32 @@ fn region_of(plan: &Plan, node: usize) -> &str {
 
 /// An event of a key at one of the shards.
 #[derive(Clone, Copy)]
-enum Turn<'a> {
-    /// It is there from now on.
+enum KeyEvent<'a> {
+    /// The key has migrated to the shard.
     Moved,
-    /// A client's request writes it there.
+    /// A client request has written the key at the shard.
     Written(&'a StoreCall),
 }
 
 /// Writes of clients that were acknowledged at a shard.
 fn writes<'a>(facts: &Facts<'a>, shard: usize) -> impl Iterator<Item = &'a StoreCall> {
-    wanted_calls(facts, shard)
+    client_calls(facts, shard)
         .filter(|call| call.kind != Verb::Read && call.outcome == Some(Outcome::Success))
 }
 
-fn one_shard_a_key(facts: &Facts<'_>) -> Judgement {
+fn check_single_owner(facts: &Facts<'_>) -> Judgement {
     let mut written = 0_u32;
-    for (_, own) in routers(facts.plan) {
-        let turns = turns(facts, own);
+    for (_, router) in routers(facts.plan) {
+        let key_events = key_events(facts, router);
         let mut places: SortedMap<u32, usize> = SortedMap::new();
-        for (_, key, shard, turn) in turns {
+        for (_, key, shard, turn) in key_events {
             let before = places.insert(key, shard).filter(|before| *before != shard);
-            let Turn::Written(call) = turn else {
+            let KeyEvent::Written(call) = turn else {
                 continue;
             };
             written += 1;
             if let Some(before) = before {
-                return two_shards(facts.plan, call, [before, shard]);
+                return two_owners_failure(facts.plan, call, [before, shard]);
             }
         }
     }
@@ -88,41 +88,49 @@ fn one_shard_a_key(facts: &Facts<'_>) -> Judgement {
 }
 
 /// The migrations and writes at a router's shards, in order, including migrations by other routers.
-fn turns<'a>(facts: &Facts<'a>, own: &RouterSettings) -> Vec<(Instant, u32, usize, Turn<'a>)> {
-    let place = |place: usize| shard_node(facts.plan, own, place as u16);
-    let nodes: SortedSet<usize> = (0..own.routes.len()).map(place).collect();
-    let mut turns = Vec::new();
+fn key_events<'a>(
+    facts: &Facts<'a>,
+    settings: &RouterSettings,
+) -> Vec<(Instant, u32, usize, KeyEvent<'a>)> {
+    let place = |index: usize| shard_node(facts.plan, settings, index as u16);
+    let nodes: SortedSet<usize> = (0..settings.routes.len()).map(place).collect();
+    let mut key_events = Vec::new();
     for (node, router) in routers(facts.plan) {
-        turns.extend(moves(facts, node, router).filter(|(_, _, shard, _)| nodes.contains(shard)));
+        key_events
+            .extend(moves(facts, node, router).filter(|(_, _, shard, _)| nodes.contains(shard)));
     }
     for shard in nodes {
         let written = writes(facts, shard);
-        turns.extend(written.map(|call| (call.invoked, call.key, shard, Turn::Written(call))));
+        key_events
+            .extend(written.map(|call| (call.invoked, call.key, shard, KeyEvent::Written(call))));
     }
-    // A key that has just arrived is written after that.
-    sort::by_key(&mut turns, |(at, _, _, turn)| {
-        (*at, matches!(turn, Turn::Written(_)))
+    // At the same instant, a migration precedes a write.
+    sort::by_key(&mut key_events, |(at, _, _, turn)| {
+        (*at, matches!(turn, KeyEvent::Written(_)))
     });
-    turns
+    key_events
 }
 
 fn moves<'a>(
     facts: &Facts<'a>,
     node: &NodeShape,
     router: &RouterSettings,
-) -> impl Iterator<Item = (Instant, u32, usize, Turn<'a>)> {
+) -> impl Iterator<Item = (Instant, u32, usize, KeyEvent<'a>)> {
     let plan = facts.plan;
     facts
         .observations_of(node)
-        .filter_map(move |seen| match seen.what {
-            Observed::Moved { key, to, .. } => {
-                Some((seen.at, key, shard_node(plan, router, to), Turn::Moved))
-            }
+        .filter_map(move |observation| match observation.what {
+            Observed::Moved { key, to, .. } => Some((
+                observation.at,
+                key,
+                shard_node(plan, router, to),
+                KeyEvent::Moved,
+            )),
             _ => None,
         })
 }
 
-fn two_shards(plan: &Plan, call: &StoreCall, shards: [usize; 2]) -> Judgement {
+fn two_owners_failure(plan: &Plan, call: &StoreCall, shards: [usize; 2]) -> Judgement {
     let nodes = &plan.shape.topology.nodes;
     let [before, now] = shards.map(|shard| nodes[shard].label.as_str());
     let says = format!(
@@ -141,16 +149,16 @@ fn two_shards(plan: &Plan, call: &StoreCall, shards: [usize; 2]) -> Judgement {
     )
 }
 
-fn data_at_home(facts: &Facts<'_>) -> Judgement {
+fn check_residency(facts: &Facts<'_>) -> Judgement {
     let plan = facts.plan;
-    let (mut all, mut abroad) = (0_u32, 0_u32);
+    let (mut total, mut abroad) = (0_u32, 0_u32);
     let mut first: Option<(&StoreCall, usize)> = None;
     for shard in shards(plan) {
-        let there = region_of(plan, shard);
+        let shard_region = region_of(plan, shard);
         for call in writes(facts, shard) {
             let client = facts.recording.operations[call.request as usize].client;
-            all += 1;
-            if region_of(plan, client as usize) != there {
+            total += 1;
+            if region_of(plan, client as usize) != shard_region {
                 abroad += 1;
                 first = first
                     .filter(|(first, _)| first.invoked <= call.invoked)
@@ -158,26 +166,26 @@ fn data_at_home(facts: &Facts<'_>) -> Judgement {
             }
         }
     }
-    let count = all as usize;
-    let [all, abroad] = [all, abroad].map(|count| Unit::Count.print(f64::from(count)));
-    let says = format!("Writes stored outside their client's region: {abroad} of {all}.");
+    let count = total as usize;
+    let [total, abroad] = [total, abroad].map(|count| Unit::Count.print(f64::from(count)));
+    let says = format!("Writes stored outside their client's region: {abroad} of {total}.");
     Judgement::checked(
         count,
         "acknowledged writes",
         says,
-        first.map(|(call, shard)| left_home(plan, call, shard)),
+        first.map(|(call, shard)| residency_evidence(plan, call, shard)),
     )
 }
 
-fn left_home(plan: &Plan, call: &StoreCall, shard: usize) -> Evidence {
+fn residency_evidence(plan: &Plan, call: &StoreCall, shard: usize) -> Evidence {
     let node = &plan.shape.topology.nodes[shard];
-    let there = region_of(plan, shard);
+    let shard_region = region_of(plan, shard);
     Evidence {
         at: call.invoked.as_secs(),
         requests: vec![call.request],
         processes: vec![node.first],
         says: format!(
-            "Request {} wrote key {} to {}, in region {there}.",
+            "Request {} wrote key {} to {}, in region {shard_region}.",
             call.request, call.key, node.label
         ),
     }

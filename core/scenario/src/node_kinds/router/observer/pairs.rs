@@ -41,15 +41,15 @@ pub struct History {
     pub commits: SortedMap<u32, Vec<(Instant, u32)>>,
     /// By key and value of a transaction: the request, and the moment of its commit, which may be never.
     pub transactions: SortedMap<(u32, u32), (u32, Instant)>,
-    /// By key and value: the first moment at which it had surely been written.
+    /// By key and value: the earliest time by which the value is known to have been written.
     pub known: SortedMap<(u32, u32), Instant>,
 }
 
 impl History {
     pub fn of(facts: &Facts<'_>, node: &NodeShape) -> Self {
         let mut history = Self::default();
-        for seen in facts.observations_of(node) {
-            history.observe(seen);
+        for observation in facts.observations_of(node) {
+            history.observe(observation);
         }
         let store = facts.plan.shape.processes[node.first as usize].node;
         for call in facts.calls_of(store.into()) {
@@ -115,11 +115,12 @@ impl History {
 
     /// The committed transaction that a read misses. A single write that was `repeated` may have come again after it.
     pub fn missed(&self, read: &Read, repeated: &SortedSet<u32>) -> Option<u32> {
-        let (commits, found) = (self.commits.get(&read.key)?, (read.key, read.value));
+        let (commits, version) = (self.commits.get(&read.key)?, (read.key, read.value));
         let (at, request) =
             *commits[..commits.partition_point(|(at, _)| *at < read.began)].last()?;
-        let may_return = repeated.contains(&read.value) && !self.transactions.contains_key(&found);
-        let is_older = read.value == 0 || self.known[&found] <= at && !may_return;
+        let may_return =
+            repeated.contains(&read.value) && !self.transactions.contains_key(&version);
+        let is_older = read.value == 0 || self.known[&version] <= at && !may_return;
         (is_older && read.value != written_by(request)).then_some(request)
     }
 
@@ -133,7 +134,7 @@ impl History {
         let missed = self
             .missed(read, repeated)
             .map(|other| (other, "a value older than the write", "had"));
-        let (other, found, was) =
+        let (other, result, auxiliary) =
             missed.or_else(|| Some((self.foreseen(read)?, "the write", "had not")))?;
         let Read { request, key, .. } = *read;
         Some(Evidence {
@@ -141,48 +142,51 @@ impl History {
             requests: vec![other, request],
             processes: Vec::new(),
             says: format!(
-                "Request {request} read key {key} and got {found} of request {other}, whose transaction {was} committed."
+                "Request {request} read key {key} and got {result} of request {other}, whose transaction {auxiliary} committed."
             ),
         })
     }
 }
 
-fn first_fault(facts: &Facts<'_>) -> Option<Evidence> {
+fn first_violation(facts: &Facts<'_>) -> Option<Evidence> {
     let calls = facts.recording.store_calls.iter();
     let repeated = calls.filter(|call| call.kind == Verb::Write && call.attempts > 1);
     let repeated = &repeated.map(|call| call.value).collect();
     let histories: Vec<_> = routers(facts.plan)
         .map(|(node, _)| History::of(facts, node))
         .collect();
-    let faults = histories.iter().flat_map(|own| {
-        own.reads
+    let faults = histories.iter().flat_map(|history| {
+        history
+            .reads
             .iter()
-            .filter_map(|read| own.fault(read, repeated))
+            .filter_map(|read| history.fault(read, repeated))
     });
-    faults.min_by(|one, other| one.at.total_cmp(&other.at))
+    faults.min_by(|left, right| left.at.total_cmp(&right.at))
 }
 
-/// Numbers of all commits, and of those at two shards.
+/// The numbers of all commits and of cross-shard commits.
 fn commits(facts: &Facts<'_>) -> [u32; 2] {
     let observed = facts.recording.observations.iter();
-    observed.fold([0; 2], |[all, across], seen| match seen.what {
-        Observed::Paired { apart, .. } => [all + 1, across + u32::from(apart)],
-        _ => [all, across],
+    observed.fold([0; 2], |[total, across], observation| {
+        match observation.what {
+            Observed::Paired { apart, .. } => [total + 1, across + u32::from(apart)],
+            _ => [total, across],
+        }
     })
 }
 
 fn check(facts: &Facts<'_>) -> Judgement {
-    if let Some(fault) = first_fault(facts) {
+    if let Some(fault) = first_violation(facts) {
         let says = "A two-key transaction was not atomic.".to_owned();
         return Judgement::failed(says, fault);
     }
     let counts = commits(facts);
-    let [all, across] = counts.map(|count| Unit::Count.print(f64::from(count)));
+    let [total, across] = counts.map(|count| Unit::Count.print(f64::from(count)));
     Judgement::checked(
         counts[0] as usize,
         "committed two-key transactions",
         format!(
-            "No read saw a partially applied transaction (committed transactions: {all}; cross-shard: {across})."
+            "No read saw a partially applied transaction (committed transactions: {total}; cross-shard: {across})."
         ),
         None,
     )

@@ -36,17 +36,17 @@ impl Shards {
     /// The keys of each shard at a moment.
     fn keys(&self, moment: &Moment<'_>) -> Vec<Keys> {
         let mut shards = vec![Keys::default(); self.router.routes.len()];
-        let all = moment.recording.observations.iter();
-        let known = all.take_while(|seen| seen.at <= moment.at);
-        // The first that is said of a shard is what it has at the start.
-        let mut heard_of = vec![false; shards.len()];
-        for seen in known.filter(|seen| seen.process == self.process) {
-            match seen.what {
+        let observations = moment.recording.observations.iter();
+        let known = observations.take_while(|observation| observation.at <= moment.at);
+        // A shard's first observation gives its initial key count.
+        let mut is_initialised = vec![false; shards.len()];
+        for observation in known.filter(|observation| observation.process == self.process) {
+            match observation.what {
                 Observed::Placed { shard, keys } => {
-                    let own = &mut shards[shard as usize];
-                    own.wanted = i64::from(keys);
-                    if !std::mem::replace(&mut heard_of[shard as usize], true) {
-                        own.has = own.wanted;
+                    let counts = &mut shards[shard as usize];
+                    counts.wanted = i64::from(keys);
+                    if !std::mem::replace(&mut is_initialised[shard as usize], true) {
+                        counts.has = counts.wanted;
                     }
                 }
                 Observed::Moved { from, to, .. } => {
@@ -77,7 +77,7 @@ impl NodeTable for Shards {
 
 fn cells(keys: Keys) -> Vec<Cell> {
     let count = |keys: i64| Unit::Count.print(keys as f64);
-    let has = count(keys.has);
+    let current = count(keys.has);
     let change = keys.wanted - keys.has;
     let (text, says) = match change {
         0 => (String::new(), "no keys to migrate".to_owned()),
@@ -92,8 +92,8 @@ fn cells(keys: Keys) -> Vec<Cell> {
     };
     vec![
         Cell {
-            says: format!("keys: {has}"),
-            text: has,
+            says: format!("keys: {current}"),
+            text: current,
             group: 0,
             tone: Tone::Plain,
         },

@@ -34,12 +34,12 @@ pub(super) enum Anomaly {
     /// The compensation undid more than the step had done.
     Overcompensated,
     /// The step cannot be checked.
-    Unknown(Doubt),
+    Unknown(UnknownReason),
 }
 
 /// The reason why a step cannot be checked.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(super) enum Doubt {
+pub(super) enum UnknownReason {
     /// The compensation makes the same change as the action, which is right only for a toggle or an audit record.
     Repeated,
     /// The compensation writes to another database than the action.
@@ -81,8 +81,8 @@ impl Executions {
 impl<'a> Effects<'a> {
     pub(super) fn of(facts: &'a Facts<'a>) -> Self {
         let mut executions: SortedMap<_, Executions> = SortedMap::new();
-        for seen in &facts.recording.observations {
-            if let Observed::Saga { saga, change } = seen.what
+        for observation in &facts.recording.observations {
+            if let Observed::Saga { saga, change } = observation.what
                 && let SagaChange::Step {
                     step,
                     effect,
@@ -106,7 +106,7 @@ impl<'a> Effects<'a> {
         }
     }
 
-    /// The anomaly of a finished or abandoned saga, and its step. A certain one takes precedence.
+    /// The anomaly of a finished or abandoned saga, and its step. A definite anomaly takes precedence over `Unknown`.
     pub(super) fn anomaly(&mut self, saga: &Saga) -> Option<(Anomaly, u32)> {
         let steps = 0..saga.steps.len() as u32;
         steps
@@ -143,7 +143,7 @@ impl<'a> Effects<'a> {
                 .0
                 .contains(&(*store, saga.request()))
         };
-        let by_event = Some(Anomaly::Unknown(Doubt::Event));
+        let by_event = Some(Anomaly::Unknown(UnknownReason::Event));
         match tracked {
             Some(Anomaly::NotUndone) if undoes => by_event,
             Some(Anomaly::Overcompensated) if acts => by_event,
@@ -152,7 +152,7 @@ impl<'a> Effects<'a> {
                 .stores
                 .iter()
                 .any(is_lost)
-                .then_some(Anomaly::Unknown(Doubt::LostWrite)),
+                .then_some(Anomaly::Unknown(UnknownReason::LostWrite)),
             Some(_) => tracked,
         }
     }
@@ -161,7 +161,7 @@ impl<'a> Effects<'a> {
         let is_completed = saga.outcome() == Some(SagaOutcome::Completed);
         let by_state = check_state(&saga.steps[step as usize], is_completed);
         let orchestrator = self.facts.plan.orchestrator(saga.process);
-        let Some(call) = orchestrator.and_then(|own| own.call(step)) else {
+        let Some(call) = orchestrator.and_then(|settings| settings.call(step)) else {
             return by_state;
         };
         let key = Key {
@@ -175,13 +175,13 @@ impl<'a> Effects<'a> {
             .kinds
             .get(saga.request() as usize)
             .copied();
-        let all = self.facts.recording.saga_writes();
-        let from = &all[all.partition_point(|own| own.step < key)..];
+        let saga_writes = self.facts.recording.saga_writes();
+        let from = &saga_writes[saga_writes.partition_point(|write| write.step < key)..];
         let data = StepData {
             pairing: self
                 .pairings
                 .get(self.facts.plan, key, kind.unwrap_or_default()),
-            writes: &from[..from.partition_point(|own| own.step == key)],
+            writes: &from[..from.partition_point(|write| write.step == key)],
             surviving: &self.surviving,
             executions,
         };
@@ -239,7 +239,9 @@ struct StepData<'a> {
 impl StepData<'_> {
     fn kept(&self, write: &SagaWrite) -> usize {
         let commits = write.commits.iter();
-        commits.filter(|own| self.surviving.contains(own)).count()
+        commits
+            .filter(|commit| self.surviving.contains(commit))
+            .count()
     }
 
     /// The surviving commits of each selected transaction of the action, or of the compensation.
@@ -249,42 +251,45 @@ impl StepData<'_> {
         select: impl Fn(&Procedure) -> bool,
     ) -> impl Iterator<Item = usize> {
         let writes = self.writes.iter();
-        let selected =
-            writes.filter(move |own| own.compensates == compensates && select(&own.procedure));
-        selected.map(|own| self.kept(own))
+        let selected = writes
+            .filter(move |write| write.compensates == compensates && select(&write.procedure));
+        selected.map(|write| self.kept(write))
     }
 
     /// True if a transaction of the action committed after a compensating one, and their order affects the row.
     fn is_late(&self, plan: &Plan) -> bool {
         let last = |compensates: bool| {
             let writes = self.writes.iter();
-            let writes = writes.filter(move |own| own.compensates == compensates);
-            writes.filter_map(|own| {
-                let mut commits = own.commits.iter();
+            let writes = writes.filter(move |write| write.compensates == compensates);
+            writes.filter_map(|write| {
+                let mut commits = write.commits.iter();
                 let last = commits.rfind(|commit| self.surviving.contains(commit))?;
-                Some((*last, transaction_index(own)))
+                Some((*last, transaction_index(write)))
             })
         };
         last(false).any(|((node, commit), action)| {
             let database = &plan.settings[0].nodes[usize::from(node)];
-            let conflicts =
-                last(true).filter(|(own, undo)| own.0 == node && !commute(database, action, *undo));
-            let undone = conflicts.map(|(own, _)| own.1).max();
+            let conflicts = last(true).filter(|(undo_commit, undo)| {
+                undo_commit.0 == node && !commute(database, action, *undo)
+            });
+            let undone = conflicts.map(|((_, undo_commit), _)| undo_commit).max();
             undone.is_some_and(|undone| undone < commit)
         })
     }
 
     /// Finds a committed transaction whose only compensations cannot be expected to undo it.
-    fn doubt(&self, plan: &Plan) -> Option<Doubt> {
+    fn doubt(&self, plan: &Plan) -> Option<UnknownReason> {
         let committed = self
             .writes
             .iter()
             .filter(|write| !write.compensates && self.kept(write) > 0);
         committed.map(|write| write.procedure).find_map(|action| {
-            let all = self.pairing.compensations.keys();
-            let mut local = all.filter(|undo| undo.node == action.node).peekable();
+            let compensations = self.pairing.compensations.keys();
+            let mut local = compensations
+                .filter(|undo| undo.node == action.node)
+                .peekable();
             if local.peek().is_none() {
-                return Some(Doubt::OtherDatabase);
+                return Some(UnknownReason::OtherDatabase);
             }
             let mut paired = local.filter(|undo| {
                 let undo = &self.pairing.compensations[undo];
@@ -292,13 +297,13 @@ impl StepData<'_> {
             });
             paired
                 .any(|undo| repeats(plan, *undo, action))
-                .then_some(Doubt::Repeated)
+                .then_some(UnknownReason::Repeated)
         })
     }
 
     fn has_lost_write(&self) -> bool {
         let mut writes = self.writes.iter();
-        writes.any(|own| !own.commits.is_empty() && self.kept(own) == 0)
+        writes.any(|write| !write.commits.is_empty() && self.kept(write) == 0)
     }
 
     /// `is_pending` is true if an asynchronous transaction may still commit.
@@ -311,29 +316,31 @@ impl StepData<'_> {
     }
 
     fn check_rolled_back(&self) -> Option<Anomaly> {
-        let all = self.pairing.compensations.iter();
-        let essential = all.filter(|(_, undo)| undo.scope != Scope::Auxiliary);
-        let has_no_undo = |own: &Procedure| {
+        let compensations = self.pairing.compensations.iter();
+        let essential = compensations.filter(|(_, undo)| undo.scope != Scope::Auxiliary);
+        let has_no_undo = |action: &Procedure| {
             !essential
                 .clone()
-                .any(|(_, undo)| undo.actions.contains(own))
+                .any(|(_, undo)| undo.actions.contains(action))
         };
         if self.commits(false, has_no_undo).any(|count| count > 0) {
             return Some(Anomaly::NotUndone);
         }
         essential
-            .filter_map(|(own, undo)| self.check_undo(*own, undo))
+            .filter_map(|(compensation, undo)| self.check_undo(*compensation, undo))
             .min()
     }
 
     fn check_undo(&self, procedure: Procedure, undo: &Undo) -> Option<Anomaly> {
-        let done = self.commits(false, |own| undo.actions.contains(own));
+        let done = self.commits(false, |action| undo.actions.contains(action));
         if undo.scope == Scope::Commit {
-            let is_equivalent = |own: &Procedure| self.pairing.compensations.get(own) == Some(undo);
+            let is_equivalent = |compensation: &Procedure| {
+                self.pairing.compensations.get(compensation) == Some(undo)
+            };
             return check_balance(done.sum(), self.commits(true, is_equivalent).sum());
         }
         let undone = self
-            .commits(true, |own| *own == procedure)
+            .commits(true, |compensation| *compensation == procedure)
             .max()
             .unwrap_or(0);
         if undo.actions.is_empty() {
@@ -343,6 +350,6 @@ impl StepData<'_> {
         let is_interrupted = self.executions.done == 0 && done.len() < undo.actions.len();
         let is_partial = is_interrupted || done.iter().any(|count| *count != undone);
         let balance = check_balance(done.into_iter().max().unwrap_or(0), undone);
-        balance.or((undone > 0 && is_partial).then_some(Anomaly::Unknown(Doubt::Partial)))
+        balance.or((undone > 0 && is_partial).then_some(Anomaly::Unknown(UnknownReason::Partial)))
     }
 }

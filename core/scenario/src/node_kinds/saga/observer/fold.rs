@@ -91,7 +91,7 @@ impl Saga {
 
     fn begin(plan: &Plan, at: Instant, process: u32, number: u64) -> Self {
         let orchestrator = plan.orchestrator(process);
-        let steps = orchestrator.map_or(&[][..], |own| &own.steps);
+        let steps = orchestrator.map_or(&[][..], |settings| &settings.steps);
         let step = |order: &OrderPlan| SagaStep {
             participant: plan.participant(*order),
             moves: order.moves,
@@ -105,7 +105,7 @@ impl Saga {
             phase: Phase::Acting { step: 0 },
             progress: at,
             given_up: false,
-            at_once: orchestrator.is_some_and(|own| own.at_once),
+            at_once: orchestrator.is_some_and(|settings| settings.at_once),
             steps: steps.iter().map(step).collect(),
         }
     }
@@ -139,7 +139,7 @@ pub fn sagas(plan: &Plan, recording: &Recording, until: Instant) -> Vec<Saga> {
     let known = observations.partition_point(|observation| observation.at <= until);
     for Observation { at, process, what } in observations[..known].iter().copied() {
         if let Observed::Saga { saga, change } = what {
-            // The first that is heard of a saga is from its orchestrator: before that nothing is ordered.
+            // A saga's first observation comes from its orchestrator, which logs before it sends any command.
             let begin = || Saga::begin(plan, at, process, saga);
             sagas.entry(saga).or_insert_with(begin).take(at, change);
         }

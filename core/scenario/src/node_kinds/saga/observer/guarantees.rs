@@ -11,8 +11,8 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_machines::transactions::saga::SagaOutcome;
 
-use super::effects::{Anomaly, Doubt, Effects};
-use super::{All, Saga, separated};
+use super::effects::{Anomaly, Effects, UnknownReason};
+use super::{AllSagas, Saga, separated};
 use crate::node_kinds::saga::{OrchestratorSettings, ParticipantSettings};
 use crate::node_kinds::{ledger, two_phase};
 use crate::stores::leadership::unless_failing_over;
@@ -22,7 +22,7 @@ pub(super) const VERDICTS: [VerdictDefinition; 3] = [
         id: "all-or-compensated",
         name: "Saga atomicity",
         applies: Plan::has_sagas,
-        check: |facts| unless_stalled(facts, all_or_compensated(facts, &facts.get::<All>().0)),
+        check: |facts| unless_stalled(facts, all_or_compensated(facts, &facts.get::<AllSagas>().0)),
     },
     VerdictDefinition {
         id: "money-conserved",
@@ -30,20 +30,20 @@ pub(super) const VERDICTS: [VerdictDefinition; 3] = [
         applies: |plan| {
             has_accounts(plan) || ledger::has_ledgers(plan) || two_phase::has_transfers(plan)
         },
-        check: money_everywhere,
+        check: check_money_in_all_protocols,
     },
     VerdictDefinition {
         id: "nothing-stuck",
         name: "Saga termination",
         applies: Plan::has_sagas,
         check: |facts| {
-            let result = nothing_stuck(facts.plan, facts.recording, &facts.get::<All>().0);
+            let result = nothing_stuck(facts.plan, facts.recording, &facts.get::<AllSagas>().0);
             unless_stalled(facts, result).of_final_state(facts)
         },
     },
 ];
 
-/// Step timeouts that three attempts take at most, with backoff and jitter.
+/// The maximum duration of three attempts with backoff and jitter, in step timeouts.
 const THREE_ATTEMPTS: f64 = (1.0 + 2.0 + 4.0) * 1.5;
 
 /// Withholds a pass if the run ends with sagas that may never finish: cut off from a participant, or failing again and again.
@@ -54,19 +54,22 @@ fn unless_stalled(facts: &Facts<'_>, result: Judgement) -> Judgement {
     let (plan, separated) = (facts.plan, separated(facts));
     let node = |process: u32| plan.shape.processes[process as usize].node;
     let is_stalled = |saga: &&Saga| {
-        let Some(own) = plan
+        let Some(orchestrator) = plan
             .orchestrator(saga.process)
             .filter(|_| saga.is_under_way())
         else {
             return false;
         };
-        let (waited, timeout) = (facts.recording.end - saga.progress, own.patience.timeout);
+        let (waited, timeout) = (
+            facts.recording.end - saga.progress,
+            orchestrator.patience.timeout,
+        );
         let mut callees = saga.steps.iter().map(|step| node(step.participant));
-        let is_cut_off = callees.any(|callee| separated.contains(&(own.node, callee)));
+        let is_cut_off = callees.any(|callee| separated.contains(&(orchestrator.node, callee)));
         let is_overdue = saga.begun < facts.window().1 && waited > timeout.scaled(THREE_ATTEMPTS);
         is_overdue || is_cut_off && waited > timeout
     };
-    let stalled = facts.get::<All>().0.iter().filter(is_stalled).count();
+    let stalled = facts.get::<AllSagas>().0.iter().filter(is_stalled).count();
     if stalled == 0 {
         return unless_failing_over(facts, result);
     }
@@ -77,12 +80,12 @@ fn unless_stalled(facts: &Facts<'_>, result: Judgement) -> Judgement {
 
 pub fn all_or_compensated(facts: &Facts<'_>, sagas: &[Saga]) -> Judgement {
     let mut effects = Effects::of(facts);
-    let over = sagas.iter().filter(|saga| !saga.is_under_way());
-    let found = over
+    let finished = sagas.iter().filter(|saga| !saga.is_under_way());
+    let anomalies = finished
         .clone()
         .filter_map(|saga| Some((saga, effects.anomaly(saga)?)));
     let (unknown, torn): (Vec<_>, Vec<_>) =
-        found.partition(|(_, (anomaly, _))| matches!(anomaly, Anomaly::Unknown(_)));
+        anomalies.partition(|(_, (anomaly, _))| matches!(anomaly, Anomaly::Unknown(_)));
     if let Some(&(saga, anomaly)) = torn.first() {
         let says = format!(
             "Some saga steps were neither applied once nor fully undone (sagas affected: {} of {}).",
@@ -106,7 +109,7 @@ pub fn all_or_compensated(facts: &Facts<'_>, sagas: &[Saga]) -> Judgement {
         sagas.len(),
         completed + compensated
     );
-    Judgement::checked(over.count(), "finished sagas", says, None)
+    Judgement::checked(finished.count(), "finished sagas", says, None)
 }
 
 fn describe(plan: &Plan, saga: &Saga, (anomaly, step): (Anomaly, u32)) -> String {
@@ -121,19 +124,19 @@ fn describe(plan: &Plan, saga: &Saga, (anomaly, step): (Anomaly, u32)) -> String
         Anomaly::NotUndone => "was not undone",
         Anomaly::Late => "took effect after its compensation, so it was not undone",
         Anomaly::Overcompensated => "was compensated more often than it took effect",
-        Anomaly::Unknown(Doubt::Repeated) => {
+        Anomaly::Unknown(UnknownReason::Repeated) => {
             "has a compensation that makes the same change again. Give the step an inverse"
         }
-        Anomaly::Unknown(Doubt::OtherDatabase) => {
+        Anomaly::Unknown(UnknownReason::OtherDatabase) => {
             "is compensated in another database, so its commit remains. Check the data with `final_invariants`"
         }
-        Anomaly::Unknown(Doubt::LostWrite) => {
+        Anomaly::Unknown(UnknownReason::LostWrite) => {
             "wrote to a store that lost the write. Use a transaction, so that this check can follow it"
         }
-        Anomaly::Unknown(Doubt::Event) => {
+        Anomaly::Unknown(UnknownReason::Event) => {
             "changes data through an event, which this check cannot follow. Check the data with `final_invariants`"
         }
-        Anomaly::Unknown(Doubt::Partial) => {
+        Anomaly::Unknown(UnknownReason::Partial) => {
             "had committed only some of its transactions. To check its compensation, give each transaction an inverse"
         }
     };
@@ -150,28 +153,30 @@ fn has_accounts(plan: &Plan) -> bool {
 }
 
 /// The worst result of orchestrated sagas, choreographed sagas and atomic commit.
-fn money_everywhere(facts: &Facts<'_>) -> Judgement {
+fn check_money_in_all_protocols(facts: &Facts<'_>) -> Judgement {
     let plan = facts.plan;
     let accounts = has_accounts(plan)
-        .then(|| unless_stalled(facts, money_conserved(plan, &facts.get::<All>().0)));
+        .then(|| unless_stalled(facts, money_conserved(plan, &facts.get::<AllSagas>().0)));
     let ledgers = ledger::has_ledgers(plan).then(|| ledger::money_conserved(facts));
     let transfers = two_phase::has_transfers(plan).then(|| two_phase::money_conserved(facts));
-    let all = accounts.into_iter().chain(ledgers).chain(transfers);
-    let worst = all.min_by_key(|own| (own.holds != Holds::No, own.holds == Holds::Yes));
+    let results = accounts.into_iter().chain(ledgers).chain(transfers);
+    let worst =
+        results.min_by_key(|result| (result.holds != Holds::No, result.holds == Holds::Yes));
     worst.unwrap_or_else(|| Judgement::empty("finished sagas"))
 }
 
 pub fn money_conserved(plan: &Plan, sagas: &[Saga]) -> Judgement {
     let opened: i64 = plan
         .nodes_with::<ParticipantSettings>()
-        .map(|(_, own)| i64::from(own.accounts) * i64::from(own.balance))
+        .map(|(_, participant)| i64::from(participant.accounts) * i64::from(participant.balance))
         .sum();
-    let (under_way, over): (Vec<_>, Vec<_>) = sagas.iter().partition(|saga| saga.is_under_way());
+    let (under_way, finished): (Vec<_>, Vec<_>) =
+        sagas.iter().partition(|saga| saga.is_under_way());
     let sum = |sagas: &[&Saga]| sagas.iter().map(|saga| saga.moved()).sum::<i64>();
-    let (waiting, wrong) = (sum(&under_way), sum(&over));
+    let (waiting, wrong) = (sum(&under_way), sum(&finished));
     // Money that one saga creates does not make up for money that another loses.
-    let unaccounted = over.iter().map(|saga| saga.moved().abs()).sum();
-    let first = over.iter().find(|saga| saga.moved() != 0);
+    let unaccounted = finished.iter().map(|saga| saga.moved().abs()).sum();
+    let first = finished.iter().find(|saga| saga.moved() != 0);
     let balance = format!(
         "The accounts held {} at the start and {} at the end, and unfinished sagas are still transferring {}",
         dollars(opened),
@@ -190,7 +195,7 @@ pub fn money_conserved(plan: &Plan, sagas: &[Saga]) -> Judgement {
         );
         evidence(saga, says)
     });
-    Judgement::checked(over.len(), "finished sagas", says, evidence)
+    Judgement::checked(finished.len(), "finished sagas", says, evidence)
 }
 
 /// Formats an amount in dollars.

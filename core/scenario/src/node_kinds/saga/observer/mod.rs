@@ -62,15 +62,15 @@ const METRICS: [MetricDefinition; 2] = [
 ];
 
 /// Every saga of a run, as it was at the end.
-struct All(Vec<Saga>);
+struct AllSagas(Vec<Saga>);
 
-impl Derived for All {
+impl Derived for AllSagas {
     fn of(facts: &Facts<'_>) -> Self {
         Self(sagas(facts.plan, facts.recording, Instant::NEVER))
     }
 }
 
-impl All {
+impl AllSagas {
     /// The sagas that started in the measured window and have ended.
     fn ended(&self, facts: &Facts<'_>) -> impl Iterator<Item = &Saga> {
         let (from, to) = facts.window();
@@ -81,22 +81,22 @@ impl All {
 
 /// The client requests whose saga has neither ended nor been abandoned at the end of the run.
 pub(in crate::node_kinds) fn unfinished_requests(facts: &Facts<'_>) -> SortedSet<u32> {
-    let all = facts.get::<All>();
-    let open = all.0.iter().filter(|saga| saga.is_under_way());
+    let sagas = facts.get::<AllSagas>();
+    let open = sagas.0.iter().filter(|saga| saga.is_under_way());
     open.map(Saga::request).collect()
 }
 
 fn compensated(facts: &Facts<'_>) -> Option<f64> {
-    let all = facts.get::<All>();
+    let sagas = facts.get::<AllSagas>();
     let is_compensated = |saga: &&Saga| saga.outcome() == Some(SagaOutcome::Compensated);
-    let compensated = all.ended(facts).filter(is_compensated).count();
-    share(compensated as u64, all.ended(facts).count() as u64)
+    let compensated = sagas.ended(facts).filter(is_compensated).count();
+    share(compensated as u64, sagas.ended(facts).count() as u64)
 }
 
 /// The compensated sagas, each at its orchestrator.
 pub(crate) fn compensations(facts: &Facts<'_>) -> Vec<Part> {
-    let all = facts.get::<All>();
-    let compensated = all
+    let sagas = facts.get::<AllSagas>();
+    let compensated = sagas
         .ended(facts)
         .filter(|saga| saga.outcome() == Some(SagaOutcome::Compensated));
     let parts = compensated.map(|saga| {
@@ -104,15 +104,18 @@ pub(crate) fn compensations(facts: &Facts<'_>) -> Vec<Part> {
             .at(saga.process)
             .hits(saga.request(), saga.begun)
     });
-    out_of(all.ended(facts).count(), parts.collect())
+    out_of(sagas.ended(facts).count(), parts.collect())
 }
 
 /// The saga at the 99th percentile of duration.
 pub(crate) fn slow_saga(facts: &Facts<'_>) -> Option<Part> {
-    let all = facts.get::<All>();
+    let sagas = facts.get::<AllSagas>();
     let ((from, to), end) = (facts.window(), cut_off(facts));
     let duration = |saga: &Saga| saga.outcome().map_or(end, |_| saga.progress) - saga.begun;
-    let mut measured = all.0.iter().filter(|saga| (from..to).contains(&saga.begun));
+    let mut measured = sagas
+        .0
+        .iter()
+        .filter(|saga| (from..to).contains(&saga.begun));
     let mut spans: Vec<Span> = measured.clone().map(duration).collect();
     let [p99] = quantiles(&mut spans, [0.99]);
     let saga = measured.find(|saga| Some(duration(saga)) == p99)?;
@@ -135,7 +138,7 @@ pub(crate) fn abandoned_sagas(facts: &Facts<'_>) -> Vec<Part> {
             .hits(saga.request(), saga.progress)
     };
     facts
-        .get::<All>()
+        .get::<AllSagas>()
         .0
         .iter()
         .filter(|saga| saga.given_up)

@@ -10,15 +10,15 @@ fn is_usable(facts: &Facts<'_>, conditions: &Conditions, route: &RoutePlan) -> b
     let nodes = &facts.plan.shape.topology.nodes;
     let (from, to) = (&nodes[route.from as usize], &nodes[route.to as usize]);
     let is_up = |process: u32| {
-        let own = &conditions.processes[process as usize];
+        let condition = &conditions.processes[process as usize];
         !facts.recording.unfinished.is_unready(process)
-            && own.is_running()
-            && !own.stands_still()
-            && own.errors < 1.0
+            && condition.is_running()
+            && !condition.stands_still()
+            && condition.errors < 1.0
     };
     let is_open = |link: u32| {
-        let own = conditions.links[link as usize];
-        !own.cut && own.loss < 1.0
+        let condition = conditions.links[link as usize];
+        !condition.cut && condition.loss < 1.0
     };
     let reaches = |caller: u32, callee: u32| {
         let link = route.link(caller, callee);
@@ -35,8 +35,8 @@ fn is_usable(facts: &Facts<'_>, conditions: &Conditions, route: &RoutePlan) -> b
 pub(in crate::node_kinds) fn separated(facts: &Facts<'_>) -> SortedSet<(u16, u16)> {
     let (plan, recording) = (facts.plan, facts.recording);
     let is_active = |fault: usize| {
-        let own = &plan.faults[fault];
-        own.from < recording.end && recording.end <= own.to
+        let planned = &plan.faults[fault];
+        planned.from < recording.end && recording.end <= planned.to
     };
     let conditions = plan.conditions(is_active, &recording.resolved_targets);
     let routes = plan.shape.routes.iter();

@@ -12,7 +12,7 @@ use netsplit_machines::transactions::saga::{Effect, Phase, SagaOutcome};
 use super::{Saga, SagaStep, sagas};
 
 /// The maximum number of sagas shown.
-const ROWS: usize = 10;
+const MAX_ROWS: usize = 10;
 
 /// The sagas of an orchestrator.
 #[derive(Debug)]
@@ -29,15 +29,15 @@ pub(super) fn of(plan: &Plan, _: &Recording, node: u32) -> Option<Box<dyn NodeTa
 
 impl NodeTable for Orchestrator {
     fn at(&self, moment: &Moment<'_>) -> StateTable {
-        let mut own = sagas(moment.plan, moment.recording, moment.at);
+        let mut started = sagas(moment.plan, moment.recording, moment.at);
         let node = |process: u32| moment.plan.shape.processes[process as usize].node;
-        own.retain(|saga| node(saga.process) == node(self.process));
+        started.retain(|saga| node(saga.process) == node(self.process));
         let row = |saga: &Saga| saga_row(moment, saga);
         StateTable {
             title: "Sagas".to_owned(),
             help: "Each row is a saga, and each cell is a step: A = applied, R = rejected, C = compensated, dots = in progress. The table lists sagas in progress first, oldest at the top, and then the most recently finished sagas."
                 .to_owned(),
-            rows: shown(own).iter().map(row).collect(),
+            rows: shown(started).iter().map(row).collect(),
         }
     }
 }
@@ -54,7 +54,7 @@ fn saga_row(moment: &Moment<'_>, saga: &Saga) -> StateTableRow {
 fn saga_step(moment: &Moment<'_>, saga: &Saga, index: u32, step: &SagaStep) -> Cell {
     let place = moment.name(step.participant);
     let verb = step.moves.word();
-    let what = format!("step {}, {verb} at {place}", index + 1);
+    let description = format!("step {}, {verb} at {place}", index + 1);
     let awaited = saga.awaits(index);
     let (text, says, tone) = match step.effect {
         Some((Effect::Compensated, at)) => (
@@ -76,7 +76,7 @@ fn saga_step(moment: &Moment<'_>, saga: &Saga, index: u32, step: &SagaStep) -> C
     };
     Cell {
         text: text.to_owned(),
-        says: format!("{what}: {says}"),
+        says: format!("{description}: {says}"),
         group: index,
         tone,
     }
@@ -123,10 +123,10 @@ fn shown(sagas: Vec<Saga>) -> Vec<Saga> {
     let (ended, mut shown): (Vec<_>, Vec<_>) =
         sagas.into_iter().partition(|saga| saga.outcome().is_some());
     sort::by_key(&mut shown, |saga| saga.begun);
-    shown.truncate(ROWS);
+    shown.truncate(MAX_ROWS);
     let mut ended = ended;
     sort::by_key(&mut ended, |saga| Reverse(saga.progress));
-    let free = ROWS - shown.len();
+    let free = MAX_ROWS - shown.len();
     shown.extend(ended.into_iter().take(free));
     shown
 }

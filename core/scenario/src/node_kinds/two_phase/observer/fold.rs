@@ -13,7 +13,7 @@ use crate::node_kinds::saga::OrderPlan;
 /// A transaction at one instant. A retry after a coordinator crash counts as a separate transaction.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Transaction {
-    /// Its number.
+    /// The transaction id.
     pub number: u64,
     /// The process of its coordinator.
     pub process: u32,
@@ -22,7 +22,7 @@ pub struct Transaction {
     /// The decision, if its coordinator has made one.
     pub decision: Option<Decision>,
     pub parts: Vec<Part>,
-    /// Times in which parts were in doubt before they were lost.
+    /// The in-doubt periods of branches that were later lost.
     pub earlier: Vec<Doubt>,
 }
 
@@ -35,7 +35,7 @@ pub struct Part {
     pub promised: Option<Instant>,
     /// The time of its pre-commit.
     pub ready: Option<Instant>,
-    /// Its outcome after that, and the time of it.
+    /// The branch's outcome and its time.
     pub end: Option<(Turn, Instant)>,
     /// The time at which its participant lost the prepared branch.
     pub lost: Option<Instant>,
@@ -76,7 +76,7 @@ impl Transaction {
         self.number as u32
     }
 
-    /// The times in which a part was in doubt.
+    /// The in-doubt periods of all branches.
     pub fn doubts(&self) -> impl Iterator<Item = Doubt> + '_ {
         let parts = self.parts.iter();
         let doubts = parts.filter_map(|part| part.doubt(Instant::NEVER));
@@ -89,7 +89,7 @@ impl Transaction {
         ends.any(|(end, _)| end == turn)
     }
 
-    /// True if the coordinator has decided, or a participant without it.
+    /// True if the coordinator has decided, or a participant has decided without it.
     pub fn is_decided(&self) -> bool {
         self.decision.is_some() || self.parts.iter().any(|part| part.end.is_some())
     }
@@ -101,7 +101,7 @@ impl Transaction {
     }
 
     pub fn begin(plan: &Plan, at: Instant, process: u32, number: u64) -> Self {
-        let parts = coordinator(plan, process).map_or(&[][..], |own| &own.parts);
+        let parts = coordinator(plan, process).map_or(&[][..], |settings| &settings.parts);
         let part = |order: &OrderPlan| Part::at(plan.participant(*order));
         Self {
             number,
@@ -125,12 +125,12 @@ impl Transaction {
         let Some(part) = self.parts.get_mut(part as usize) else {
             return;
         };
-        // Any record of a part has all that was promised.
+        // Any record of a branch contains its prepared state, so it restores a lost branch.
         if part.lost.take().is_some() {
             part.promised = Some(at);
         }
         match turn {
-            // A record that is written again says nothing new.
+            // A rewritten record keeps the time of the first write.
             Turn::Prepared => {
                 part.promised.get_or_insert(at);
                 part.ready = None;
@@ -151,11 +151,11 @@ pub(in crate::node_kinds) fn transactions(
     recording: &Recording,
     until: Instant,
 ) -> Vec<Transaction> {
-    let mut all: SortedMap<(u64, u16), Transaction> = SortedMap::new();
+    let mut transactions: SortedMap<(u64, u16), Transaction> = SortedMap::new();
     let observations = &recording.observations;
     let known = observations.partition_point(|observation| observation.at <= until);
-    // The life in which each process began each transaction last. A deposed leader may still run its own attempt.
-    let mut lives: SortedMap<(u64, u32), u16> = SortedMap::new();
+    // The incarnation in which each process last began each transaction. A deposed leader may still run its own attempt.
+    let mut incarnations: SortedMap<(u64, u32), u16> = SortedMap::new();
     for Observation { at, process, what } in observations[..known].iter().copied() {
         let Observed::Commitment {
             transaction,
@@ -167,46 +167,47 @@ pub(in crate::node_kinds) fn transactions(
         let own_attempt = || {
             (
                 transaction,
-                *lives.get(&(transaction, process)).unwrap_or(&0),
+                *incarnations.get(&(transaction, process)).unwrap_or(&0),
             )
         };
         match change {
             CommitmentChange::Begun { life } => {
-                lives.insert((transaction, process), life);
+                incarnations.insert((transaction, process), life);
                 let begun = Transaction::begin(plan, at, process, transaction);
-                all.insert((transaction, life), begun);
+                transactions.insert((transaction, life), begun);
             }
-            // Only the newest life can log a commit, and any later leader may report it.
+            // Only the newest incarnation can log a commit, and any later leader may report it.
             CommitmentChange::Decided(Decision::Committed) => {
-                let mut attempts = all.range_mut((transaction, 0)..=(transaction, u16::MAX));
-                if let Some((_, own)) = attempts.next_back() {
-                    own.decision = Some(Decision::Committed);
+                let mut attempts =
+                    transactions.range_mut((transaction, 0)..=(transaction, u16::MAX));
+                if let Some((_, attempt)) = attempts.next_back() {
+                    attempt.decision = Some(Decision::Committed);
                 }
             }
             CommitmentChange::Decided(decision) => {
-                if let Some(own) = all.get_mut(&own_attempt()) {
-                    own.decision = Some(decision);
+                if let Some(attempt) = transactions.get_mut(&own_attempt()) {
+                    attempt.decision = Some(decision);
                 }
             }
             CommitmentChange::Part { life, part, turn } => {
-                if let Some(own) = all.get_mut(&(transaction, life)) {
-                    own.take(at, part, turn);
+                if let Some(attempt) = transactions.get_mut(&(transaction, life)) {
+                    attempt.take(at, part, turn);
                 }
             }
             CommitmentChange::Routed { part, route } => {
-                if let Some(own) = all.get_mut(&own_attempt()) {
+                if let Some(attempt) = transactions.get_mut(&own_attempt()) {
                     let shard = plan.shape.routes[route as usize].to;
-                    own.parts[part as usize].participant =
+                    attempt.parts[part as usize].participant =
                         plan.shape.topology.nodes[shard as usize].first;
                 }
             }
             CommitmentChange::Lost { life, part } => {
-                if let Some(own) = all.get_mut(&(transaction, life)) {
-                    own.lose(at, part);
+                if let Some(attempt) = transactions.get_mut(&(transaction, life)) {
+                    attempt.lose(at, part);
                 }
             }
             CommitmentChange::Ended { .. } => {}
         }
     }
-    all.into_values().collect()
+    transactions.into_values().collect()
 }

@@ -7,7 +7,7 @@ use netsplit_engine::plan::Plan;
 use netsplit_machines::transactions::two_phase::{Decision, Turn};
 
 use super::fold::{Part, Transaction};
-use super::{All, has_transactions};
+use super::{AllTransactions, has_transactions};
 use crate::stores::leadership::unless_failing_over;
 
 pub(super) const VERDICTS: [VerdictDefinition; 2] = [
@@ -15,7 +15,12 @@ pub(super) const VERDICTS: [VerdictDefinition; 2] = [
         id: "atomic",
         name: "Atomicity",
         applies: has_transactions,
-        check: |facts| unless_failing_over(facts, atomic(facts.plan, &facts.get::<All>().0)),
+        check: |facts| {
+            unless_failing_over(
+                facts,
+                check_atomicity(facts.plan, &facts.get::<AllTransactions>().0),
+            )
+        },
     },
     VerdictDefinition {
         id: "nobody-in-doubt",
@@ -26,63 +31,72 @@ pub(super) const VERDICTS: [VerdictDefinition; 2] = [
 ];
 
 /// True if a transaction committed although a branch aborted or has no durable vote, or although the decision was to abort.
-pub fn is_torn(one: &Transaction) -> bool {
+pub fn is_torn(transaction: &Transaction) -> bool {
     let missing = |part: &Part| part.promised.is_none();
-    (one.has(Turn::Committed) || one.decision == Some(Decision::Committed))
-        && (one.has(Turn::Aborted)
-            || one.parts.iter().any(missing)
-            || one.decision == Some(Decision::Aborted))
+    (transaction.has(Turn::Committed) || transaction.decision == Some(Decision::Committed))
+        && (transaction.has(Turn::Aborted)
+            || transaction.parts.iter().any(missing)
+            || transaction.decision == Some(Decision::Aborted))
 }
 
-/// Evidence that a transaction is committed and a part of it lost, if that is so.
-fn loss(plan: &Plan, one: &Transaction) -> Option<Evidence> {
-    let mut parts = one.parts.iter();
+/// Evidence that a committed transaction has lost a branch, if it has.
+fn loss(plan: &Plan, transaction: &Transaction) -> Option<Evidence> {
+    let mut parts = transaction.parts.iter();
     let (at, participant) = parts.find_map(|part| Some((part.lost?, part.participant)))?;
     let says = format!(
         "The transaction of request {} committed, but {} no longer has its write: the participant's store acknowledged the write and then lost it.",
-        one.request(),
+        transaction.request(),
         label(plan, participant)
     );
-    (one.decision == Some(Decision::Committed)).then(|| evidence(one, at, says))
+    (transaction.decision == Some(Decision::Committed)).then(|| evidence(transaction, at, says))
 }
 
-fn atomic(plan: &Plan, all: &[Transaction]) -> Judgement {
-    let mut losses = all.iter().filter_map(|one| loss(plan, one));
+fn check_atomicity(plan: &Plan, transactions: &[Transaction]) -> Judgement {
+    let mut losses = transactions
+        .iter()
+        .filter_map(|transaction| loss(plan, transaction));
     if let Some(first) = losses.next() {
-        let (count, all) = (losses.count() + 1, all.len());
+        let (count, total) = (losses.count() + 1, transactions.len());
         let says = format!(
-            "A participant lost a committed write (transactions affected: {count} of {all})."
+            "A participant lost a committed write (transactions affected: {count} of {total})."
         );
         return Judgement::failed(says, first);
     }
-    let torn = all.iter().find(|one| is_torn(one));
+    let torn = transactions.iter().find(|transaction| is_torn(transaction));
     let decided = |decision| {
-        all.iter()
-            .filter(move |one| one.outcome() == Some(decision))
+        transactions
+            .iter()
+            .filter(move |transaction| transaction.outcome() == Some(decision))
     };
     let says = format!(
         "Transactions: {} started, {} committed, {} aborted, {} undecided.",
-        all.len(),
+        transactions.len(),
         decided(Decision::Committed).count(),
         decided(Decision::Aborted).count(),
-        all.iter().filter(|one| one.outcome().is_none()).count(),
+        transactions
+            .iter()
+            .filter(|transaction| transaction.outcome().is_none())
+            .count(),
     );
-    let evidence = torn.map(|one| {
+    let evidence = torn.map(|transaction| {
         let is_done = |part: &&Part| matches!(part.end, Some((Turn::Committed, _)));
-        let done = one.parts.iter().filter(is_done);
+        let done = transaction.parts.iter().filter(is_done);
         let names: Vec<_> = done.map(|part| label(plan, part.participant)).collect();
-        let place = if names.is_empty() {
-            label(plan, one.process)
+        let index = if names.is_empty() {
+            label(plan, transaction.process)
         } else {
             names.join(", ")
         };
         let says = format!(
-            "The transaction of request {} was not atomic: it committed only at {place}.",
-            one.request()
+            "The transaction of request {} was not atomic: it committed only at {index}.",
+            transaction.request()
         );
-        evidence(one, one.begun, says)
+        evidence(transaction, transaction.begun, says)
     });
-    let count = all.iter().filter(|one| one.is_decided()).count();
+    let count = transactions
+        .iter()
+        .filter(|transaction| transaction.is_decided())
+        .count();
     Judgement::checked(count, "decided transactions", says, evidence)
 }
 
@@ -91,12 +105,14 @@ pub(super) fn label(plan: &Plan, process: u32) -> String {
     plan.shape.topology.nodes[node as usize].label.clone()
 }
 
-pub(super) fn evidence(one: &Transaction, at: Instant, says: String) -> Evidence {
-    let participants = one.parts.iter().map(|part| part.participant);
+pub(super) fn evidence(transaction: &Transaction, at: Instant, says: String) -> Evidence {
+    let participants = transaction.parts.iter().map(|part| part.participant);
     Evidence {
         at: at.as_secs(),
-        requests: vec![one.request()],
-        processes: std::iter::once(one.process).chain(participants).collect(),
+        requests: vec![transaction.request()],
+        processes: std::iter::once(transaction.process)
+            .chain(participants)
+            .collect(),
         says,
     }
 }

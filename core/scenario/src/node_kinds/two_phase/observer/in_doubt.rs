@@ -8,19 +8,22 @@ use netsplit_machines::transactions::two_phase::Patience;
 
 use super::fold::Transaction;
 use super::guarantees::{evidence, label};
-use super::{All, coordinator};
+use super::{AllTransactions, coordinator};
 use crate::node_kinds::saga::observer::separated;
 
 /// The participants of a transaction that are in doubt, each with the time of its vote.
-fn waiting(one: &Transaction) -> impl Iterator<Item = (u32, Instant)> {
-    let open = one.parts.iter().filter(|part| part.end.is_none());
+fn waiting(transaction: &Transaction) -> impl Iterator<Item = (u32, Instant)> {
+    let open = transaction.parts.iter().filter(|part| part.end.is_none());
     open.filter_map(|part| Some((part.participant, part.promised?)))
 }
 
 /// The client requests with a branch in doubt at the end of the run.
 pub(in crate::node_kinds) fn requests_in_doubt(facts: &Facts<'_>) -> Vec<u32> {
-    let all = facts.get::<All>();
-    let open = all.0.iter().filter(|one| waiting(one).next().is_some());
+    let transactions = facts.get::<AllTransactions>();
+    let open = transactions
+        .0
+        .iter()
+        .filter(|transaction| waiting(transaction).next().is_some());
     open.map(Transaction::request).collect()
 }
 
@@ -31,21 +34,27 @@ fn retry_horizon(timeouts: Patience) -> Span {
 }
 
 pub(super) fn check(facts: &Facts<'_>) -> Judgement {
-    let (all, separated) = (facts.get::<All>(), separated(facts));
+    let (transactions, separated) = (facts.get::<AllTransactions>(), separated(facts));
     let node = |process: u32| facts.plan.shape.processes[process as usize].node;
     let (mut blocked, mut slow) = (Vec::new(), 0);
-    for one in &all.0 {
-        let Some(timeouts) = coordinator(facts.plan, one.process).map(|own| own.patience) else {
+    for transaction in &transactions.0 {
+        let Some(timeouts) =
+            coordinator(facts.plan, transaction.process).map(|settings| settings.patience)
+        else {
             continue;
         };
         let waited = |since: Instant| facts.recording.end - since;
-        let late = || waiting(one).filter(|(_, since)| waited(*since) > timeouts.timeout);
+        let late = || waiting(transaction).filter(|(_, since)| waited(*since) > timeouts.timeout);
         let is_blocked = |&(participant, since): &(u32, Instant)| {
-            separated.contains(&(node(one.process), node(participant)))
+            separated.contains(&(node(transaction.process), node(participant)))
                 || waited(since) > retry_horizon(timeouts)
         };
-        blocked.extend(late().find(is_blocked).map(|(_, since)| (one, since)));
-        slow += usize::from(one.begun < facts.window().1 && late().next().is_some());
+        blocked.extend(
+            late()
+                .find(is_blocked)
+                .map(|(_, since)| (transaction, since)),
+        );
+        slow += usize::from(transaction.begun < facts.window().1 && late().next().is_some());
     }
     let says = match blocked.len() {
         0 => "At the end of the run, no participant is blocked in doubt (waiting for the commit or abort decision).".to_owned(),
@@ -54,16 +63,19 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
             format!("{count} transactions are still in doubt and hold locks at the end of the run.")
         }
     };
-    let evidence = blocked.first().map(|(one, since)| {
+    let evidence = blocked.first().map(|(transaction, since)| {
         let says = format!(
             "The transaction of request {} has been in doubt since {:.3} s, waiting for the decision of {}.",
-            one.request(),
+            transaction.request(),
             since.as_secs(),
-            label(facts.plan, one.process)
+            label(facts.plan, transaction.process)
         );
-        evidence(one, *since, says)
+        evidence(transaction, *since, says)
     });
-    let parts = all.0.iter().flat_map(|one| &one.parts);
+    let parts = transactions
+        .0
+        .iter()
+        .flat_map(|transaction| &transaction.parts);
     let prepared = parts.filter(|part| part.promised.is_some()).count();
     Judgement::checked(prepared, "prepared transactions", says, evidence)
         .unless_unfinished(slow, "transactions")

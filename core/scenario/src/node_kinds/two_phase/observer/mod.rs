@@ -90,8 +90,13 @@ const METRICS: [MetricDefinition; 7] = [
         text: "Total in-doubt time: how long participants held locks between voting yes and learning the commit or abort decision, summed over all participants.",
         applies: has_transactions,
         measure: |facts| {
-            let all = facts.get::<All>();
-            Some(all.doubts().map(|doubt| doubt.span(facts).as_secs()).sum())
+            let transactions = facts.get::<AllTransactions>();
+            Some(
+                transactions
+                    .doubts()
+                    .map(|doubt| doubt.span(facts).as_secs())
+                    .sum(),
+            )
         },
         note: no_note,
     },
@@ -128,7 +133,7 @@ const METRICS: [MetricDefinition; 7] = [
         line: None,
         text: "Mean number of round trips between the coordinator and each participant, per fully committed transaction.",
         applies: has_transactions,
-        measure: |facts| messages(facts, |own| 2 * own.parts.len() as u64),
+        measure: |facts| messages(facts, |settings| 2 * settings.parts.len() as u64),
         note: no_note,
     },
 ];
@@ -138,21 +143,21 @@ fn has_transactions(plan: &Plan) -> bool {
 }
 
 fn has_shards(plan: &Plan) -> bool {
-    let mut all = plan.nodes_with::<CoordinatorSettings>();
-    all.any(|(_, own)| !own.shards.is_empty())
+    let mut coordinators = plan.nodes_with::<CoordinatorSettings>();
+    coordinators.any(|(_, settings)| !settings.shards.is_empty())
 }
 
 /// Every transaction of a run, as it was at the end.
-struct All(Vec<Transaction>);
+struct AllTransactions(Vec<Transaction>);
 
-impl Derived for All {
+impl Derived for AllTransactions {
     fn of(facts: &Facts<'_>) -> Self {
         Self(transactions(facts.plan, facts.recording, Instant::NEVER))
     }
 }
 
-impl All {
-    /// Every time that a part was in doubt.
+impl AllTransactions {
+    /// The in-doubt periods of all branches.
     fn doubts(&self) -> impl Iterator<Item = Doubt> + '_ {
         self.0.iter().flat_map(Transaction::doubts)
     }
@@ -165,30 +170,39 @@ impl Doubt {
 }
 
 fn left_in_doubt(facts: &Facts<'_>) -> usize {
-    let all = facts.get::<All>();
-    let is_left = |one: &&Transaction| {
-        let patience = coordinator(facts.plan, one.process).map(|own| own.patience.timeout);
-        let mut doubts = one.doubts();
+    let transactions = facts.get::<AllTransactions>();
+    let is_left = |transaction: &&Transaction| {
+        let patience =
+            coordinator(facts.plan, transaction.process).map(|settings| settings.patience.timeout);
+        let mut doubts = transaction.doubts();
         doubts.any(|doubt| Some(doubt.span(facts)) > patience)
     };
-    all.0.iter().filter(is_left).count()
+    transactions.0.iter().filter(is_left).count()
 }
 
 fn aborted(facts: &Facts<'_>) -> Option<f64> {
     let (from, to) = facts.window();
-    let all = facts.get::<All>();
-    let measured = all.0.iter().filter(|one| (from..to).contains(&one.begun));
+    let transactions = facts.get::<AllTransactions>();
+    let measured = transactions
+        .0
+        .iter()
+        .filter(|transaction| (from..to).contains(&transaction.begun));
     let decisions: Vec<_> = measured.filter_map(Transaction::outcome).collect();
-    let aborted = decisions.iter().filter(|one| **one == Decision::Aborted);
+    let aborted = decisions
+        .iter()
+        .filter(|decision| **decision == Decision::Aborted);
     share(aborted.count() as u64, decisions.len() as u64)
 }
 
 fn cross_shard(facts: &Facts<'_>) -> Option<f64> {
     let (from, to) = facts.window();
-    let all = facts.get::<All>();
-    let measured = all.0.iter().filter(|one| (from..to).contains(&one.begun));
-    let across = measured.clone().filter(|one| {
-        let mut pairs = one.parts.windows(2);
+    let transactions = facts.get::<AllTransactions>();
+    let measured = transactions
+        .0
+        .iter()
+        .filter(|transaction| (from..to).contains(&transaction.begun));
+    let across = measured.clone().filter(|transaction| {
+        let mut pairs = transaction.parts.windows(2);
         pairs.any(|pair| pair[0].participant != pair[1].participant)
     });
     share(across.count() as u64, measured.count() as u64)
@@ -200,28 +214,28 @@ fn messages(facts: &Facts<'_>, counts: fn(&CoordinatorSettings) -> u64) -> Optio
         .recording
         .observations
         .iter()
-        .filter_map(|seen| match seen.what {
+        .filter_map(|observation| match observation.what {
             Observed::Commitment {
                 change: CommitmentChange::Ended { messages },
                 ..
             } => Some((
                 u64::from(messages),
-                counts(coordinator(facts.plan, seen.process)?),
+                counts(coordinator(facts.plan, observation.process)?),
             )),
             _ => None,
         });
-    let (sum, count) = ended.fold((0, 0), |(sum, count), (messages, own)| {
-        (sum + messages, count + own)
+    let (sum, count) = ended.fold((0, 0), |(sum, count), (messages, weight)| {
+        (sum + messages, count + weight)
     });
     share(sum, count)
 }
 
-/// Parts in doubt at the end of each bin.
+/// The number of branches in doubt at the end of each time bin.
 fn lines(facts: &Facts<'_>) -> Vec<Line> {
     let course = Course::of(facts.recording);
-    let all = facts.get::<All>();
+    let transactions = facts.get::<AllTransactions>();
     let mut changes = vec![0_i64; course.bins() + 1];
-    for Doubt { since, until } in all.doubts() {
+    for Doubt { since, until } in transactions.doubts() {
         changes[course.bin_of(since)] += 1;
         if until < facts.recording.end {
             changes[course.bin_of(until)] -= 1;
@@ -256,8 +270,8 @@ fn tell(_: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
 
 /// The aborted transactions, each at its coordinator.
 pub(crate) fn commit_aborts(facts: &Facts<'_>) -> Vec<Part> {
-    let ((from, to), all) = (facts.window(), facts.get::<All>());
-    let decided = all.0.iter().filter(|transaction| {
+    let ((from, to), transactions) = (facts.window(), facts.get::<AllTransactions>());
+    let decided = transactions.0.iter().filter(|transaction| {
         (from..to).contains(&transaction.begun) && transaction.outcome().is_some()
     });
     let aborted = decided
@@ -276,8 +290,8 @@ pub(crate) fn commit_aborts(facts: &Facts<'_>) -> Vec<Part> {
 
 /// The longest period in doubt, at the coordinator whose decision was awaited.
 pub(crate) fn longest_doubt(facts: &Facts<'_>) -> Option<Part> {
-    let all = facts.get::<All>();
-    let doubts = all
+    let transactions = facts.get::<AllTransactions>();
+    let doubts = transactions
         .0
         .iter()
         .flat_map(|transaction| transaction.doubts().map(move |doubt| (transaction, doubt)));

@@ -7,7 +7,7 @@ use netsplit_machines::transactions::two_phase::{Decision, Turn};
 
 use super::fold::{Part, Transaction};
 use super::guarantees::evidence;
-use super::{All, CoordinatorSettings, coordinator};
+use super::{AllTransactions, CoordinatorSettings, coordinator};
 
 fn moves_money(coordinator: &CoordinatorSettings) -> bool {
     coordinator
@@ -19,7 +19,7 @@ fn moves_money(coordinator: &CoordinatorSettings) -> bool {
 /// True if a coordinator debits and credits accounts.
 pub(in crate::node_kinds) fn has_transfers(plan: &Plan) -> bool {
     plan.nodes_with::<CoordinatorSettings>()
-        .any(|(_, own)| moves_money(own))
+        .any(|(_, settings)| moves_money(settings))
 }
 
 /// True if as many debits as credits take effect. A branch that is still in doubt will follow the decision.
@@ -39,13 +39,18 @@ fn is_balanced(transfer: &Transaction, steps: &[OrderPlan]) -> bool {
 }
 
 pub(in crate::node_kinds) fn money_conserved(facts: &Facts<'_>) -> Judgement {
-    let all = facts.get::<All>();
+    let transactions = facts.get::<AllTransactions>();
     let (mut decided, mut unbalanced) = (0, Vec::new());
-    for transfer in all.0.iter().filter(|one| one.is_decided()) {
-        if let Some(own) = coordinator(facts.plan, transfer.process).filter(|own| moves_money(own))
+    for transfer in transactions
+        .0
+        .iter()
+        .filter(|transfer| transfer.is_decided())
+    {
+        if let Some(settings) =
+            coordinator(facts.plan, transfer.process).filter(|settings| moves_money(settings))
         {
             decided += 1;
-            if !is_balanced(transfer, &own.parts) {
+            if !is_balanced(transfer, &settings.parts) {
                 unbalanced.push(transfer);
             }
         }

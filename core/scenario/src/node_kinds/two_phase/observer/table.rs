@@ -14,7 +14,7 @@ use super::coordinator;
 use super::fold::{Part, Transaction, transactions};
 
 /// The maximum number of transactions shown.
-const ROWS: usize = 10;
+const MAX_ROWS: usize = 10;
 
 /// The transactions of a coordinator.
 #[derive(Debug)]
@@ -31,40 +31,40 @@ pub(super) fn of(plan: &Plan, _: &Recording, node: u32) -> Option<Box<dyn NodeTa
 
 impl NodeTable for Transactions {
     fn at(&self, moment: &Moment<'_>) -> StateTable {
-        let mut own = transactions(moment.plan, moment.recording, moment.at);
+        let mut shown = transactions(moment.plan, moment.recording, moment.at);
         let node = |process: u32| moment.plan.shape.processes[process as usize].node;
-        own.retain(|one| node(one.process) == node(self.process));
-        // What somebody is in doubt about comes first, the oldest on top; then what began last.
-        sort::by_key(&mut own, |one| {
-            let waits = is_in_doubt(one);
+        shown.retain(|transaction| node(transaction.process) == node(self.process));
+        // In-doubt transactions come first, oldest on top; the others follow, newest on top.
+        sort::by_key(&mut shown, |transaction| {
+            let waits = is_in_doubt(transaction);
             let order = if waits {
-                one.begun.0
+                transaction.begun.0
             } else {
-                u64::MAX - one.begun.0
+                u64::MAX - transaction.begun.0
             };
             (Reverse(waits), order)
         });
-        own.truncate(ROWS);
+        shown.truncate(MAX_ROWS);
         StateTable {
             title: "Transactions".to_owned(),
             help: "Each row is a transaction, and each cell is a participant: P = prepared and locked, R = pre-committed (3PC), C = committed, A = aborted, L = lost by the participant's store. The table lists in-doubt transactions first, oldest at the top, and then the most recent transactions."
                 .to_owned(),
-            rows: own.iter().map(|one| row(moment, one)).collect(),
+            rows: shown.iter().map(|transaction| row(moment, transaction)).collect(),
         }
     }
 }
 
-fn is_in_doubt(one: &Transaction) -> bool {
-    let mut doubts = one.doubts();
+fn is_in_doubt(transaction: &Transaction) -> bool {
+    let mut doubts = transaction.doubts();
     doubts.any(|doubt| doubt.until == Instant::NEVER)
 }
 
-fn row(moment: &Moment<'_>, one: &Transaction) -> StateTableRow {
-    let parts = (0..).zip(&one.parts);
+fn row(moment: &Moment<'_>, transaction: &Transaction) -> StateTableRow {
+    let parts = (0..).zip(&transaction.parts);
     let cells = parts.map(|(index, part)| part_cell(moment, index, part));
     StateTableRow {
-        label: format!("request {}", one.request()),
-        cells: cells.chain([decision(one)]).collect(),
+        label: format!("request {}", transaction.request()),
+        cells: cells.chain([decision(transaction)]).collect(),
     }
 }
 
@@ -99,8 +99,8 @@ fn part_cell(moment: &Moment<'_>, index: u32, part: &Part) -> Cell {
     }
 }
 
-fn decision(one: &Transaction) -> Cell {
-    let (text, says, tone) = match one.decision {
+fn decision(transaction: &Transaction) -> Cell {
+    let (text, says, tone) = match transaction.decision {
         Some(Decision::Committed) => ("committed", "the coordinator decided to commit", Tone::Good),
         Some(Decision::Aborted) => ("aborted", "the coordinator decided to abort", Tone::Plain),
         None => ("open", "not decided", Tone::Busy),

@@ -48,16 +48,18 @@ impl Wal {
         }
         for entry in recent.into_iter().rev() {
             match &*entry.record {
-                Record::Committed(own) => {
-                    state.commits += u32::from(!own.writes.is_empty());
-                    let is_new = self.value(entry.previous, own.request.key).is_none();
-                    state.keys += u64::from(is_new && own.value.is_some());
-                    if let Some(branch) = &own.branch {
+                Record::Committed(committed) => {
+                    state.commits += u32::from(!committed.writes.is_empty());
+                    let is_new = self.value(entry.previous, committed.request.key).is_none();
+                    state.keys += u64::from(is_new && committed.value.is_some());
+                    if let Some(branch) = &committed.branch {
                         state.in_doubt.remove(branch);
                     }
                 }
-                Record::Prepared(own) => {
-                    state.in_doubt.insert(own.branch, Rc::clone(&entry.record));
+                Record::Prepared(prepared) => {
+                    state
+                        .in_doubt
+                        .insert(prepared.branch, Rc::clone(&entry.record));
                 }
                 Record::RolledBack(branch) => {
                     state.in_doubt.remove(branch);
@@ -86,7 +88,7 @@ impl Wal {
             let fence = Subject::Fence(request.key);
             let highest = self
                 .find(entry.previous, fence)
-                .map_or(0, |own| token(&own.request));
+                .map_or(0, |holder| token(&holder.request));
             let key = || IdempotencyKey::of(request, run).map(Subject::Idempotency);
             let subjects = [
                 (token(request) > highest).then_some(fence),
@@ -105,7 +107,7 @@ impl Wal {
     pub(in super::super) fn find(&self, head: Lsn, subject: Subject) -> Option<&Committed> {
         let (lsn, ()) = self.latest(head, self.subjects.get(&subject)?)?;
         match self.record(lsn)? {
-            Record::Committed(own) => Some(own),
+            Record::Committed(committed) => Some(committed),
             Record::Prepared(_) | Record::RolledBack(_) | Record::Relayed(_) => None,
         }
     }

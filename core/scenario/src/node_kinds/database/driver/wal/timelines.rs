@@ -42,16 +42,16 @@ impl Timelines {
 
     /// The last record that a timeline inherits from `ancestor`; the empty log if it inherits none.
     pub fn fork_point(&self, timeline: usize, ancestor: usize) -> Lsn {
-        let mut own = &self.0[timeline];
-        while own.depth > 0 && own.parent > ancestor {
-            own = &self.0[if own.jump > ancestor {
-                own.jump
+        let mut current = &self.0[timeline];
+        while current.depth > 0 && current.parent > ancestor {
+            current = &self.0[if current.jump > ancestor {
+                current.jump
             } else {
-                own.parent
+                current.parent
             }];
         }
-        if own.parent == ancestor {
-            own.start
+        if current.parent == ancestor {
+            current.start
         } else {
             Lsn::default()
         }

@@ -13,11 +13,11 @@ use crate::node_kinds::broker::plan::Settings;
 
 /// The delivery history of one event to one subscriber.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) struct Journey {
+pub(super) struct DeliveryHistory {
     pub(super) event: EventId,
     /// The client request that caused the event.
     pub(super) request: u32,
-    /// Its key.
+    /// The event's partition key.
     pub(super) key: u32,
     /// The route to the subscriber.
     pub(super) to: u16,
@@ -37,20 +37,20 @@ pub(super) enum Fate {
     /// The event was handled at least once.
     Handled,
     /// The event was moved to the dead-letter queue.
-    Dead,
+    DeadLettered,
     /// The event was lost at this time.
     Lost(Instant),
     /// The event is still pending.
-    Waits,
+    Pending,
 }
 
-impl Journey {
+impl DeliveryHistory {
     pub(super) fn fate(&self) -> Fate {
         match (self.handled[0], self.end) {
             (Some(_), _) => Fate::Handled,
-            (None, Some((EventChange::Dead { .. }, _))) => Fate::Dead,
+            (None, Some((EventChange::Dead { .. }, _))) => Fate::DeadLettered,
             (None, Some((_, at))) => Fate::Lost(at),
-            (None, None) => Fate::Waits,
+            (None, None) => Fate::Pending,
         }
     }
 
@@ -60,16 +60,16 @@ impl Journey {
         matches!(self.end, Some((EventChange::Dead { .. }, _)))
     }
 
-    /// Time at which it stopped waiting: it was handled, or given up.
-    pub(super) fn over(&self) -> Option<Instant> {
+    /// When the event was handled or discarded.
+    pub(super) fn finished_at(&self) -> Option<Instant> {
         self.handled[0].or(self.end.map(|(_, at)| at))
     }
 }
 
 /// The delivery history of every event to every subscriber, in publication order.
-pub(super) struct Journeys(pub(super) Vec<Journey>);
+pub(super) struct DeliveryHistories(pub(super) Vec<DeliveryHistory>);
 
-impl Derived for Journeys {
+impl Derived for DeliveryHistories {
     fn of(facts: &Facts<'_>) -> Self {
         let routes = routes(facts.plan);
         let mut fold = Fold {
@@ -77,40 +77,45 @@ impl Derived for Journeys {
             shape: &facts.plan.shape,
             routes,
             places: SortedMap::new(),
-            journeys: Vec::new(),
+            histories: Vec::new(),
         };
-        for seen in &facts.recording.observations {
-            if let Observed::Event { event, change } = seen.what {
+        for observation in &facts.recording.observations {
+            if let Observed::Event { event, change } = observation.what {
                 let key = |request: u32| facts.recording.operations[request as usize].key;
-                fold.take(seen, event, change, key);
+                fold.take(observation, event, change, key);
             }
         }
-        for own in &mut fold.journeys {
-            if is_being_delivered(facts, own) {
-                own.end = None;
-            } else if own.fate() == Fate::Waits && backlog::classify(facts, own) == Pending::Lost {
-                own.end = Some((EventChange::Dropped { to: own.to }, facts.recording.end));
+        for history in &mut fold.histories {
+            if is_being_delivered(facts, history) {
+                history.end = None;
+            } else if history.fate() == Fate::Pending
+                && backlog::classify(facts, history) == Pending::Lost
+            {
+                history.end = Some((EventChange::Dropped { to: history.to }, facts.recording.end));
             }
         }
-        Self(fold.journeys)
+        Self(fold.histories)
     }
 }
 
 /// True if the broker has let go of an event (at-most-once) that is in transit or queued at the subscriber when the run ends.
-fn is_being_delivered(facts: &Facts<'_>, own: &Journey) -> bool {
-    let (Fate::Lost(at), recording) = (own.fate(), facts.recording) else {
+fn is_being_delivered(facts: &Facts<'_>, history: &DeliveryHistory) -> bool {
+    let (Fate::Lost(at), recording) = (history.fate(), facts.recording) else {
         return false;
     };
-    let route = &facts.plan.shape.routes[own.to as usize];
-    let has_work = |node| recording.unfinished.has_at(own.request, node);
+    let route = &facts.plan.shape.routes[history.to as usize];
+    let has_work = |node| recording.unfinished.has_at(history.request, node);
     has_work(route.to) || has_work(route.from) && recording.end - at < IN_TRANSIT
 }
 
 /// Returns a test for client requests that have unfinished work or undelivered events when the run ends.
 pub(crate) fn is_pending<'a>(facts: &Facts<'a>) -> impl Fn(u32) -> bool + use<'a> {
-    let journeys = facts.get::<Journeys>();
-    let waiting = journeys.0.iter().filter(|own| own.fate() == Fate::Waits);
-    let waiting: SortedSet<u32> = waiting.map(|own| own.request).collect();
+    let histories = facts.get::<DeliveryHistories>();
+    let waiting = histories
+        .0
+        .iter()
+        .filter(|history| history.fate() == Fate::Pending);
+    let waiting: SortedSet<u32> = waiting.map(|history| history.request).collect();
     let unfinished = &facts.recording.unfinished;
     move |request| waiting.contains(&request) || unfinished.has(request)
 }
@@ -118,55 +123,58 @@ pub(crate) fn is_pending<'a>(facts: &Facts<'a>) -> impl Fn(u32) -> bool + use<'a
 /// The routes to the subscribers of each topic.
 fn routes(plan: &Plan) -> SortedMap<RequestKind, Vec<u16>> {
     let mut routes: SortedMap<_, Vec<u16>> = SortedMap::new();
-    let all = plan.nodes_with::<Settings>();
-    for own in all.flat_map(|(_, settings)| &settings.subscriptions) {
-        routes.entry(own.topic).or_default().push(own.route);
+    let brokers = plan.nodes_with::<Settings>();
+    for subscription in brokers.flat_map(|(_, settings)| &settings.subscriptions) {
+        routes
+            .entry(subscription.topic)
+            .or_default()
+            .push(subscription.route);
     }
     routes
 }
 
-/// The place of each subscriber among those of its topic, by its node.
+/// The index of each subscriber within its topic, by topic and node.
 fn subscribers(
     shape: &Shape,
     routes: &SortedMap<RequestKind, Vec<u16>>,
 ) -> SortedMap<(RequestKind, u16), usize> {
-    let all = routes.iter().flat_map(|(topic, routes)| {
+    let indices = routes.iter().flat_map(|(topic, routes)| {
         let places = routes.iter().enumerate();
-        places.map(|(place, route)| ((*topic, shape.routes[*route as usize].to), place))
+        places.map(|(index, route)| ((*topic, shape.routes[*route as usize].to), index))
     });
-    all.collect()
+    indices.collect()
 }
 
 struct Fold<'a> {
     subscribers: SortedMap<(RequestKind, u16), usize>,
     shape: &'a Shape,
     routes: SortedMap<RequestKind, Vec<u16>>,
-    /// Index of the first journey of each event.
+    /// Index of the first delivery history of each event.
     places: SortedMap<EventId, usize>,
-    journeys: Vec<Journey>,
+    histories: Vec<DeliveryHistory>,
 }
 
 impl Fold<'_> {
     fn take(
         &mut self,
-        seen: &Observation,
+        observation: &Observation,
         event: EventId,
         change: EventChange,
         key: impl Fn(u32) -> u32,
     ) {
-        let at = seen.at;
+        let at = observation.at;
         match change {
             EventChange::Published { request } => self.publish(at, event, request, key(request)),
             EventChange::Delivered { to } => {
-                if let Some(own) = self.find(event, self.callee(to)) {
-                    own.delivered.get_or_insert(at);
-                    own.deliveries += 1;
+                if let Some(history) = self.find(event, self.callee(to)) {
+                    history.delivered.get_or_insert(at);
+                    history.deliveries += 1;
                 }
             }
             EventChange::Handled => {
-                let node = self.shape.processes[seen.process as usize].node;
-                if let Some(own) = self.find(event, node)
-                    && let Some(time) = own.handled.iter_mut().find(|time| time.is_none())
+                let node = self.shape.processes[observation.process as usize].node;
+                if let Some(history) = self.find(event, node)
+                    && let Some(time) = history.handled.iter_mut().find(|time| time.is_none())
                 {
                     *time = Some(at);
                 }
@@ -175,27 +183,28 @@ impl Fold<'_> {
             | EventChange::Dead { to }
             | EventChange::Dropped { to }
             | EventChange::Expired { to } => {
-                if let Some(own) = self.find(event, self.callee(to)) {
-                    own.end = Some((change, at));
+                if let Some(history) = self.find(event, self.callee(to)) {
+                    history.end = Some((change, at));
                 }
             }
-            EventChange::Led => self.lose_after(seen, event),
+            EventChange::Led => self.lose_after(observation, event),
         }
     }
 
     /// After a failover, marks the broker's events after `last` as lost. Event numbers increase along the log.
-    fn lose_after(&mut self, seen: &Observation, last: EventId) {
-        let node = self.shape.processes[seen.process as usize].node;
-        for own in self.journeys.iter_mut().rev() {
-            if self.shape.routes[own.to as usize].from != node {
+    fn lose_after(&mut self, observation: &Observation, last: EventId) {
+        let node = self.shape.processes[observation.process as usize].node;
+        for history in self.histories.iter_mut().rev() {
+            if self.shape.routes[history.to as usize].from != node {
                 continue;
             }
-            if own.event.number() <= last.number() {
+            if history.event.number() <= last.number() {
                 return;
             }
-            let to = own.to;
-            own.end
-                .get_or_insert((EventChange::Dropped { to }, seen.at));
+            let to = history.to;
+            history
+                .end
+                .get_or_insert((EventChange::Dropped { to }, observation.at));
         }
     }
 
@@ -204,9 +213,9 @@ impl Fold<'_> {
         if self.places.contains_key(&event) {
             return;
         }
-        self.places.insert(event, self.journeys.len());
+        self.places.insert(event, self.histories.len());
         let routes = self.routes.get(&event.topic()).into_iter().flatten();
-        self.journeys.extend(routes.map(|to| Journey {
+        self.histories.extend(routes.map(|to| DeliveryHistory {
             event,
             request,
             key,
@@ -224,10 +233,10 @@ impl Fold<'_> {
         self.shape.routes[route as usize].to
     }
 
-    /// The journey of an event to a subscriber.
-    fn find(&mut self, event: EventId, subscriber: u16) -> Option<&mut Journey> {
-        let place = self.subscribers.get(&(event.topic(), subscriber))?;
+    /// The delivery history of an event to a subscriber.
+    fn find(&mut self, event: EventId, subscriber: u16) -> Option<&mut DeliveryHistory> {
+        let index = self.subscribers.get(&(event.topic(), subscriber))?;
         let first = self.places.get(&event)?;
-        self.journeys.get_mut(first + place)
+        self.histories.get_mut(first + index)
     }
 }
