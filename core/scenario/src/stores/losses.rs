@@ -34,8 +34,8 @@ fn unsynced(facts: &Facts<'_>) -> Vec<Loss> {
 }
 
 fn unsynced_at(facts: &Facts<'_>, index: usize, node: &NodeShape) -> Vec<Loss> {
-    let losses = facts.observations_of(node).filter_map(|seen| {
-        let (key, value) = match seen.what {
+    let losses = facts.observations_of(node).filter_map(|observation| {
+        let (key, value) = match observation.what {
             Observed::Lost { key, value } => (key, value),
             Observed::Transaction {
                 request,
@@ -47,8 +47,8 @@ fn unsynced_at(facts: &Facts<'_>, index: usize, node: &NodeShape) -> Vec<Loss> {
             _ => return None,
         };
         Some(Loss {
-            at: seen.at,
-            process: seen.process,
+            at: observation.at,
+            process: observation.process,
             key,
             value,
         })

@@ -43,7 +43,6 @@ use serde_json::json;
 use crate::node_kinds::contract::{Promise, Weakness};
 use crate::scenario::Replication;
 
-/// Number of writes that a store confirmed, or that a client saw succeed (a write-behind cache confirms before any store).
 /// True for a write that the store has reported as successful.
 pub(crate) fn is_acknowledged_write(call: &StoreCall) -> bool {
     call.kind.mutates() && call.outcome == Some(Outcome::Success)
@@ -59,7 +58,7 @@ pub const OBSERVERS: &[Observer] = &[
     multi_leader::observer::MULTI_LEADER,
 ];
 
-/// The parts of the harms that belong to one replication mode.
+/// The functions that attribute the metrics of replication modes to their causes.
 pub(crate) mod parts {
     pub(crate) use super::multi_leader::observer::causes::{
         OutrankedWrites, conflicting_writes, lost_updates, resurrected_items,

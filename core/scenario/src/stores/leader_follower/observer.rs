@@ -14,7 +14,7 @@ use netsplit_machines::replication::leader_follower::LeaderFollowerSettings;
 
 use crate::censoring::cut_off;
 
-/// Stores with a leader and followers.
+/// The observer of leader-follower stores.
 pub(in crate::stores) const LEADER_FOLLOWER: Observer = Observer {
     metrics: &[MetricDefinition {
         id: "replication_lag",
@@ -24,15 +24,15 @@ pub(in crate::stores) const LEADER_FOLLOWER: Observer = Observer {
         shown: Shown::Later,
         line: Some(("lag", "longest")),
         text: "Replication lag (p99): the time from the leader applying a log entry until a follower applies it, in the measurement window. With semi-synchronous or synchronous replication, writes wait for the followers, so network delay appears as write latency rather than replication lag. If a follower applies a log entry before the leader does, the replication lag for that entry counts as 0. If a follower never applies a log entry, that entry's replication lag is measured until the run ends. Log entries written while a follower was down do not count towards that follower's replication lag.",
-        applies: is_there,
+        applies: has_leader_follower_store,
         measure: |facts| {
             let (from, to) = facts.window();
-            let measured = |lag: &&Lag| (from..to).contains(&lag.led);
+            let measured = |lag: &&Lag| (from..to).contains(&lag.leader_applied);
             let lags = facts.get::<Lags>();
             let (end, cut_off) = (facts.recording.end, cut_off(facts));
             let span = |lag: &Lag| {
-                if lag.followed == end {
-                    cut_off - lag.led
+                if lag.follower_applied == end {
+                    cut_off - lag.leader_applied
                 } else {
                     lag.span()
                 }
@@ -47,7 +47,7 @@ pub(in crate::stores) const LEADER_FOLLOWER: Observer = Observer {
         id: "lag",
         title: "Replication lag",
         unit: Unit::Seconds,
-        applies: is_there,
+        applies: has_leader_follower_store,
         lines,
     }],
     ..Observer::NONE
@@ -58,7 +58,7 @@ fn stores(plan: &Plan) -> impl Iterator<Item = &NodeShape> {
     stores.map(|(node, _)| node)
 }
 
-fn is_there(plan: &Plan) -> bool {
+fn has_leader_follower_store(plan: &Plan) -> bool {
     stores(plan).next().is_some()
 }
 
@@ -66,18 +66,18 @@ fn is_there(plan: &Plan) -> bool {
 #[derive(Clone, Copy)]
 struct Lag {
     /// When the leader applied the entry.
-    led: Instant,
+    leader_applied: Instant,
     /// When the follower applied it, or the end of the run.
-    followed: Instant,
+    follower_applied: Instant,
 }
 
 impl Lag {
     fn span(&self) -> Span {
-        self.followed - self.led
+        self.follower_applied - self.leader_applied
     }
 }
 
-/// Every entry, once for each follower.
+/// The lag of every entry at every follower.
 struct Lags(Vec<Lag>);
 
 impl Derived for Lags {
@@ -85,8 +85,8 @@ impl Derived for Lags {
         let mut lags = Vec::new();
         for store in stores(facts.plan) {
             let mut group = Group::new(store);
-            for seen in facts.observations_of(store) {
-                group.take(seen, &mut lags);
+            for observation in facts.observations_of(store) {
+                group.take(observation, &mut lags);
             }
             group.end(facts.recording.end, &mut lags);
         }
@@ -94,13 +94,13 @@ impl Derived for Lags {
     }
 }
 
-/// The replicas of a store, observation by observation.
+/// The state of a store's replicas, updated with each observation.
 struct Group {
     first: u32,
     /// The present leader.
     leader: Option<usize>,
     /// The time at which the leader applied each entry, by index from 1.
-    led: Vec<Instant>,
+    leader_applied: Vec<Instant>,
     followers: Vec<Follower>,
 }
 
@@ -111,7 +111,7 @@ struct Follower {
     applied: u32,
     /// The term that it follows or leads.
     term: u32,
-    /// Time at which it came up; `NEVER` while it is down.
+    /// When the replica started; `NEVER` while it is down.
     since: Instant,
 }
 
@@ -120,34 +120,34 @@ impl Group {
         Self {
             first: store.first,
             leader: None,
-            led: Vec::new(),
+            leader_applied: Vec::new(),
             followers: vec![Follower::default(); store.members() as usize],
         }
     }
 
-    fn take(&mut self, seen: &Observation, lags: &mut Vec<Lag>) {
-        let replica = (seen.process - self.first) as usize;
-        let Some(own) = self.followers.get_mut(replica) else {
+    fn take(&mut self, observation: &Observation, lags: &mut Vec<Lag>) {
+        let replica = (observation.process - self.first) as usize;
+        let Some(state) = self.followers.get_mut(replica) else {
             return;
         };
-        match seen.what {
+        match observation.what {
             Observed::Became { role, term } => {
-                own.term = term;
-                if own.since == Instant::NEVER {
-                    own.since = seen.at;
+                state.term = term;
+                if state.since == Instant::NEVER {
+                    state.since = observation.at;
                 }
                 if role == ReplicaRole::Leader {
                     self.leader = Some(replica);
-                    self.led.truncate(own.applied as usize);
+                    self.leader_applied.truncate(state.applied as usize);
                 }
             }
             Observed::Applied { index } => {
-                let before = std::mem::replace(&mut own.applied, index);
+                let before = std::mem::replace(&mut state.applied, index);
                 if self.leader == Some(replica) {
-                    self.lead(replica, index, seen.at, lags);
+                    self.apply_at_leader(replica, index, observation.at, lags);
                 } else {
-                    let since = own.since;
-                    lags.extend(self.between(before, index, since, seen.at));
+                    let since = state.since;
+                    lags.extend(self.lags_between(before, index, since, observation.at));
                 }
             }
             Observed::Crashed { .. } => {
@@ -155,10 +155,10 @@ impl Group {
                     since: Instant::NEVER,
                     ..Follower::default()
                 };
-                let Follower { applied, since, .. } = std::mem::replace(own, down);
+                let Follower { applied, since, .. } = std::mem::replace(state, down);
                 // The entries that it has not applied have lagged until now.
                 if self.leader != Some(replica) {
-                    lags.extend(self.between(applied, u32::MAX, since, seen.at));
+                    lags.extend(self.lags_between(applied, u32::MAX, since, observation.at));
                 }
             }
             _ => {}
@@ -166,25 +166,28 @@ impl Group {
     }
 
     /// The leader applies its log up to an index. Followers that have already applied these entries have no lag.
-    fn lead(&mut self, leader: usize, index: u32, now: Instant, lags: &mut Vec<Lag>) {
-        let before = self.led.len() as u32;
-        self.led.resize(index as usize, now);
+    fn apply_at_leader(&mut self, leader: usize, index: u32, now: Instant, lags: &mut Vec<Lag>) {
+        let before = self.leader_applied.len() as u32;
+        self.leader_applied.resize(index as usize, now);
         let term = self.followers[leader].term;
-        for (replica, own) in self.followers.iter().enumerate() {
-            if replica != leader && own.term == term {
-                lags.extend(self.between(before, own.applied, own.since, now));
+        for (replica, follower) in self.followers.iter().enumerate() {
+            if replica != leader && follower.term == term {
+                lags.extend(self.lags_between(before, follower.applied, follower.since, now));
             }
         }
     }
 
     /// The lags of the entries after `from` up to `to` that a follower applies now, if the leader applied them after `since`.
-    fn between(&self, from: u32, to: u32, since: Instant, now: Instant) -> Vec<Lag> {
-        let to = self.led.len().min(to as usize);
-        let entries = self.led.get(from as usize..to).unwrap_or_default();
+    fn lags_between(&self, from: u32, to: u32, since: Instant, now: Instant) -> Vec<Lag> {
+        let to = self.leader_applied.len().min(to as usize);
+        let entries = self
+            .leader_applied
+            .get(from as usize..to)
+            .unwrap_or_default();
         let recent = entries[entries.partition_point(|led| *led < since)..].iter();
         let lag = |led: &Instant| Lag {
-            led: *led,
-            followed: now,
+            leader_applied: *led,
+            follower_applied: now,
         };
         recent.map(lag).collect()
     }
@@ -192,8 +195,8 @@ impl Group {
     /// Adds the entries that followers have not applied when the run ends.
     fn end(&self, end: Instant, lags: &mut Vec<Lag>) {
         let followers = self.followers.iter().enumerate();
-        for (_, own) in followers.filter(|(replica, _)| Some(*replica) != self.leader) {
-            lags.extend(self.between(own.applied, u32::MAX, own.since, end));
+        for (_, follower) in followers.filter(|(replica, _)| Some(*replica) != self.leader) {
+            lags.extend(self.lags_between(follower.applied, u32::MAX, follower.since, end));
         }
     }
 }
@@ -203,7 +206,7 @@ fn lines(facts: &Facts<'_>) -> Vec<Line> {
     let (course, lags) = (Course::of(facts.recording), facts.get::<Lags>());
     let mut longest = vec![None; course.bins()];
     for lag in &lags.0 {
-        let bin = &mut longest[course.bin_of(lag.followed)];
+        let bin = &mut longest[course.bin_of(lag.follower_applied)];
         *bin = (*bin).max(Some(lag.span()));
     }
     let at = |moment| {

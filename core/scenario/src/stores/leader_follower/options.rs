@@ -36,8 +36,8 @@ pub(crate) fn check_followers(
     let Some(mode) = node.machine_as::<LeaderFollowerSettings>() else {
         return;
     };
-    let (own, path) = (&keys.followers, path.child("replication"));
-    let (min, replicas) = (own.min_in_sync_replicas, mode.replicas);
+    let (options, path) = (&keys.followers, path.child("replication"));
+    let (min, replicas) = (options.min_in_sync_replicas, mode.replicas);
     if min > replicas {
         let problem = format!("expected at most the number of replicas ({replicas}), found {min}");
         issues.add(&path.child("min_in_sync_replicas"), problem);
@@ -47,7 +47,7 @@ pub(crate) fn check_followers(
         );
         issues.add(&path.child("min_in_sync_replicas"), problem);
     }
-    if !own.leader_reads && (mode.reads == Reads::Leader || replicas == 1) {
+    if !options.leader_reads && (mode.reads == Reads::Leader || replicas == 1) {
         issues.add(&path.child("leader_reads"), "expected a follower that serves reads, found none; set `reads` to any and `replicas` to 2 or more");
     }
 }

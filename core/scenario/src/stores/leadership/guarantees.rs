@@ -39,7 +39,7 @@ pub(super) const VERDICTS: [VerdictDefinition; 3] = [
     },
 ];
 
-/// The stores whose replicas elect who leads them.
+/// The stores whose replicas elect a leader.
 fn groups(plan: &Plan) -> impl Iterator<Item = &NodeShape> {
     let stores = plan.led_stores();
     let elected = stores.filter(|(_, leadership)| *leadership != Leadership::Appointed);

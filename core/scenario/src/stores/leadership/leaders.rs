@@ -25,20 +25,20 @@ pub(super) struct Leaderless {
     /// Start of the window.
     from: Instant,
     /// The periods, sorted and not adjacent.
-    stretches: Vec<(Instant, Instant)>,
+    time_ranges: Vec<(Instant, Instant)>,
 }
 
 impl Leaderless {
-    /// Their total length.
-    pub(super) fn in_all(&self) -> Span {
-        let lengths = self.stretches.iter().map(|(from, to)| *to - *from);
+    /// The total time without a leader.
+    pub(super) fn total(&self) -> Span {
+        let lengths = self.time_ranges.iter().map(|(from, to)| *to - *from);
         lengths.fold(Span::ZERO, |sum, length| sum + length)
     }
 
     /// Time from the beginning of the window to the first leader that could act.
-    pub(super) fn at_first(&self) -> Span {
+    pub(super) fn until_first_leader(&self) -> Span {
         let at_once = self
-            .stretches
+            .time_ranges
             .first()
             .filter(|(from, _)| *from == self.from);
         at_once.map_or(Span::ZERO, |(from, to)| *to - *from)
@@ -52,7 +52,7 @@ impl Derived for AllLeaderless {
     fn of(facts: &Facts<'_>) -> Self {
         let of = |(group, leadership)| Leaderless {
             from: facts.plan.window.0,
-            stretches: without_leader(facts, group, leadership),
+            time_ranges: without_leader(facts, group, leadership),
         };
         Self(facts.plan.led_stores().map(of).collect())
     }
@@ -64,7 +64,7 @@ pub(super) fn longest(facts: &Facts<'_>, time: fn(&Leaderless) -> Span) -> Optio
     groups.0.iter().map(time).max().map(Span::as_secs)
 }
 
-/// Terms that the stores began.
+/// The number of terms that the stores began.
 pub(super) fn terms(facts: &Facts<'_>) -> Option<f64> {
     let begun = |(group, leadership)| {
         let replicas = facts.observations_of(group).filter_map(Replica::after);
@@ -83,7 +83,7 @@ pub(super) fn terms(facts: &Facts<'_>) -> Option<f64> {
 }
 
 /// The roles and connectivity of a replica group during a run.
-pub(super) struct Course<'a> {
+pub(super) struct GroupState<'a> {
     plan: &'a Plan,
     recording: &'a Recording,
     group: &'a NodeShape,
@@ -92,13 +92,13 @@ pub(super) struct Course<'a> {
     pub(super) roles: Vec<Option<(ReplicaRole, u32)>>,
     /// Each replica's view of the membership.
     members: Vec<GroupMembers>,
-    /// For each two replicas, true if messages pass from the first to the second.
+    /// For each ordered pair of replicas, true if messages pass from the first to the second.
     passes: Vec<bool>,
-    /// For each replica, true if it goes on working.
+    /// For each replica, true if no fault stops it.
     works: Vec<bool>,
 }
 
-impl<'a> Course<'a> {
+impl<'a> GroupState<'a> {
     fn new(
         Facts {
             plan, recording, ..
@@ -184,7 +184,7 @@ impl<'a> Course<'a> {
     }
 
     /// True if a running replica leads and reaches a quorum.
-    fn is_led(&self) -> bool {
+    fn has_working_leader(&self) -> bool {
         (0..self.roles.len()).any(|replica| {
             matches!(self.roles[replica], Some((ReplicaRole::Leader, _)))
                 && self.works[replica]
@@ -193,7 +193,7 @@ impl<'a> Course<'a> {
     }
 }
 
-/// The periods of the measured window in which a group was not led.
+/// The periods of the measured window in which a group had no working leader.
 fn without_leader(
     facts: &Facts<'_>,
     group: &NodeShape,
@@ -204,53 +204,53 @@ fn without_leader(
         facts.plan.window.1.min(facts.recording.end),
     );
     let within = |moment: Instant| moment.clamp(from, to.max(from));
-    let mut stretches = Vec::new();
+    let mut time_ranges = Vec::new();
     walk(facts, group, leadership, &mut |_, since, until| {
-        extend(&mut stretches, within(since), within(until));
+        extend(&mut time_ranges, within(since), within(until));
     });
-    stretches
+    time_ranges
 }
 
-/// Visits each period of a run in which a group was not led and its state was constant.
+/// Visits each period in which a group had no working leader and its state was constant.
 pub(super) fn walk(
     facts: &Facts<'_>,
     group: &NodeShape,
     leadership: Leadership,
-    visit: &mut dyn FnMut(&Course<'_>, Instant, Instant),
+    visit: &mut dyn FnMut(&GroupState<'_>, Instant, Instant),
 ) {
-    let mut course = Course::new(facts, group, leadership);
+    let mut group_state = GroupState::new(facts, group, leadership);
     let (mut changes, end) = (facts.plan.changes.iter().peekable(), facts.recording.end);
     let mut since = Instant::ZERO;
-    let mut pass = |course: &Course<'_>, at: Instant| {
-        if since < at && !course.is_led() {
-            visit(course, since, at);
+    let mut pass = |group_state: &GroupState<'_>, at: Instant| {
+        if since < at && !group_state.has_working_leader() {
+            visit(group_state, since, at);
         }
         since = at;
     };
-    let concerns = |seen: &&Observation| {
-        Replica::after(seen).is_some() || matches!(seen.what, Observed::Configured(_))
+    let concerns = |observation: &&Observation| {
+        Replica::after(observation).is_some() || matches!(observation.what, Observed::Configured(_))
     };
     for observation in facts.observations_of(group).filter(concerns) {
         while let Some((at, change)) = changes.next_if(|(at, _)| *at <= observation.at) {
-            pass(&course, *at);
-            course.change(*change);
+            pass(&group_state, *at);
+            group_state.change(*change);
         }
-        pass(&course, observation.at);
-        course.observe(observation);
+        pass(&group_state, observation.at);
+        group_state.observe(observation);
     }
     for (at, change) in changes.filter(|(at, _)| *at <= end) {
-        pass(&course, *at);
-        course.change(*change);
+        pass(&group_state, *at);
+        group_state.change(*change);
     }
-    pass(&course, end);
+    pass(&group_state, end);
 }
 
 /// Appends a time range, merging it with the previous one if they are adjacent.
-fn extend(stretches: &mut Vec<(Instant, Instant)>, from: Instant, to: Instant) {
-    match stretches.last_mut() {
+fn extend(time_ranges: &mut Vec<(Instant, Instant)>, from: Instant, to: Instant) {
+    match time_ranges.last_mut() {
         _ if from == to => {}
         Some((_, end)) if *end == from => *end = to,
-        Some(_) | None => stretches.push((from, to)),
+        Some(_) | None => time_ranges.push((from, to)),
     }
 }
 
@@ -293,14 +293,14 @@ fn rows(facts: &Facts<'_>, group: &NodeShape) -> Vec<StateTimelineRow> {
     };
     let mut replicas = vec![start; rows.len()];
     for observation in facts.observations_of(group) {
-        let place = (observation.process - group.first) as usize;
+        let index = (observation.process - group.first) as usize;
         let Some(after) = Replica::after(observation) else {
             continue;
         };
-        rows[place]
+        rows[index]
             .spans
-            .extend(replicas[place].span(observation.at, term));
-        replicas[place] = after;
+            .extend(replicas[index].span(observation.at, term));
+        replicas[index] = after;
     }
     for (row, replica) in rows.iter_mut().zip(&replicas) {
         row.spans.extend(replica.span(facts.recording.end, term));

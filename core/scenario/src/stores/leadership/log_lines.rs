@@ -30,7 +30,7 @@ pub(super) fn tell(facts: &Facts<'_>, observation: &Observation) -> Option<(Stri
         Observed::Became { role, term } => {
             let word = term_of(facts.plan, observation.process);
             let term = format!("{word} {term}");
-            Some(tell_role(facts.recording, observation, role, &term))
+            Some(describe_role(facts.recording, observation, role, &term))
         }
         Observed::Truncated { after } => {
             Some((format!("truncates its log after index {after}"), false))
@@ -40,7 +40,7 @@ pub(super) fn tell(facts: &Facts<'_>, observation: &Observation) -> Option<(Stri
     }
 }
 
-fn tell_role(
+fn describe_role(
     recording: &Recording,
     observation: &Observation,
     role: ReplicaRole,
@@ -50,20 +50,20 @@ fn tell_role(
         ReplicaRole::Leader => (format!("becomes leader of {term}"), false),
         ReplicaRole::Candidate => (format!("starts an election in {term}"), false),
         ReplicaRole::PreCandidate => (format!("starts a pre-vote in {term}"), false),
-        ReplicaRole::Follower if led_before(recording, observation) => {
+        ReplicaRole::Follower if was_leader(recording, observation) => {
             (format!("steps down to follower in {term}"), true)
         }
         ReplicaRole::Follower => (format!("is a follower in {term}"), false),
     }
 }
 
-/// True if the process of an observation led before it.
-fn led_before(recording: &Recording, observation: &Observation) -> bool {
-    let all = &recording.observations;
-    let until = all.partition_point(|other| other.at < observation.at);
-    let earlier = all[..until].iter().rev();
-    let mut own = earlier.filter(|other| other.process == observation.process);
-    let last = own.find_map(|other| match other.what {
+/// True if the observed process was the leader just before the observation.
+fn was_leader(recording: &Recording, observation: &Observation) -> bool {
+    let observations = &recording.observations;
+    let until = observations.partition_point(|other| other.at < observation.at);
+    let earlier = observations[..until].iter().rev();
+    let mut same_process = earlier.filter(|other| other.process == observation.process);
+    let last = same_process.find_map(|other| match other.what {
         Observed::Became { role, .. } => Some(role == ReplicaRole::Leader),
         Observed::Crashed { .. } => Some(false),
         _ => None,

@@ -14,19 +14,19 @@ use super::log_lines::term_of;
 use super::replica_log::{ReplicaLog, ReplicaLogs};
 
 /// The maximum number of indices shown.
-const COLUMNS: u32 = 14;
+const MAX_COLUMNS: u32 = 14;
 
 /// The maximum number of indices shown after the highest commit index.
-const OPEN: u32 = 6;
+const MAX_UNCOMMITTED_COLUMNS: u32 = 6;
 
-/// The replicas of a store, and where in a recording they were observed.
+/// The replicas of a store, with an index of their observations.
 #[derive(Clone, Debug)]
 pub struct Group {
     /// The first process of the store.
     first: u32,
     /// The store's name for a leadership epoch: `term` or `ballot`.
     term: &'static str,
-    /// For each replica the places of its observations.
+    /// For each replica, the indices of its observations.
     places: Vec<Vec<u32>>,
     /// Committed entries, by index from 1: the first that any replica applied there.
     committed: Vec<Committed>,
@@ -45,7 +45,7 @@ struct Tail {
     entries: Vec<LogEntry>,
 }
 
-/// A replica at a moment.
+/// A summary of a replica's state at an instant.
 #[derive(Clone, Copy)]
 struct Head {
     /// The last index of its log.
@@ -76,9 +76,9 @@ impl Group {
             committed: Vec::new(),
         };
         let mut logs = ReplicaLogs::new(first, replicas);
-        for (place, observation) in recording.observations.iter().enumerate() {
+        for (index, observation) in recording.observations.iter().enumerate() {
             if let Some(replica) = logs.take(observation) {
-                group.places[replica].push(place as u32);
+                group.places[replica].push(index as u32);
                 group.commit(observation.at, &logs.all()[replica]);
             }
         }
@@ -108,19 +108,19 @@ impl Group {
         at: Instant,
     ) -> impl Iterator<Item = &'a Observed> {
         let observed =
-            |place: &u32| -> &'a Observation { &recording.observations[*place as usize] };
+            |index: &u32| -> &'a Observation { &recording.observations[*index as usize] };
         let places = &self.places[replica];
-        let until = places.partition_point(|place| observed(place).at <= at);
+        let until = places.partition_point(|index| observed(index).at <= at);
         places[..until]
             .iter()
             .rev()
-            .map(move |place| &observed(place).what)
+            .map(move |index| &observed(index).what)
     }
 
     fn head(&self, recording: &Recording, replica: usize, at: Instant) -> Head {
         let (mut last, mut applied) = (None, None);
-        for what in self.backwards(recording, replica, at) {
-            match *what {
+        for observed in self.backwards(recording, replica, at) {
+            match *observed {
                 Observed::Appended { index, .. } | Observed::Installed { index, .. } => {
                     last = last.or(Some(index));
                 }
@@ -147,12 +147,12 @@ impl Group {
         let last = self.head(recording, replica, at).last;
         let mut missing = last;
         let mut entries = Vec::new();
-        for what in self.backwards(recording, replica, at) {
+        for observed in self.backwards(recording, replica, at) {
             if missing <= before {
                 break;
             }
-            // A state stands for this entry and all before, which are committed.
-            if let Observed::Installed { index, .. } = *what
+            // A snapshot covers this entry and all earlier entries, which are committed.
+            if let Observed::Installed { index, .. } = *observed
                 && index == missing
             {
                 let committed = |index| Some(self.committed.get(index as usize)?.entry);
@@ -160,13 +160,13 @@ impl Group {
                 entries.extend(rest.map(Option::unwrap_or_default));
                 missing = before;
             }
-            // Entries that were dropped later have a higher index, or one that is found already.
+            // An entry that was later truncated has a higher index, or an index that is already filled.
             if let Observed::Appended {
                 index,
                 term,
                 key,
                 value,
-            } = *what
+            } = *observed
                 && index == missing
             {
                 entries.push(LogEntry { term, key, value });
@@ -177,7 +177,7 @@ impl Group {
         Tail { before, entries }
     }
 
-    /// The first index at which the log of a replica has something else than was committed there.
+    /// The first index at which a replica's log differs from the committed entry.
     fn first_conflict(
         &self,
         recording: &Recording,
@@ -196,7 +196,7 @@ impl Group {
     fn first_column(&self, recording: &Recording, heads: &[Head], at: Instant) -> u32 {
         let applied = heads.iter().map(|head| head.applied).max().unwrap_or(0);
         let last = heads.iter().map(|head| head.last).max().unwrap_or(0);
-        let first = (last.min(applied + OPEN) + 1).saturating_sub(COLUMNS);
+        let first = (last.min(applied + MAX_UNCOMMITTED_COLUMNS) + 1).saturating_sub(MAX_COLUMNS);
         let conflicts = heads.iter().enumerate();
         let conflict = conflicts
             .filter_map(|(replica, head)| self.first_conflict(recording, replica, *head, at))
@@ -241,7 +241,7 @@ impl Group {
         for (replica, head) in heads.into_iter().enumerate() {
             let runs = moment.status(self.first + replica as u32) == Status::Up;
             let (tail, mut entries) = (self.tail(recording, replica, at, first - 1), Vec::new());
-            for (index, entry) in (first..first + COLUMNS).zip(tail.entries) {
+            for (index, entry) in (first..first + MAX_COLUMNS).zip(tail.entries) {
                 let tone = cell(self, at, index, entry, (head, runs)).tone;
                 if tone == Tone::Bad {
                     focus = focus.min(index);
@@ -265,8 +265,8 @@ impl Group {
 
 impl Tail {
     fn get(&self, index: u32) -> Option<LogEntry> {
-        let place = index.checked_sub(self.before + 1)?;
-        self.entries.get(place as usize).copied()
+        let index = index.checked_sub(self.before + 1)?;
+        self.entries.get(index as usize).copied()
     }
 }
 
@@ -278,7 +278,7 @@ impl NodeTable for Group {
         let heads: Vec<_> = replicas.map(head).collect();
         let first = self.first_column(recording, &heads, at);
         let last = heads.iter().map(|head| head.last).max().unwrap_or(0);
-        let columns = first..=last.min(first + COLUMNS - 1);
+        let columns = first..=last.min(first + MAX_COLUMNS - 1);
         let mut rows = vec![indices(columns.clone())];
         for (replica, head) in heads.iter().enumerate() {
             let process = self.first + replica as u32;
@@ -302,7 +302,7 @@ impl NodeTable for Group {
     }
 }
 
-/// The row above the logs.
+/// The header row, with the log indices.
 fn indices(columns: std::ops::RangeInclusive<u32>) -> StateTableRow {
     let cell = |index: u32| Cell {
         text: index.to_string(),

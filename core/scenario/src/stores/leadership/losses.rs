@@ -44,16 +44,19 @@ impl Derived for FinalLogs {
 
 /// The log of a store's last leader, if it ever had a leader.
 pub(crate) fn final_log(facts: &Facts<'_>, store: &NodeShape) -> Option<Rc<[LogEntry]>> {
-    let all = facts.get::<FinalLogs>();
-    all.0.get(&store.first).map(|log| Rc::clone(&log.entries))
+    let final_logs = facts.get::<FinalLogs>();
+    final_logs
+        .0
+        .get(&store.first)
+        .map(|log| Rc::clone(&log.entries))
 }
 
 fn replay(facts: &Facts<'_>, store: &NodeShape, leadership: Leadership) -> Option<FinalLog> {
-    let begins = facts.observations_of(store).filter_map(Begin::of);
+    let begins = facts.observations_of(store).filter_map(LeadershipStart::of);
     let last = begins.max_by_key(|begin| begin.term)?;
     let mut replicas = ReplicaLogs::of(store);
-    for seen in facts.observations_of(store) {
-        replicas.take(seen);
+    for observation in facts.observations_of(store) {
+        replicas.take(observation);
     }
     let log = |process: u32| &replicas.all()[(process - store.first) as usize].entries;
     let is_lossy = leadership == Leadership::Appointed;
@@ -63,7 +66,7 @@ fn replay(facts: &Facts<'_>, store: &NodeShape, leadership: Leadership) -> Optio
         let is_newer = other
             .entries
             .last()
-            .is_some_and(|own| own.term == last.term);
+            .is_some_and(|entry| entry.term == last.term);
         if is_newer && other.entries.len() > longest.len() && other.entries.starts_with(longest) {
             longest = &other.entries;
         }
@@ -75,7 +78,7 @@ fn replay(facts: &Facts<'_>, store: &NodeShape, leadership: Leadership) -> Optio
     }
     let shared = |process| {
         let pairs = log(process).iter().zip(&entries);
-        pairs.take_while(|(own, other)| own == other).count()
+        pairs.take_while(|(entry, other)| entry == other).count()
     };
     let safe = candidates.into_iter().map(shared).max().unwrap_or(0);
     erase_superseded(facts, store, &mut entries);
@@ -144,9 +147,9 @@ fn confirmed<'a>(facts: &Facts<'a>, store: &NodeShape) -> Vec<&'a StoreCall> {
 
 /// The number of acknowledged writes that exist only on replicas that are down or unreachable at the end of the run.
 pub(crate) fn stranded_writes(facts: &Facts<'_>) -> usize {
-    let all = facts.get::<FinalLogs>();
+    let final_logs = facts.get::<FinalLogs>();
     let count = |(store, _): (&NodeShape, _)| {
-        let log = all.0.get(&store.first)?;
+        let log = final_logs.0.get(&store.first)?;
         let tail = values(
             log.entries
                 .get(log.safe..)
@@ -171,17 +174,17 @@ pub(crate) fn unless_failing_over(facts: &Facts<'_>, result: Judgement) -> Judge
     )
 }
 
-/// Confirmed writes that are not in the log of the last leader.
+/// The acknowledged writes that are not in the last leader's log.
 fn of(facts: &Facts<'_>, store: &NodeShape) -> Vec<Loss> {
     let Some(log) = final_log(facts, store) else {
         return Vec::new();
     };
     let kept = values(&log);
     let confirmed = confirmed(facts, store).into_iter();
-    let (found, lost): (Vec<_>, Vec<_>) =
+    let (surviving, lost): (Vec<_>, Vec<_>) =
         confirmed.partition(|call| kept.contains(&(call.key, call.value)));
-    let mut losses = since_when(facts, store, lost);
-    losses.extend(masked(facts, store, &found, &log));
+    let mut losses = date_losses(facts, store, lost);
+    losses.extend(masked(facts, store, &surviving, &log));
     losses
 }
 
@@ -194,16 +197,16 @@ fn masked(
 ) -> Vec<Loss> {
     let lost = facts
         .observations_of(store)
-        .filter_map(|seen| match seen.what {
+        .filter_map(|observation| match observation.what {
             Observed::Transaction {
                 request,
                 change: TransactionChange::Lost { .. },
-            } => Some((request, seen)),
+            } => Some((request, observation)),
             _ => None,
         });
     let mut by_request: SortedMap<u32, Vec<&Observation>> = SortedMap::new();
-    for (request, seen) in lost {
-        by_request.entry(request).or_default().push(seen);
+    for (request, observation) in lost {
+        by_request.entry(request).or_default().push(observation);
     }
     if by_request.is_empty() {
         return Vec::new();
@@ -230,7 +233,7 @@ fn masked(
 }
 
 /// Dates each loss by the first leader that lacks the write.
-fn since_when(facts: &Facts<'_>, store: &NodeShape, mut lost: Vec<&StoreCall>) -> Vec<Loss> {
+fn date_losses(facts: &Facts<'_>, store: &NodeShape, mut lost: Vec<&StoreCall>) -> Vec<Loss> {
     let mut replicas = ReplicaLogs::of(store);
     let mut losses = Vec::new();
     // Every index at which a lost value was appended, so that an election needs no scan of the log.
@@ -238,35 +241,35 @@ fn since_when(facts: &Facts<'_>, store: &NodeShape, mut lost: Vec<&StoreCall>) -
     for call in &lost {
         indices.entry(call.value).or_default();
     }
-    for seen in facts.observations_of(store) {
+    for observation in facts.observations_of(store) {
         if lost.is_empty() {
             break;
         }
-        replicas.take(seen);
-        if let Observed::Appended { index, value, .. } = seen.what
-            && let Some(own) = indices.get_mut(&value)
+        replicas.take(observation);
+        if let Observed::Appended { index, value, .. } = observation.what
+            && let Some(appended_at) = indices.get_mut(&value)
         {
-            own.push(index);
+            appended_at.push(index);
         }
-        let Some(begin) = Begin::of(seen) else {
+        let Some(begin) = LeadershipStart::of(observation) else {
             continue;
         };
         let log = &replicas.all()[(begin.process - store.first) as usize];
-        let has = |call: &StoreCall| {
+        let has_write = |call: &StoreCall| {
             let mut entries = indices[&call.value]
                 .iter()
                 .filter_map(|index| log.get(*index));
             entries.any(|entry| (entry.key, entry.value) == (call.key, call.value))
         };
-        let is_gone = |call: &&StoreCall| call.completed <= seen.at && !has(call);
+        let is_gone = |call: &&StoreCall| call.completed <= observation.at && !has_write(call);
         losses.extend(lost.extract_if(.., |call| is_gone(call)).map(|call| Loss {
-            at: seen.at,
+            at: observation.at,
             process: begin.process,
             key: call.key,
             value: call.value,
         }));
     }
-    // A leader that was replaced already has confirmed these: they are gone from the start.
+    // A deposed leader acknowledged the remaining writes, so they were lost immediately.
     let last = |call: &StoreCall| Loss {
         at: call.completed,
         process: store.first,
@@ -277,22 +280,22 @@ fn since_when(facts: &Facts<'_>, store: &NodeShape, mut lost: Vec<&StoreCall>) -
     losses
 }
 
-/// A replica that begins to lead.
+/// The start of a replica's leadership.
 #[derive(Clone, Copy)]
-struct Begin {
+struct LeadershipStart {
     term: u32,
     process: u32,
 }
 
-impl Begin {
-    fn of(seen: &Observation) -> Option<Self> {
-        match seen.what {
+impl LeadershipStart {
+    fn of(observation: &Observation) -> Option<Self> {
+        match observation.what {
             Observed::Became {
                 role: ReplicaRole::Leader,
                 term,
             } => Some(Self {
                 term,
-                process: seen.process,
+                process: observation.process,
             }),
             _ => None,
         }
@@ -301,5 +304,5 @@ impl Begin {
 
 /// Every value in the log of a replica, with its key: one request may write several keys.
 fn values(log: &[LogEntry]) -> SortedSet<(u32, u32)> {
-    log.iter().map(|one| (one.key, one.value)).collect()
+    log.iter().map(|entry| (entry.key, entry.value)).collect()
 }

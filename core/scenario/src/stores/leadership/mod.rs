@@ -29,7 +29,7 @@ use netsplit_engine::plan::Plan;
 
 use leaders::{Leaderless, longest};
 
-/// Stores with a leader.
+/// The observer of stores with a leader.
 pub(super) const LEADERSHIP: Observer = Observer {
     metrics: &METRICS,
     verdicts: &guarantees::VERDICTS,
@@ -57,7 +57,7 @@ const METRICS: [MetricDefinition; 3] = [
         line: None,
         text: "Total time in the measurement window during which a store had no working leader. A leader counts as working only while it is running and, under consensus, can reach a quorum. An isolated leader of a leader-follower store counts as working until it is replaced. If there are several stores, the longest time without a leader is reported.",
         applies: has_leader,
-        measure: |facts| longest(facts, Leaderless::in_all),
+        measure: |facts| longest(facts, Leaderless::total),
         note: no_note,
     },
     MetricDefinition {
@@ -69,7 +69,7 @@ const METRICS: [MetricDefinition; 3] = [
         line: None,
         text: "Time from the start of the measurement window until a store first has a leader. If the store never elects a leader, the whole length of the measurement window is reported. If there are several stores, the longest wait for a first leader is reported.",
         applies: has_leader,
-        measure: |facts| longest(facts, Leaderless::at_first),
+        measure: |facts| longest(facts, Leaderless::until_first_leader),
         note: no_note,
     },
     MetricDefinition {
@@ -86,7 +86,7 @@ const METRICS: [MetricDefinition; 3] = [
     },
 ];
 
-/// True if a replica leads any store.
+/// True if any store has a leader.
 fn has_leader(plan: &Plan) -> bool {
     plan.led_stores().next().is_some()
 }

@@ -20,8 +20,8 @@ impl ReplicaLog {
     /// Updates the log and role from the next recorded event. To also handle snapshot installation, which needs the other replicas'
     /// logs, use [`ReplicaLogs`].
     #[doc(hidden)]
-    pub fn take(&mut self, what: &Observed) {
-        match *what {
+    pub fn take(&mut self, observed: &Observed) {
+        match *observed {
             Observed::Became { role, term } => self.role = Some((role, term)),
             Observed::Appended {
                 term, key, value, ..
@@ -49,7 +49,7 @@ impl ReplicaLog {
 
 /// The logs of all replicas of a store, rebuilt from observations.
 pub struct ReplicaLogs {
-    /// Its first process.
+    /// The store's first process.
     first: u32,
     logs: Vec<ReplicaLog>,
 }
@@ -74,10 +74,10 @@ impl ReplicaLogs {
     }
 
     /// Applies the next recorded event. Returns the index of the affected replica, or `None` if the event is not from one of this store's replicas.
-    pub fn take(&mut self, seen: &Observation) -> Option<usize> {
-        let replica = seen.process.wrapping_sub(self.first) as usize;
-        self.logs.get_mut(replica)?.take(&seen.what);
-        if let Observed::Installed { index, term } = seen.what {
+    pub fn take(&mut self, observation: &Observation) -> Option<usize> {
+        let replica = observation.process.wrapping_sub(self.first) as usize;
+        self.logs.get_mut(replica)?.take(&observation.what);
+        if let Observed::Installed { index, term } = observation.what {
             self.install(replica, index, term);
         }
         Some(replica)

@@ -10,17 +10,17 @@ use netsplit_engine::observer::Facts;
 use netsplit_engine::vocabulary::{NO_REQUEST, Observed, ReplicaRole};
 use netsplit_machines::consensus::{multi_paxos, raft};
 
-use super::leaders::{Course, walk};
+use super::leaders::{GroupState, walk};
 use crate::cause::{Delay, Mechanism, Part, Vacancy};
 
 /// A period in which a store had no working leader, for one reason.
 #[derive(Clone, Copy, Debug)]
 pub struct VacantPeriod {
-    /// Its start.
+    /// The start of the period.
     pub from: Instant,
-    /// Its end.
+    /// The end of the period.
     pub to: Instant,
-    /// Its reason.
+    /// The reason why the store had no leader.
     pub reason: Vacancy,
 }
 
@@ -29,7 +29,7 @@ pub fn vacancies(facts: &Facts<'_>) -> Vec<(u32, Vec<VacantPeriod>)> {
     let of = |(group, leadership): (&NodeShape, Leadership)| {
         let (elections, mut periods) = (Elections::of(facts, group), Vec::<VacantPeriod>::new());
         let mut trigger = None;
-        walk(facts, group, leadership, &mut |course, from, to| {
+        walk(facts, group, leadership, &mut |group_state, from, to| {
             if periods.last().is_none_or(|last| last.to < from) {
                 trigger = elections
                     .depositions
@@ -37,7 +37,7 @@ pub fn vacancies(facts: &Facts<'_>) -> Vec<(u32, Vec<VacantPeriod>)> {
                     .then(|| disruption(facts, group, from));
             }
             // An election that was not needed is blamed on its trigger, unless it cannot be won.
-            let reason = match elections.reason(course) {
+            let reason = match elections.reason(group_state) {
                 reason @ (Vacancy::NoMajority
                 | Vacancy::Partitioned
                 | Vacancy::SlowVotes
@@ -96,7 +96,7 @@ pub(crate) fn elections(facts: &Facts<'_>) -> Vec<Part> {
                 .filter(|period| period.from <= at);
             let reason =
                 period.map_or_else(|| disruption(facts, group, at), |period| period.reason);
-            // Only the numbers of ballots have gaps that do not count.
+            // Ballot numbers have gaps, which are not elections; every skipped term counts.
             let count = if matches!(leadership, Leadership::ByQuorum(_)) {
                 1
             } else {
@@ -146,63 +146,63 @@ struct Elections {
 
 impl Elections {
     fn of(facts: &Facts<'_>, group: &NodeShape) -> Self {
-        let mut all = SortedMap::<u32, Election>::new();
+        let mut by_term = SortedMap::<u32, Election>::new();
         let mut standing = vec![None; group.replicas as usize];
         let (mut leading, mut depositions) = (vec![None; standing.len()], SortedSet::new());
-        for seen in facts.observations_of(group) {
-            let Observed::Became { role, term } = seen.what else {
+        for observation in facts.observations_of(group) {
+            let Observed::Became { role, term } = observation.what else {
                 continue;
             };
-            let replica = seen.process - group.first;
+            let replica = observation.process - group.first;
             if let Some((earlier, since)) = standing[replica as usize].take()
                 && matches!(role, ReplicaRole::Candidate | ReplicaRole::PreCandidate)
-                && seen.at.since(since).as_secs() < round_trip(facts, group, replica, since)
+                && observation.at.since(since).as_secs() < round_trip(facts, group, replica, since)
             {
-                all.entry(earlier).or_default().is_cut_short = true;
+                by_term.entry(earlier).or_default().is_cut_short = true;
             }
             let led = std::mem::replace(
                 &mut leading[replica as usize],
                 (role == ReplicaRole::Leader).then_some(term),
             );
             if led.is_some_and(|led| led < term) {
-                depositions.insert(seen.at);
+                depositions.insert(observation.at);
             }
-            let election = all.entry(term).or_insert(Election {
-                start: seen.at,
+            let election = by_term.entry(term).or_insert(Election {
+                start: observation.at,
                 ..Election::default()
             });
             election.is_won |= role == ReplicaRole::Leader;
             if role == ReplicaRole::Candidate {
                 election.candidates += 1;
-                standing[replica as usize] = Some((term, seen.at));
+                standing[replica as usize] = Some((term, observation.at));
             }
         }
         let node = usize::from(facts.plan.shape.processes[group.first as usize].node);
         let flexible = facts.plan.settings[0].nodes[node].machine_as::<multi_paxos::Parameters>();
         Self {
-            terms: all,
+            terms: by_term,
             depositions,
             quorum: flexible.map_or(0, |parameters| parameters.election_quorum as usize),
         }
     }
 
-    fn reason(&self, course: &Course<'_>) -> Vacancy {
-        let replicas = 0..course.roles.len();
+    fn reason(&self, group_state: &GroupState<'_>) -> Vacancy {
+        let replicas = 0..group_state.roles.len();
         let running = || {
             replicas
                 .clone()
-                .filter(|replica| course.is_running(*replica))
+                .filter(|replica| group_state.is_running(*replica))
         };
-        if course.leadership == Leadership::Appointed {
+        if group_state.leadership == Leadership::Appointed {
             return Vacancy::Failover;
         } else if running().count() < self.quorum
-            || !running().any(|replica| course.is_quorum(replica, running()))
+            || !running().any(|replica| group_state.is_quorum(replica, running()))
         {
             return Vacancy::NoMajority;
         }
-        let eligible = running().filter(|replica| course.reaches_quorum(*replica));
+        let eligible = running().filter(|replica| group_state.reaches_quorum(*replica));
         let roles: Vec<_> = eligible
-            .filter_map(|replica| course.roles[replica])
+            .filter_map(|replica| group_state.roles[replica])
             .collect();
         let latest = |wanted| {
             roles

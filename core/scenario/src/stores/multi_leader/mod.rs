@@ -51,7 +51,7 @@ impl StoreMode for MultiLeader {
     }
 
     fn weaknesses(&self) -> Vec<Weakness> {
-        // No parameter of this mode mends the first: it is its price.
+        // Stale reads are inherent in this mode, so the fix switches to Raft.
         let odd = (self.replicas | 1).max(3);
         let other = [("replication", json!({ "mode": "raft", "replicas": odd }))];
         let why = "each replica serves reads locally, so a read can miss recent writes from other replicas";

@@ -75,11 +75,11 @@ impl StoreMode for MultiPaxos {
             }
         }
         if election + commit <= replicas {
-            let least = replicas + 1 - commit;
+            let min = replicas + 1 - commit;
             issues.add(
                 &path.child("election_quorum"),
                 format!(
-                    "expected an election quorum of at least {least}, found {election}; every election quorum must overlap every commit quorum ({commit} of {replicas} replicas)"
+                    "expected an election quorum of at least {min}, found {election}; every election quorum must overlap every commit quorum ({commit} of {replicas} replicas)"
                 ),
             );
         }

@@ -1,4 +1,4 @@
-//! The results of a quorum store that depend on the absence of a variant.
+//! Detects runs whose results depend on a quorum variant that the scenario does not enable.
 
 use netsplit_base::internal::SortedSet;
 use netsplit_engine::internal::{PlanOptions, QuorumStore};
@@ -16,8 +16,8 @@ fn store(plan: &Plan, node: usize) -> Option<QuorumStore> {
 }
 
 fn calls(recording: &Recording, node: usize) -> impl Iterator<Item = &StoreCall> {
-    let all = recording.store_calls.iter();
-    all.filter(move |call| usize::from(call.store) == node)
+    let calls = recording.store_calls.iter();
+    calls.filter(move |call| usize::from(call.store) == node)
 }
 
 /// The faults that stop or delay a store's replicas, or the messages between its processes.

@@ -124,7 +124,7 @@ fn regions(zones: &[String]) -> Regions {
     Regions::of((0..MAX_PROCESSES).map(|process| region_of(zones, process)))
 }
 
-/// The region of a process: zones are given out in turn.
+/// The region of a process. Zones are assigned round robin.
 fn region_of(zones: &[String], process: u32) -> &str {
     let zone = zones.get(process as usize % zones.len().max(1));
     let region = zone.and_then(|zone| zone.split_once('/'));
@@ -135,13 +135,13 @@ impl Quorum {
     /// With local quorums, each region needs a quorum of every key.
     fn check_regions(&self, ring: Ring, zones: &[String], path: &Path, issues: &mut Issues) {
         let processes = 0..ring.nodes() + self.coordinators;
-        let all: SortedSet<_> = processes.map(|process| region_of(zones, process)).collect();
+        let regions: SortedSet<_> = processes.map(|process| region_of(zones, process)).collect();
         let scope = if ring.is_sharded() {
             " that some keys have"
         } else {
             ""
         };
-        for region in all.into_iter().filter(|_| self.local) {
+        for region in regions.into_iter().filter(|_| self.local) {
             let is_local = |node: &u32| region_of(zones, *node) == region;
             let counts = (0..ring.nodes())
                 .map(|owner| ring.replicas_of_range(owner).filter(is_local).count());
@@ -175,7 +175,7 @@ impl Quorum {
                 "W + R = {} does not exceed N = {n}, so a read quorum of {r} can miss the latest write",
                 w + r
             );
-            // Not by all of them: then one failure would stop the reads.
+            // Avoid a read quorum of all replicas, which one failure would block.
             let write = w.max(majority(n));
             let fix = [
                 ("replication.write", json!(write)),

@@ -24,18 +24,18 @@ use crate::cause::{Mechanism, Part};
 pub(super) fn changing(plan: &Plan) -> impl Iterator<Item = &NodeShape> {
     groups(plan).filter(|group| {
         let node = plan.shape.processes[group.first as usize].node as usize;
-        let all = u64::from(GroupMembers::first(group.members()).members);
+        let all_members = u64::from(GroupMembers::first(group.members()).members);
         let mut settings = plan.settings.iter();
         settings.any(|settings| {
             let parameters = settings.nodes[node].machine_as::<Parameters>();
             let members = parameters.and_then(|parameters| parameters.members);
-            members.is_some_and(|members| members.bits() != all)
+            members.is_some_and(|members| members.bits() != all_members)
         })
     })
 }
 
 /// True if any group has a partial or changing membership.
-pub(super) fn is_there(plan: &Plan) -> bool {
+pub(super) fn has_changing_membership(plan: &Plan) -> bool {
     changing(plan).next().is_some()
 }
 
@@ -61,31 +61,31 @@ impl Derived for Splits {
 }
 
 /// Each replica's view of the membership.
-struct Known(Vec<GroupMembers>);
+struct MembershipViews(Vec<GroupMembers>);
 
-impl Known {
-    fn at_first(group: &NodeShape) -> Self {
+impl MembershipViews {
+    fn initial(group: &NodeShape) -> Self {
         let replicas = group.members();
         Self(vec![GroupMembers::first(replicas); replicas as usize])
     }
 
     /// Applies an observation. Returns true if it changes the voting members.
-    fn take(&mut self, group: &NodeShape, seen: &Observation) -> bool {
-        let Observed::Configured(members) = seen.what else {
+    fn take(&mut self, group: &NodeShape, observation: &Observation) -> bool {
+        let Observed::Configured(members) = observation.what else {
             return false;
         };
-        let known = &mut self.0[(seen.process - group.first) as usize];
+        let known = &mut self.0[(observation.process - group.first) as usize];
         std::mem::replace(known, members).voters() != members.voters()
     }
 
     /// Each view of the membership that a quorum shares, with the replicas that hold it.
-    fn deciding(&self) -> Vec<(GroupMembers, u16)> {
+    fn quorum_views(&self) -> Vec<(GroupMembers, u16)> {
         let mut sides: Vec<(GroupMembers, u16)> = Vec::new();
         for (replica, members) in self.0.iter().enumerate() {
-            let (members, one) = (members.voters(), 1 << replica);
+            let (members, bit) = (members.voters(), 1 << replica);
             match sides.iter_mut().find(|(other, _)| *other == members) {
-                Some((_, side)) => *side |= one,
-                None => sides.push((members, one)),
+                Some((_, side)) => *side |= bit,
+                None => sides.push((members, bit)),
             }
         }
         sides.retain(|(members, side)| members.is_decided_by(*side));
@@ -94,28 +94,28 @@ impl Known {
 }
 
 fn splits(facts: &Facts<'_>, group: &NodeShape) -> Vec<Split> {
-    let mut known = Known::at_first(group);
+    let mut known = MembershipViews::initial(group);
     let mut splits: Vec<Split> = Vec::new();
     let mut open = false;
-    for seen in facts.observations_of(group) {
-        if !known.take(group, seen) {
+    for observation in facts.observations_of(group) {
+        if !known.take(group, observation) {
             continue;
         }
         if let Some(last) = splits.last_mut().filter(|_| open) {
-            last.to = seen.at;
+            last.to = observation.at;
         }
-        let sides = known.deciding();
+        let sides = known.quorum_views();
         open = sides.len() > 1;
         if open {
             splits.push(Split {
-                from: seen.at,
+                from: observation.at,
                 to: facts.recording.end,
                 first: group.first,
                 sides: [sides[0], sides[1]],
             });
         }
     }
-    // All replicas go by some members from the first moment on: what is observed of them then is not one after the other.
+    // Drop empty periods: the replicas report their initial membership one by one at the same instant.
     splits.retain(|split| split.from < split.to);
     splits
 }
@@ -125,7 +125,7 @@ pub(super) fn split_time(facts: &Facts<'_>) -> Option<f64> {
     let splits = facts.get::<Splits>();
     let lengths = splits.0.iter().map(|split| split.to - split.from);
     let time = lengths.fold(Span::ZERO, |sum, length| sum + length);
-    is_there(facts.plan).then(|| time.as_secs())
+    has_changing_membership(facts.plan).then(|| time.as_secs())
 }
 
 pub(crate) fn split_majorities(facts: &Facts<'_>) -> Vec<Part> {
@@ -138,14 +138,15 @@ pub(crate) fn split_majorities(facts: &Facts<'_>) -> Vec<Part> {
     facts.get::<Splits>().0.iter().map(part).collect()
 }
 
-/// Any two majorities have a replica in common.
-pub(super) fn one_majority(facts: &Facts<'_>) -> Judgement {
+/// Checks that any two majorities have a replica in common.
+pub(super) fn check_quorum_overlap(facts: &Facts<'_>) -> Judgement {
     let splits = facts.get::<Splits>();
     let Some(split) = splits.0.first() else {
         let says = "Throughout the run, any two Raft quorums (majorities) overlapped in at least one replica.";
         let seen = changing(facts.plan).flat_map(|group| facts.observations_of(group));
-        let changes = seen
-            .filter(|seen| seen.at > Instant::ZERO && matches!(seen.what, Observed::Configured(_)));
+        let changes = seen.filter(|observation| {
+            observation.at > Instant::ZERO && matches!(observation.what, Observed::Configured(_))
+        });
         return Judgement::checked(changes.count(), "membership changes", says.to_owned(), None);
     };
     let names = |side: u16| {
@@ -153,15 +154,15 @@ pub(super) fn one_majority(facts: &Facts<'_>) -> Judgement {
         let replicas = (0..u16::BITS).filter(inside);
         replicas.map(|replica| split.first + replica)
     };
-    let told = split.sides.map(|(members, side)| {
+    let descriptions = split.sides.map(|(members, side)| {
         let topology = &facts.plan.shape.topology;
         let names = names(side).map(|process| &*topology.processes[process as usize].label);
         let names = names.collect::<Vec<_>>().join(", ");
         format!("{names} with members {}", members.says())
     });
-    let [one, other] = told;
+    let [first_side, second_side] = descriptions;
     let says = format!(
-        "At {:.3} s, two majorities with no replica in common could each commit writes: {one}; {other}.",
+        "At {:.3} s, two majorities with no replica in common could each commit writes: {first_side}; {second_side}.",
         split.from.as_secs()
     );
     let evidence = Evidence {
@@ -193,7 +194,7 @@ pub(super) fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
 
 fn rows(facts: &Facts<'_>, group: &NodeShape) -> Vec<StateTimelineRow> {
     let processes = &facts.plan.shape.topology.processes;
-    let mut known = Known::at_first(group);
+    let mut known = MembershipViews::initial(group);
     let mut since = vec![Instant::ZERO; known.0.len()];
     let mut rows: Vec<_> = group
         .member_processes()
@@ -202,17 +203,17 @@ fn rows(facts: &Facts<'_>, group: &NodeShape) -> Vec<StateTimelineRow> {
             spans: Vec::new(),
         })
         .collect();
-    for seen in facts.observations_of(group) {
-        if matches!(seen.what, Observed::Configured(_)) {
-            let place = (seen.process - group.first) as usize;
-            let before = span(known.0[place], place, since[place], seen.at);
-            rows[place].spans.extend(before);
-            since[place] = seen.at;
-            known.take(group, seen);
+    for observation in facts.observations_of(group) {
+        if matches!(observation.what, Observed::Configured(_)) {
+            let index = (observation.process - group.first) as usize;
+            let before = span(known.0[index], index, since[index], observation.at);
+            rows[index].spans.extend(before);
+            since[index] = observation.at;
+            known.take(group, observation);
         }
     }
-    for (place, row) in rows.iter_mut().enumerate() {
-        let last = span(known.0[place], place, since[place], facts.recording.end);
+    for (index, row) in rows.iter_mut().enumerate() {
+        let last = span(known.0[index], index, since[index], facts.recording.end);
         row.spans.extend(last);
     }
     rows

@@ -75,9 +75,9 @@ impl StoreMode for Raft {
             let fix = [("replication.reads", json!("read-index"))];
             Weakness::new(Promise::Fresh, why, &fix)
         });
-        // Where members are named, more processes are no more members.
-        let all = self.members.is_empty();
-        let even = even_replicas(self.replicas).filter(|_| all);
+        // With an explicit member list, adding a replica adds no voter.
+        let all_vote = self.members.is_empty();
+        let even = even_replicas(self.replicas).filter(|_| all_vote);
         local.into_iter().chain(even).collect()
     }
 

@@ -23,7 +23,7 @@ pub(in crate::stores) const RAFT: Observer = Observer {
             shown: Shown::First,
             line: None,
             text: "Total time during which a Raft membership change allowed two majorities with no replica in common. Two disjoint majorities can each elect a leader and commit writes (split brain).",
-            applies: majorities::is_there,
+            applies: majorities::has_changing_membership,
             measure: majorities::split_time,
             note: no_note,
         },
@@ -50,12 +50,12 @@ pub(in crate::stores) const RAFT: Observer = Observer {
         VerdictDefinition {
             id: "one-majority",
             name: "Majority overlap",
-            applies: majorities::is_there,
-            check: majorities::one_majority,
+            applies: majorities::has_changing_membership,
+            check: majorities::check_quorum_overlap,
         },
     ],
     timelines: &[TimelineDefinition {
-        applies: majorities::is_there,
+        applies: majorities::has_changing_membership,
         find: majorities::timelines,
     }],
     ..Observer::NONE
@@ -69,7 +69,7 @@ fn takes_snapshots(plan: &Plan) -> bool {
 fn snapshots_installed(facts: &Facts<'_>) -> usize {
     groups(facts.plan)
         .flat_map(|group| facts.observations_of(group))
-        .filter(|seen| matches!(seen.what, Observed::Installed { .. }))
+        .filter(|observation| matches!(observation.what, Observed::Installed { .. }))
         .count()
 }
 

@@ -58,10 +58,10 @@ fn group(plan: &Plan, node: usize) -> Option<(&Parameters, RaftOptions)> {
 /// True if a store without any product's variant has elected a second leader.
 pub(crate) fn fails_over_as_in_paper(plan: &Plan, recording: &Recording, node: usize) -> bool {
     let processes = plan.shape.topology.nodes[node].processes();
-    let mut elections = recording.observations.iter().filter(|seen| {
-        processes.contains(&seen.process)
+    let mut elections = recording.observations.iter().filter(|observation| {
+        processes.contains(&observation.process)
             && matches!(
-                seen.what,
+                observation.what,
                 Observed::Became {
                     role: ReplicaRole::Leader,
                     ..

@@ -16,26 +16,26 @@ use super::keys::Keys;
 #[derive(Default)]
 pub(super) struct SingleDriver {
     machine: Single,
-    disk: Disk<Record, Waiting>,
+    disk: Disk<Record, PendingReply>,
     checkpoint: Checkpoint<u32, Record>,
     durable: bool,
     /// A buffer that every step reuses.
     outputs: Vec<Output<TaskId>>,
-    /// Each request writes a value of its own, so its record is its key.
+    /// Each request writes a unique value, so its record serves as its idempotency key.
     keys: Option<Keys<Record>>,
 }
 
 /// A reply that waits for the disk.
 #[derive(Clone, Copy, Debug)]
-struct Waiting {
+struct PendingReply {
     task: TaskId,
     reply: SingleReply,
-    /// The write that it answers, if it answers one.
+    /// The write that the reply acknowledges, if any.
     write: Option<Record>,
 }
 
-impl Waiting {
-    fn leave(self, keys: Option<&mut Keys<Record>>, run: &mut dyn Runtime) {
+impl PendingReply {
+    fn send(self, keys: Option<&mut Keys<Record>>, run: &mut dyn Runtime) {
         let (outcome, value) = match self.reply {
             SingleReply::Value(value) => (Outcome::Success, value.unwrap_or(0)),
             SingleReply::Written => (Outcome::Success, 0),
@@ -72,7 +72,7 @@ impl SingleDriver {
                 Output::Persist(record) => self.disk.append(record),
                 Output::Sync => waits = true,
                 Output::Reply { request, answer } => {
-                    let reply = Waiting {
+                    let reply = PendingReply {
                         task: request,
                         reply: answer,
                         write,
@@ -86,14 +86,14 @@ impl SingleDriver {
         self.report(run);
     }
 
-    fn answer(&mut self, reply: Waiting, waits: bool, run: &mut dyn Runtime) {
+    fn answer(&mut self, reply: PendingReply, waits: bool, run: &mut dyn Runtime) {
         let now = if waits {
             self.disk.wait(reply)
         } else {
             Some(reply)
         };
         if let Some(reply) = now {
-            reply.leave(self.keys.as_mut(), run);
+            reply.send(self.keys.as_mut(), run);
         }
     }
 
@@ -107,9 +107,11 @@ impl SingleDriver {
 
 impl Driver for SingleDriver {
     fn recover(&mut self, _: u32, run: &mut dyn Runtime) {
-        let log = self.checkpoint.compact(self.disk.durable(), |all, record| {
-            all.insert(record.key, record);
-        });
+        let log = self
+            .checkpoint
+            .compact(self.disk.durable(), |latest, record| {
+                latest.insert(record.key, record);
+            });
         self.machine = Single::recover(&log);
         self.report(run);
     }
@@ -148,7 +150,7 @@ impl Driver for SingleDriver {
         let records = self.disk.end_sync();
         self.step(Input::Synced { records }, run);
         while let Some(ready) = self.disk.next_ready() {
-            ready.leave(self.keys.as_mut(), run);
+            ready.send(self.keys.as_mut(), run);
         }
     }
 

@@ -12,7 +12,7 @@ use super::params::{self, Idempotency};
 pub(crate) struct Keys<K> {
     settings: Idempotency,
     known: IdempotencyKeys<K, TaskId, Outcome>,
-    /// Every write that was acknowledged and not lost. The store does not know this; it is there to count what the keys let through.
+    /// Every write that was acknowledged and not lost. Used only to count duplicates that the idempotency keys miss.
     confirmed: SortedSet<K>,
 }
 
@@ -54,7 +54,7 @@ impl<K: Ord + Copy> Keys<K> {
             run.observe(Observed::Repeated { request });
         }
         let kept = self.response(outcome);
-        // A compare-and-set that has done nothing may be tried again, with another expectation.
+        // A failed compare-and-set may be retried with another expected value.
         let until = outcome
             .is_success()
             .then(|| run.local_now() + self.settings.lasts);

@@ -11,7 +11,7 @@ use super::{LogEntry, ReplicaLogs};
 pub struct Finding {
     /// The first violation.
     pub broken: Option<Breach>,
-    /// The extent of the check in one sentence, where there is no violation.
+    /// A sentence that summarises the check if there is no violation.
     pub says: String,
     /// The number of cases that were examined, and their name.
     pub cases: (usize, &'static str),
@@ -20,9 +20,9 @@ pub struct Finding {
 /// A violation of a safety property.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Breach {
-    /// Time at which it was broken.
+    /// The time of the violation.
     pub at: Instant,
-    /// The processes that show it.
+    /// The processes involved.
     pub processes: Vec<u32>,
     /// The kind of violation.
     pub how: How,
@@ -70,13 +70,13 @@ struct Original {
 pub struct InvariantChecker {
     first: u32,
     logs: ReplicaLogs,
-    /// For each replica the index up to which its log is known to be what was committed.
+    /// For each replica, the index up to which its log is known to match the committed entries.
     agreed: Vec<u32>,
     /// The leader of each term.
     leaders: SortedMap<u32, u32>,
     /// Elections won.
     elections: u32,
-    /// By index and term.
+    /// The first entry seen for each index and term.
     originals: SortedMap<(u32, u32), Original>,
     committed: Vec<Committed>,
     two_leaders: Option<Breach>,
@@ -111,21 +111,21 @@ impl InvariantChecker {
         checker
     }
 
-    pub fn watch(&mut self, seen: &Observation) {
-        let replica = seen.process.wrapping_sub(self.first) as usize;
+    pub fn watch(&mut self, observation: &Observation) {
+        let replica = observation.process.wrapping_sub(self.first) as usize;
         let applied = self.logs.all().get(replica).map_or(0, |log| log.applied);
-        if self.logs.take(seen).is_none() {
+        if self.logs.take(observation).is_none() {
             return;
         }
         let length = self.logs.all()[replica].length();
         self.agreed[replica] = self.agreed[replica].min(length);
-        match seen.what {
+        match observation.what {
             Observed::Became {
                 role: ReplicaRole::Leader,
                 term,
-            } => self.elected(seen.at, replica, term),
-            Observed::Appended { index, .. } => self.appended(seen.at, replica, index),
-            Observed::Applied { index } => self.applied(seen.at, replica, applied, index),
+            } => self.elected(observation.at, replica, term),
+            Observed::Appended { index, .. } => self.appended(observation.at, replica, index),
+            Observed::Applied { index } => self.applied(observation.at, replica, applied, index),
             _ => {}
         }
     }
@@ -197,11 +197,11 @@ impl InvariantChecker {
             self.agree(replica);
         }
         for index in before.max(self.agreed[replica]) + 1..=index {
-            self.carried_out(at, replica, index);
+            self.check_applied_entry(at, replica, index);
         }
     }
 
-    pub fn carried_out(&mut self, at: Instant, replica: usize, index: u32) {
+    pub fn check_applied_entry(&mut self, at: Instant, replica: usize, index: u32) {
         let process = self.first + replica as u32;
         let log = &self.logs.all()[replica];
         let entry = log.get(index);
@@ -273,27 +273,29 @@ impl InvariantChecker {
     }
 }
 
-fn counted(count: usize, one: &str, many: &str) -> String {
-    format!("{count} {}", if count == 1 { one } else { many })
+fn counted(count: usize, singular: &str, many: &str) -> String {
+    format!("{count} {}", if count == 1 { singular } else { many })
 }
 
 impl How {
     /// Describes the violation, given the names of the processes.
     pub fn says(&self, names: &[&str]) -> String {
-        let (one, other) = (names[0], names[1]);
+        let (first_process, second_process) = (names[0], names[1]);
         match self {
             Self::TwoLeaders { term } => {
-                format!("{other} becomes a second leader of term {term}, after {one}")
+                format!(
+                    "{second_process} becomes a second leader of term {term}, after {first_process}"
+                )
             }
             Self::Mismatch { index, term } => format!(
-                "{other} appends an entry of term {term} at index {index}, but that entry or its predecessor differs from the log of {one}"
+                "{second_process} appends an entry of term {term} at index {index}, but that entry or its predecessor differs from the log of {first_process}"
             ),
             Self::Incomplete {
                 term,
                 index,
                 missing,
             } => format!(
-                "{one} becomes leader of term {term} without entry {index} of term {} ({}), which {other} has applied",
+                "{first_process} becomes leader of term {term} without entry {index} of term {} ({}), which {second_process} has applied",
                 missing.term,
                 missing.says()
             ),
@@ -306,7 +308,7 @@ impl How {
                     format!("{} of term {}", entry.says(), entry.term)
                 });
                 format!(
-                    "{other} applies {says} at index {index}, where {one} applied {} of term {}",
+                    "{second_process} applies {says} at index {index}, where {first_process} applied {} of term {}",
                     first.says(),
                     first.term
                 )

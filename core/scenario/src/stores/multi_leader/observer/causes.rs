@@ -6,11 +6,11 @@ use netsplit_engine::vocabulary::{NO_REQUEST, Observed};
 
 use super::guarantees::request;
 use super::updates::Undone;
-use super::writes::{AllWrites, Made, Writes};
+use super::writes::{AcceptedWrite, AllWrites, Writes};
 use crate::cause::{Mechanism, Part, out_of};
 
-/// An occurrence at the replica that accepted a write.
-pub(super) fn part(mechanism: Mechanism, store: &Writes, write: &Made) -> Part {
+/// Attributes one occurrence of `mechanism` to the replica that accepted a write.
+pub(super) fn part(mechanism: Mechanism, store: &Writes, write: &AcceptedWrite) -> Part {
     mechanism
         .at(store.first + write.dot.replica)
         .hits(request(write).unwrap_or(NO_REQUEST), write.at)
@@ -21,7 +21,7 @@ pub(crate) fn lost_updates(facts: &Facts<'_>) -> Vec<Part> {
 }
 
 pub(crate) fn resurrected_items(facts: &Facts<'_>) -> Vec<Part> {
-    facts.get::<Undone>().back.clone()
+    facts.get::<Undone>().resurrected.clone()
 }
 
 pub(crate) fn conflicting_writes(facts: &Facts<'_>) -> Vec<Part> {
@@ -34,7 +34,7 @@ pub(crate) fn conflicting_writes(facts: &Facts<'_>) -> Vec<Part> {
             total += 1;
             parts.extend(
                 store
-                    .rival(index)
+                    .concurrent_write(index)
                     .map(|_| part(Mechanism::ConcurrentWrite, store, write)),
             );
         }
@@ -49,14 +49,14 @@ impl Derived for OutrankedWrites {
     fn of(facts: &Facts<'_>) -> Self {
         let (mut accepted, mut current, mut outranked) =
             (SortedMap::new(), SortedMap::new(), SortedSet::new());
-        for seen in &facts.recording.observations {
-            if let Observed::Written { value, .. } = seen.what {
-                accepted.insert(value, seen.at);
+        for observation in &facts.recording.observations {
+            if let Observed::Written { value, .. } = observation.what {
+                accepted.insert(value, observation.at);
             } else if let Observed::Merged {
                 key, value, counts, ..
-            } = seen.what
+            } = observation.what
             {
-                let winner = current.entry((seen.process, key)).or_insert(value);
+                let winner = current.entry((observation.process, key)).or_insert(value);
                 let loser = if counts {
                     std::mem::replace(winner, value)
                 } else {

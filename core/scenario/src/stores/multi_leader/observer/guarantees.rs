@@ -6,7 +6,7 @@ use netsplit_engine::internal::writer_of;
 use netsplit_engine::observer::{Facts, IN_TRANSIT, Judgement};
 use netsplit_machines::replication::multi_leader::MultiLeaderSettings;
 
-use super::writes::{AllWrites, Disorder, Made, Writes};
+use super::writes::{AcceptedWrite, AllWrites, CausalViolation, Writes};
 
 /// Checks that every measured write reaches all replicas, and that replicas with the same writes have the same values.
 pub(super) fn check_convergence(facts: &Facts<'_>) -> Judgement {
@@ -24,23 +24,25 @@ pub(super) fn check_convergence(facts: &Facts<'_>) -> Judgement {
         // The replication lag, and two rounds of anti-entropy. A period beyond the run means that there is none.
         let has_rounds = settings.exchange < facts.plan.duration;
         let allowed = settings.lag + IN_TRANSIT + settings.exchange * (2 * u64::from(has_rounds));
-        for (write, own) in store.durable().take_while(|(_, own)| own.at < to) {
+        for (write, accepted) in store.durable().take_while(|(_, accepted)| accepted.at < to) {
             match store.lacking(write) {
                 None => count += 1,
-                Some(_) if own.at.max(healed) + allowed > facts.recording.end => replicating += 1,
-                Some(replica) => overdue = overdue.or(Some((store.first + replica, own))),
+                Some(_) if accepted.at.max(healed) + allowed > facts.recording.end => {
+                    replicating += 1
+                }
+                Some(replica) => overdue = overdue.or(Some((store.first + replica, accepted))),
             }
         }
     }
-    let found = overdue.map(|(process, own)| missing(facts, process, own));
+    let violation = overdue.map(|(process, accepted)| missing(facts, process, accepted));
     let says = "The replicas converged: every write in the measurement window reached every replica, and replicas with the same writes had the same values.";
-    let says = found.as_ref().map_or(says, |evidence| &evidence.says);
-    Judgement::checked(count, "stored writes", says.to_owned(), found)
+    let says = violation.as_ref().map_or(says, |evidence| &evidence.says);
+    Judgement::checked(count, "stored writes", says.to_owned(), violation)
         .unless_unfinished(replicating, "replication of writes")
         .of_final_state(facts)
 }
 
-/// When the last fault that ends within the run does so.
+/// The latest time at which a fault ends within the run.
 fn last_repair(facts: &Facts<'_>) -> Instant {
     let ends = facts.plan.faults.iter().map(|fault| fault.to);
     let ends = ends.filter(|end| *end <= facts.recording.end);
@@ -59,23 +61,23 @@ fn unequal(store: &Writes, key: u32, at: Instant) -> Evidence {
     }
 }
 
-/// A write that some replica never got.
-fn missing(facts: &Facts<'_>, process: u32, own: &Made) -> Evidence {
+/// Evidence that a replica never received a write.
+fn missing(facts: &Facts<'_>, process: u32, write: &AcceptedWrite) -> Evidence {
     let name = facts.plan.process_label(process);
     Evidence {
         at: facts.recording.end.as_secs(),
-        requests: request(own).into_iter().collect(),
+        requests: request(write).into_iter().collect(),
         processes: vec![process],
         says: format!(
             "At the end of the run, {name} still lacks the write of {} to key {}, accepted at {:.3} s.",
-            own.value,
-            own.key,
-            own.at.as_secs()
+            write.value,
+            write.key,
+            write.at.as_secs()
         ),
     }
 }
 
-pub(super) fn request(write: &Made) -> Option<u32> {
+pub(super) fn request(write: &AcceptedWrite) -> Option<u32> {
     writer_of(write.value)
 }
 
@@ -85,7 +87,7 @@ pub(super) fn check_order(facts: &Facts<'_>) -> Judgement {
     let count: usize = writes.0.iter().map(|store| store.disorders.len()).sum();
     let first = writes.0.iter().find_map(|store| {
         let first = store.disorders.first()?;
-        Some(disorder(facts, store, first))
+        Some(causal_violation(facts, store, first))
     });
     let says = match &first {
         None => {
@@ -94,21 +96,22 @@ pub(super) fn check_order(facts: &Facts<'_>) -> Judgement {
         Some(first) if count == 1 => first.says.clone(),
         Some(first) => format!("Found {count} causal order violations. {}", first.says),
     };
-    let made = writes.0.iter().map(|store| store.made.len()).sum();
-    Judgement::checked(made, "stored writes", says, first)
+    let write_count = writes.0.iter().map(|store| store.accepted.len()).sum();
+    Judgement::checked(write_count, "stored writes", says, first)
 }
 
-fn disorder(facts: &Facts<'_>, store: &Writes, found: &Disorder) -> Evidence {
-    let [shown, missing] = [found.shown, found.missing].map(|one| &store.made[one as usize]);
-    let processes = [found.replica, shown.dot.replica].map(|replica| store.first + replica);
-    let [here, there] = processes.map(|process| facts.plan.process_label(process));
+fn causal_violation(facts: &Facts<'_>, store: &Writes, violation: &CausalViolation) -> Evidence {
+    let [shown, missing] =
+        [violation.shown, violation.missing].map(|index| &store.accepted[index as usize]);
+    let processes = [violation.replica, shown.dot.replica].map(|replica| store.first + replica);
+    let [replica_name, origin_name] = processes.map(|process| facts.plan.process_label(process));
     Evidence {
-        at: found.at.as_secs(),
+        at: violation.at.as_secs(),
         requests: [missing, shown].into_iter().filter_map(request).collect(),
         processes: processes.to_vec(),
         says: format!(
-            "At {:.3} s, {here} made the write of {} to key {} visible before the write of {} to key {}, although {there} had applied them in the opposite order.",
-            found.at.as_secs(),
+            "At {:.3} s, {replica_name} made the write of {} to key {} visible before the write of {} to key {}, although {origin_name} had applied them in the opposite order.",
+            violation.at.as_secs(),
             shown.value,
             shown.key,
             missing.value,

@@ -7,13 +7,13 @@ use netsplit_engine::vocabulary::Observed;
 use super::writes::AllWrites;
 
 /// The log line for a replicated write that loses to the existing value.
-pub(super) fn tell(facts: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {
+pub(super) fn tell(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
     let Observed::Merged {
         key,
         value,
         counts: false,
         ..
-    } = seen.what
+    } = observation.what
     else {
         return None;
     };

@@ -22,24 +22,26 @@ use netsplit_engine::plan::Plan;
 use netsplit_machines::replication::multi_leader::{Data, MultiLeaderSettings};
 
 use updates::Undone;
-use writes::{AllWrites, Made, Writes};
+use writes::{AcceptedWrite, AllWrites, Writes};
 
 use crate::censoring::cut_off;
 
-/// Stores with several leaders.
+/// The observer of multi-leader stores.
 pub(in crate::stores) const MULTI_LEADER: Observer = Observer {
     metrics: &METRICS,
     verdicts: &[
         VerdictDefinition {
             id: "converges",
             name: "Replica convergence",
-            applies: is_there,
+            applies: has_multi_leader_store,
             check: guarantees::check_convergence,
         },
         VerdictDefinition {
             id: "causal",
             name: "Causal order",
-            applies: |plan| is_there(plan) && (is_causal(plan) || plan.wants("causal")),
+            applies: |plan| {
+                has_multi_leader_store(plan) && (is_causal(plan) || plan.wants("causal"))
+            },
             check: guarantees::check_order,
         },
         VerdictDefinition {
@@ -53,7 +55,7 @@ pub(in crate::stores) const MULTI_LEADER: Observer = Observer {
         id: "differing",
         title: "Divergent keys",
         unit: Unit::Count,
-        applies: is_there,
+        applies: has_multi_leader_store,
         lines,
     }],
     losses: &[LossDefinition {
@@ -87,7 +89,7 @@ const METRICS: [MetricDefinition; 6] = [
         line: None,
         text: "Number of times that a merge of replica states brought a deleted item back into a set (a resurrected item), over the whole run.",
         applies: has_updates,
-        measure: |facts| Some(facts.get::<Undone>().back.len() as f64),
+        measure: |facts| Some(facts.get::<Undone>().resurrected.len() as f64),
         note: no_note,
     },
     MetricDefinition {
@@ -98,10 +100,10 @@ const METRICS: [MetricDefinition; 6] = [
         shown: Shown::Later,
         line: None,
         text: "Conflict rate: the percentage of multi-leader writes in the measurement window that were concurrent with another write to the same key.",
-        applies: is_there,
+        applies: has_multi_leader_store,
         measure: |facts| {
-            let (conflicting, all, _) = conflicts(facts);
-            share(conflicting, all)
+            let (conflicting, total, _) = conflicts(facts);
+            share(conflicting, total)
         },
         note: no_note,
     },
@@ -113,10 +115,10 @@ const METRICS: [MetricDefinition; 6] = [
         shown: Shown::Later,
         line: None,
         text: "Percentage of conflicting writes that a replica kept as siblings for the application to resolve. Last-write-wins (LWW) never reports a conflict: it silently discards one of the concurrent writes.",
-        applies: is_there,
+        applies: has_multi_leader_store,
         measure: |facts| {
-            let (conflicting, _, found) = conflicts(facts);
-            share(found, conflicting)
+            let (conflicting, _, detected) = conflicts(facts);
+            share(detected, conflicting)
         },
         note: no_note,
     },
@@ -128,7 +130,7 @@ const METRICS: [MetricDefinition; 6] = [
         shown: Shown::Later,
         line: None,
         text: "The 99th percentile of the time that a multi-leader write took to reach every replica, in the measurement window. If a write never reaches every replica, its replication time is measured until the run ends.",
-        applies: is_there,
+        applies: has_multi_leader_store,
         measure: everywhere,
         note: no_note,
     },
@@ -140,7 +142,7 @@ const METRICS: [MetricDefinition; 6] = [
         shown: Shown::Later,
         line: Some(("differing", "keys")),
         text: "Convergence time: the time from the last fault until every replica of a multi-leader store had received all earlier writes. Convergence time is not reported if the replicas never caught up.",
-        applies: |plan| is_there(plan) && healed(plan).is_some(),
+        applies: |plan| has_multi_leader_store(plan) && healed(plan).is_some(),
         measure: |facts| convergence(facts).map(Span::as_secs),
         note: no_note,
     },
@@ -150,7 +152,7 @@ fn stores(plan: &Plan) -> impl Iterator<Item = (&NodeShape, &MultiLeaderSettings
     plan.nodes_with::<MultiLeaderSettings>()
 }
 
-fn is_there(plan: &Plan) -> bool {
+fn has_multi_leader_store(plan: &Plan) -> bool {
     stores(plan).next().is_some()
 }
 
@@ -162,7 +164,7 @@ fn has_updates(plan: &Plan) -> bool {
     has_data(plan, Data::Counter) || has_data(plan, Data::Set)
 }
 
-/// True if a store promises causal order.
+/// True if a store guarantees causal order.
 fn is_causal(plan: &Plan) -> bool {
     stores(plan).any(|(_, settings)| settings.causal)
 }
@@ -170,19 +172,19 @@ fn is_causal(plan: &Plan) -> bool {
 /// The numbers of conflicting writes, all writes and detected conflicts in the measured window.
 fn conflicts(facts: &Facts<'_>) -> (u64, u64, u64) {
     let (from, to) = facts.window();
-    let (mut conflicting, mut all, mut found) = (0, 0, 0);
+    let (mut conflicting, mut total, mut detected) = (0, 0, 0);
     for store in &facts.get::<AllWrites>().0 {
         let measured = store
             .durable()
-            .filter(|(_, own)| (from..to).contains(&own.at));
-        for (write, own) in measured {
-            let conflicts = store.rival(write).is_some();
-            all += 1;
+            .filter(|(_, write)| (from..to).contains(&write.at));
+        for (write, accepted) in measured {
+            let conflicts = store.concurrent_write(write).is_some();
+            total += 1;
             conflicting += u64::from(conflicts);
-            found += u64::from(conflicts && own.was_beside);
+            detected += u64::from(conflicts && accepted.had_sibling);
         }
     }
-    (conflicting, all, found)
+    (conflicting, total, detected)
 }
 
 fn everywhere(facts: &Facts<'_>) -> Option<f64> {
@@ -191,10 +193,10 @@ fn everywhere(facts: &Facts<'_>) -> Option<f64> {
     for store in &facts.get::<AllWrites>().0 {
         let measured = store
             .durable()
-            .filter(|(_, own)| (from..to).contains(&own.at));
-        spans.extend(measured.map(|(write, own)| {
+            .filter(|(_, write)| (from..to).contains(&write.at));
+        spans.extend(measured.map(|(write, accepted)| {
             let until = store.everywhere(write).min(end);
-            until - own.at
+            until - accepted.at
         }));
     }
     let [p99] = quantiles(&mut spans, [0.99]);
@@ -215,7 +217,7 @@ fn convergence(facts: &Facts<'_>) -> Option<Span> {
     let healed = healed(facts.plan)?;
     let writes = facts.get::<AllWrites>();
     let last = |store: &Writes| {
-        let before = store.durable().filter(|(_, own)| own.at < healed);
+        let before = store.durable().filter(|(_, write)| write.at < healed);
         before.map(|(write, _)| store.everywhere(write)).max()
     };
     let last = writes.0.iter().filter_map(last).max().unwrap_or(healed);
@@ -252,20 +254,20 @@ fn losses(facts: &Facts<'_>) -> Vec<Loss> {
 
 fn lost(facts: &Facts<'_>, store: &Writes) -> Vec<Loss> {
     let confirmed = confirmed_values(facts, store);
-    // Attempts of one request write the same value: it is there if any of them is.
-    let mut by_value: Vec<&Made> = store.durable().map(|(_, own)| own).collect();
-    sort::by_key(&mut by_value, |own| own.value);
-    let attempts = by_value.chunk_by(|one, other| one.value == other.value);
+    // All attempts of a request write the same value, which survives if any attempt does.
+    let mut by_value: Vec<&AcceptedWrite> = store.durable().map(|(_, write)| write).collect();
+    sort::by_key(&mut by_value, |write| write.value);
+    let attempts = by_value.chunk_by(|left, right| left.value == right.value);
     let lost = attempts.filter_map(|attempts| {
-        let gone = attempts.iter().map(|own| own.lost());
+        let gone = attempts.iter().map(|attempt| attempt.lost());
         let at = gone.collect::<Option<Vec<_>>>()?.into_iter().max()?;
-        let own = attempts[0];
-        confirmed.binary_search(&own.value).ok()?;
+        let first_attempt = attempts[0];
+        confirmed.binary_search(&first_attempt.value).ok()?;
         Some(Loss {
             at,
-            process: store.first + own.dot.replica,
-            key: own.key,
-            value: own.value,
+            process: store.first + first_attempt.dot.replica,
+            key: first_attempt.key,
+            value: first_attempt.value,
         })
     });
     lost.collect()
@@ -285,15 +287,15 @@ fn confirmed_values(facts: &Facts<'_>, store: &Writes) -> Vec<u32> {
 pub(crate) fn stranded_writes(facts: &Facts<'_>) -> usize {
     let is_down = |process| facts.recording.unfinished.is_unready(process);
     let count = |store: &Writes| {
-        let is_stranded = |(write, _): &(u32, &Made)| store.holders(*write).all(is_down);
+        let is_stranded = |(write, _): &(u32, &AcceptedWrite)| store.holders(*write).all(is_down);
         let (stranded, safe): (Vec<_>, Vec<_>) = store.durable().partition(is_stranded);
         if stranded.is_empty() {
             return 0;
         }
         // A retry at another replica writes the same value.
-        let mut values: SortedSet<_> = stranded.iter().map(|(_, own)| own.value).collect();
-        for (_, own) in safe {
-            values.remove(&own.value);
+        let mut values: SortedSet<_> = stranded.iter().map(|(_, write)| write.value).collect();
+        for (_, write) in safe {
+            values.remove(&write.value);
         }
         let confirmed = confirmed_values(facts, store).into_iter();
         confirmed.filter(|value| values.contains(value)).count()

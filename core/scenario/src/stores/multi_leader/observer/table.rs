@@ -11,13 +11,13 @@ use netsplit_machines::replication::multi_leader::{Data, ITEMS, MultiLeaderSetti
 use super::updates::letter;
 
 /// The number of most recently written keys to show.
-const KEYS: usize = 8;
+const MAX_KEYS: usize = 8;
 
 /// The number of recent observations to scan, which is enough for the columns shown.
-const LOOKED_AT: usize = 4096;
+const SCAN_LIMIT: usize = 4096;
 
 /// The maximum number of siblings listed for a key.
-const SPELLED: usize = 2;
+const MAX_SIBLINGS: usize = 2;
 
 /// Values of the keys that were written last, by key and replica; the value merged last comes first. A counter or a set has its
 /// content in their place.
@@ -29,7 +29,7 @@ struct Store {
     data: Data,
 }
 
-/// The values of a node, if all of its replicas take writes.
+/// The state table of a node, if it is a multi-leader store.
 pub(super) fn of(plan: &Plan, _: &Recording, node: u32) -> Option<Box<dyn NodeTable>> {
     let settings = plan.settings[0].nodes.get(node as usize)?;
     let data = settings.machine_as::<MultiLeaderSettings>()?.data;
@@ -44,7 +44,7 @@ impl NodeTable for Store {
             label: moment.name(shape.first + replica).to_owned(),
             cells: values
                 .iter()
-                .map(|(key, all)| cell(self.data, *key, all, replica as usize))
+                .map(|(key, by_replica)| cell(self.data, *key, by_replica, replica as usize))
                 .collect(),
         });
         StateTable {
@@ -61,20 +61,19 @@ impl Store {
     fn values(&self, moment: &Moment<'_>) -> Values {
         let shape = &moment.plan.shape.topology.nodes[self.node as usize];
         let observations = &moment.recording.observations;
-        let until = observations.partition_point(|seen| seen.at <= moment.at);
-        let own = observations[..until]
-            .iter()
-            .rev()
-            .filter(|seen| (shape.first..shape.first + shape.members()).contains(&seen.process));
+        let until = observations.partition_point(|observation| observation.at <= moment.at);
+        let recent = observations[..until].iter().rev().filter(|observation| {
+            (shape.first..shape.first + shape.members()).contains(&observation.process)
+        });
         let (mut values, mut replaced) = (Values::new(), SortedSet::new());
-        for seen in own.take(LOOKED_AT) {
-            let here = seen.process - shape.first;
+        for observation in recent.take(SCAN_LIMIT) {
+            let local_replica = observation.process - shape.first;
             let is_register = self.data == Data::Register;
-            let (key, value) = match seen.what {
+            let (key, value) = match observation.what {
                 Observed::Replaced {
                     number, replica, ..
                 } => {
-                    replaced.insert((here, replica, number));
+                    replaced.insert((local_replica, replica, number));
                     continue;
                 }
                 Observed::Merged {
@@ -84,24 +83,25 @@ impl Store {
                     replica,
                     counts: true,
                 } if is_register => {
-                    let counts = !replaced.contains(&(here, replica, number));
+                    let counts = !replaced.contains(&(local_replica, replica, number));
                     (key, counts.then_some(value))
                 }
                 Observed::Updated { key, content, .. } => (key, Some(content)),
                 _ => continue,
             };
-            if values.len() < KEYS || values.contains_key(&key) {
-                let all = values.entry(key);
-                let all = all.or_insert_with(|| vec![Vec::new(); shape.members() as usize]);
-                let own = &mut all[here as usize];
-                own.extend(value.filter(|_| is_register || own.is_empty()));
+            if values.len() < MAX_KEYS || values.contains_key(&key) {
+                let entry = values.entry(key);
+                let by_replica =
+                    entry.or_insert_with(|| vec![Vec::new(); shape.members() as usize]);
+                let siblings = &mut by_replica[local_replica as usize];
+                siblings.extend(value.filter(|_| is_register || siblings.is_empty()));
             }
         }
         values
     }
 }
 
-/// The row above the replicas.
+/// The header row, with the keys.
 fn keys(values: &Values) -> StateTableRow {
     let cell = |key: &u32| Cell {
         text: key.to_string(),
@@ -114,21 +114,21 @@ fn keys(values: &Values) -> StateTableRow {
     }
 }
 
-fn cell(data: Data, key: u32, all: &[Vec<u32>], replica: usize) -> Cell {
+fn cell(data: Data, key: u32, by_replica: &[Vec<u32>], replica: usize) -> Cell {
     let sorted = |values: &Vec<u32>| values.iter().copied().collect::<SortedSet<_>>();
-    let own = sorted(&all[replica]);
-    let differs = all.iter().any(|other| sorted(other) != own);
-    let newest = own.last().copied().unwrap_or_default();
-    let listed = |most| {
-        let listed: Vec<_> = own
+    let local = sorted(&by_replica[replica]);
+    let differs = by_replica.iter().any(|other| sorted(other) != local);
+    let newest = local.last().copied().unwrap_or_default();
+    let listed = |max| {
+        let listed: Vec<_> = local
             .iter()
             .rev()
-            .take(most)
-            .map(|value| spelled(data, *value))
+            .take(max)
+            .map(|value| format_value(data, *value))
             .collect();
         listed.join(", ")
     };
-    let rest = own.len().saturating_sub(SPELLED);
+    let rest = local.len().saturating_sub(MAX_SIBLINGS);
     let more = if rest > 0 {
         format!(" +{rest}")
     } else {
@@ -140,8 +140,8 @@ fn cell(data: Data, key: u32, all: &[Vec<u32>], replica: usize) -> Cell {
         ""
     };
     Cell {
-        text: listed(SPELLED) + &more,
-        says: match own.len() {
+        text: listed(MAX_SIBLINGS) + &more,
+        says: match local.len() {
             0 => format!("key {key} has no recent write on this replica{elsewhere}"),
             _ => format!("key {key} = {}{elsewhere}", listed(10)),
         },
@@ -150,8 +150,8 @@ fn cell(data: Data, key: u32, all: &[Vec<u32>], replica: usize) -> Cell {
     }
 }
 
-/// A number, or the letters of the items of a set.
-fn spelled(data: Data, value: u32) -> String {
+/// Formats a value: a number, or a letter for each item of a set.
+fn format_value(data: Data, value: u32) -> String {
     match data {
         Data::Register | Data::Counter => value.to_string(),
         Data::Set if value == 0 => "empty".to_owned(),

@@ -13,7 +13,7 @@ use netsplit_machines::replication::multi_leader::{ITEMS, Update, Vector};
 
 use super::causes::part;
 use super::guarantees::request;
-use super::writes::{AllWrites, Applied, Made, Writes};
+use super::writes::{AcceptedWrite, AllWrites, Applied, Writes};
 use crate::cause::{Mechanism, Part};
 
 /// Updates that merges have undone, in all stores.
@@ -22,7 +22,7 @@ pub(super) struct Undone {
     /// Lost increments and additions.
     pub(super) lost: Vec<Part>,
     /// Undone removals (resurrected items).
-    pub(super) back: Vec<Part>,
+    pub(super) resurrected: Vec<Part>,
     first: Option<Evidence>,
     /// Replicas that still lack a dependency of an update from the measured window, so that it was never checked there.
     unchecked: usize,
@@ -30,32 +30,37 @@ pub(super) struct Undone {
 
 impl Derived for Undone {
     fn of(facts: &Facts<'_>) -> Self {
-        let mut all = Self::default();
+        let mut undone = Self::default();
         for store in &facts.get::<AllWrites>().0 {
             let mut audit = Audit::default();
             for applied in &store.applied {
-                let wrong = audit.take(store, applied).filter(|_| all.first.is_none());
+                let wrong = audit
+                    .take(store, applied)
+                    .filter(|_| undone.first.is_none());
                 if let Some(wrong) = wrong {
-                    all.first = Some(evidence(facts, store, applied, wrong));
+                    undone.first = Some(evidence(facts, store, applied, wrong));
                 }
             }
-            let part = |write: &u32| part(Mechanism::Merged, store, &store.made[*write as usize]);
-            all.lost.extend(
+            let part =
+                |write: &u32| part(Mechanism::Merged, store, &store.accepted[*write as usize]);
+            undone.lost.extend(
                 audit
-                    .short
+                    .lost_increments
                     .values()
                     .flatten()
                     .chain(audit.gone.iter())
                     .map(part),
             );
-            all.unchecked += audit
+            undone.unchecked += audit
                 .incomplete
                 .values()
                 .filter(|since| **since < facts.window().1)
                 .count();
-            all.back.extend(audit.back.iter().map(part));
+            undone
+                .resurrected
+                .extend(audit.resurrected.iter().map(part));
         }
-        all
+        undone
     }
 }
 
@@ -80,15 +85,15 @@ pub(super) fn letter(item: u8) -> char {
     char::from(b'A' + item)
 }
 
-/// A difference between a content and its updates.
+/// A mismatch between a key's value and the updates that were applied to it.
 #[derive(Clone, Copy)]
-enum Wrong {
+enum Mismatch {
     /// The counter should have this value.
     Count(u32),
-    /// An item is missing that this write has added.
-    Gone(u8, u32),
-    /// An item is there that this write has removed.
-    Back(u8, u32),
+    /// An item is missing although this write added it.
+    Missing(u8, u32),
+    /// An item is present although this write removed it.
+    Resurrected(u8, u32),
 }
 
 /// The updates of a store up to some moment.
@@ -100,56 +105,59 @@ struct Audit {
     incomplete: SortedMap<u32, Instant>,
     /// By replica and key.
     keys: SortedMap<(u32, u32), Key>,
-    /// By key: for each of the most increments that a replica has missed, the write whose merge revealed it.
-    short: SortedMap<u32, Vec<u32>>,
+    /// By key: the merge that revealed each lost increment, up to the largest deficit of any replica.
+    lost_increments: SortedMap<u32, Vec<u32>>,
     /// Additions that were undone.
     gone: SortedSet<u32>,
     /// Removals that were undone.
-    back: SortedSet<u32>,
+    resurrected: SortedSet<u32>,
 }
 
 /// The updates of a key at a replica.
 #[derive(Default)]
 struct Key {
     increments: u32,
-    /// The last addition, by item and the replica that took it.
+    /// The last addition, by item and originating replica.
     added: SortedMap<(u8, u32), u32>,
-    /// The last removal, likewise.
+    /// The last removal, by item and originating replica.
     removed: SortedMap<(u8, u32), u32>,
 }
 
 impl Audit {
-    /// Takes an update. Returns the first thing that is wrong with its key after it.
-    fn take(&mut self, store: &Writes, applied: &Applied) -> Option<Wrong> {
-        let made = &store.made[applied.write as usize];
-        let (has, needs) = self.replicas.entry(applied.replica).or_default();
-        has.add(made.dot);
-        needs.join(&made.had);
-        let key = self.keys.entry((applied.replica, made.key)).or_default();
-        key.take(applied, made.dot.replica);
-        if !has.includes(needs) {
+    /// Applies an update, and returns the first resulting mismatch of its key.
+    fn take(&mut self, store: &Writes, applied: &Applied) -> Option<Mismatch> {
+        let accepted = &store.accepted[applied.write as usize];
+        let (merged, needs) = self.replicas.entry(applied.replica).or_default();
+        merged.add(accepted.dot);
+        needs.join(&accepted.dependencies);
+        let key = self
+            .keys
+            .entry((applied.replica, accepted.key))
+            .or_default();
+        key.take(applied, accepted.dot.replica);
+        if !merged.includes(needs) {
             self.incomplete.entry(applied.replica).or_insert(applied.at);
             return None;
         }
         self.incomplete.remove(&applied.replica);
         let wrong = key.wrong(store, applied);
         for wrong in &wrong {
-            self.note(*wrong, made.key, applied);
+            self.note(*wrong, accepted.key, applied);
         }
         wrong.first().copied()
     }
 
-    fn note(&mut self, wrong: Wrong, key: u32, applied: &Applied) {
+    fn note(&mut self, wrong: Mismatch, key: u32, applied: &Applied) {
         match wrong {
-            Wrong::Count(right) => {
-                let missed = self.short.entry(key).or_default();
+            Mismatch::Count(right) => {
+                let missed = self.lost_increments.entry(key).or_default();
                 let count = missed
                     .len()
                     .max(right.saturating_sub(applied.content) as usize);
                 missed.resize(count, applied.write);
             }
-            Wrong::Gone(_, write) => drop(self.gone.insert(write)),
-            Wrong::Back(_, write) => drop(self.back.insert(write)),
+            Mismatch::Missing(_, write) => drop(self.gone.insert(write)),
+            Mismatch::Resurrected(_, write) => drop(self.resurrected.insert(write)),
         }
     }
 }
@@ -163,39 +171,49 @@ impl Key {
         }
     }
 
-    fn wrong(&self, store: &Writes, applied: &Applied) -> Vec<Wrong> {
+    fn wrong(&self, store: &Writes, applied: &Applied) -> Vec<Mismatch> {
         if applied.update == Update::Increment {
             let is_wrong = applied.content != self.increments;
-            return Vec::from_iter(is_wrong.then_some(Wrong::Count(self.increments)));
+            return Vec::from_iter(is_wrong.then_some(Mismatch::Count(self.increments)));
         }
-        let wrong = |item| self.wrong_item(store, item, applied.content & 1 << item != 0);
+        let wrong = |item| self.item_mismatch(store, item, applied.content & 1 << item != 0);
         (0..ITEMS).filter_map(wrong).collect()
     }
 
-    fn wrong_item(&self, store: &Writes, item: u8, is_there: bool) -> Option<Wrong> {
-        let [added, removed] = [&self.added, &self.removed]
-            .map(|all| all.range((item, 0)..(item + 1, 0)).map(|(_, write)| *write));
-        let made = |write: u32| &store.made[write as usize];
-        let stands = |one: &u32| !removed.clone().any(|other| saw(made(other), made(*one)));
-        match (added.filter(stands).max(), is_there) {
-            (Some(addition), false) => Some(Wrong::Gone(item, addition)),
-            (None, true) => removed.max().map(|removal| Wrong::Back(item, removal)),
+    fn item_mismatch(&self, store: &Writes, item: u8, is_present: bool) -> Option<Mismatch> {
+        let [added, removed] = [&self.added, &self.removed].map(|updates| {
+            updates
+                .range((item, 0)..(item + 1, 0))
+                .map(|(_, write)| *write)
+        });
+        let write_at = |write: u32| &store.accepted[write as usize];
+        let stands = |addition: &u32| {
+            !removed
+                .clone()
+                .any(|removal| causally_follows(write_at(removal), write_at(*addition)))
+        };
+        match (added.filter(stands).max(), is_present) {
+            (Some(addition), false) => Some(Mismatch::Missing(item, addition)),
+            (None, true) => removed
+                .max()
+                .map(|removal| Mismatch::Resurrected(item, removal)),
             (Some(_), true) | (None, false) => None,
         }
     }
 }
 
-/// True if the writer of one write had seen another one. Own writes need not be on disk for that.
-fn saw(one: &Made, other: &Made) -> bool {
-    one.had.covers(other.dot) || one.dot.replica == other.dot.replica && one.dot > other.dot
+/// True if `later` causally follows `earlier`. A replica sees its own writes even before they are durable.
+fn causally_follows(later: &AcceptedWrite, earlier: &AcceptedWrite) -> bool {
+    later.dependencies.covers(earlier.dot)
+        || later.dot.replica == earlier.dot.replica && later.dot > earlier.dot
 }
 
-fn evidence(facts: &Facts<'_>, store: &Writes, applied: &Applied, wrong: Wrong) -> Evidence {
-    let made = |write: u32| &store.made[write as usize];
-    let (key, process) = (made(applied.write).key, store.first + applied.replica);
-    let here = facts.plan.process_label(process);
+fn evidence(facts: &Facts<'_>, store: &Writes, applied: &Applied, wrong: Mismatch) -> Evidence {
+    let write_at = |write: u32| &store.accepted[write as usize];
+    let (key, process) = (write_at(applied.write).key, store.first + applied.replica);
+    let replica_name = facts.plan.process_label(process);
     let (write, says) = match wrong {
-        Wrong::Count(right) => {
+        Mismatch::Count(right) => {
             let count = applied.content;
             (
                 applied.write,
@@ -204,8 +222,8 @@ fn evidence(facts: &Facts<'_>, store: &Writes, applied: &Applied, wrong: Wrong) 
                 ),
             )
         }
-        Wrong::Gone(item, write) => {
-            let (item, at) = (letter(item), made(write).at.as_secs());
+        Mismatch::Missing(item, write) => {
+            let (item, at) = (letter(item), write_at(write).at.as_secs());
             (
                 write,
                 format!(
@@ -213,8 +231,8 @@ fn evidence(facts: &Facts<'_>, store: &Writes, applied: &Applied, wrong: Wrong) 
                 ),
             )
         }
-        Wrong::Back(item, write) => {
-            let (item, at) = (letter(item), made(write).at.as_secs());
+        Mismatch::Resurrected(item, write) => {
+            let (item, at) = (letter(item), write_at(write).at.as_secs());
             (
                 write,
                 format!(
@@ -226,8 +244,8 @@ fn evidence(facts: &Facts<'_>, store: &Writes, applied: &Applied, wrong: Wrong) 
     let writes = SortedSet::from([write, applied.write]).into_iter();
     Evidence {
         at: applied.at.as_secs(),
-        requests: writes.map(made).filter_map(request).collect(),
+        requests: writes.map(write_at).filter_map(request).collect(),
         processes: vec![process],
-        says: format!("At {:.3} s, {here} {says}.", applied.at.as_secs()),
+        says: format!("At {:.3} s, {replica_name} {says}.", applied.at.as_secs()),
     }
 }

@@ -15,17 +15,17 @@ use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::Observed;
 use netsplit_machines::replication::multi_leader::{Dot, MultiLeaderSettings, Update, Vector};
 
-/// A write that a replica took.
+/// A write that a replica accepted from a client.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Made {
+pub(super) struct AcceptedWrite {
     pub(super) dot: Dot,
     pub(super) key: u32,
     pub(super) value: u32,
-    /// Time at which its replica took it, and the turn among the store's observations.
+    /// When the replica accepted the write.
     pub(super) at: Instant,
     turn: u32,
-    /// Writes that its replica had merged by then.
-    pub(super) had: Vector,
+    /// The version vector of the writes that the replica had merged when it accepted this write.
+    pub(super) dependencies: Vector,
     /// Number of replicas at which it is a current value.
     counts: u32,
     /// The time since which it is a current value at no replica.
@@ -33,12 +33,12 @@ pub(super) struct Made {
     /// True if a later write of the key observed it.
     was_seen: bool,
     /// True if it was ever a sibling of another value.
-    pub(super) was_beside: bool,
-    /// True if a crash took it away before it was on disk.
-    vanished: bool,
+    pub(super) had_sibling: bool,
+    /// True if the write was lost in a crash before it was durable.
+    lost_in_crash: bool,
 }
 
-impl Made {
+impl AcceptedWrite {
     /// The time at which it was lost: discarded everywhere without any later write having observed it.
     pub(super) fn lost(&self) -> Option<Instant> {
         let is_lost = self.counts == 0 && !self.was_seen && self.gone != Instant::NEVER;
@@ -60,11 +60,11 @@ const NOT_YET: Merged = Merged {
 
 /// A causal order violation: a replica exposes a write without one of its dependencies.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Disorder {
+pub(super) struct CausalViolation {
     pub(super) at: Instant,
-    /// The replica that shows it.
+    /// The replica that exposes the write.
     pub(super) replica: u32,
-    /// Indices of the write that is there and of the one that is not.
+    /// The indices of the visible write and of its missing dependency.
     pub(super) shown: u32,
     pub(super) missing: u32,
 }
@@ -77,7 +77,7 @@ pub(super) struct Applied {
     /// Index of its write.
     pub(super) write: u32,
     pub(super) update: Update,
-    /// Content of the key there from then on.
+    /// The key's value at the replica after the update.
     pub(super) content: u32,
 }
 
@@ -86,17 +86,17 @@ pub(super) struct Writes {
     /// The first process of the store.
     pub(super) first: u32,
     members: u32,
-    pub(super) made: Vec<Made>,
-    /// By write and replica.
+    pub(super) accepted: Vec<AcceptedWrite>,
+    /// The merge times, by write and replica.
     merged: Vec<Merged>,
-    /// Writes by key and replica that took them, in their order.
+    /// The writes in order, by key and originating replica.
     by_key: SortedMap<(u32, u32), Vec<u32>>,
     /// Number of keys whose values differ between replicas, from each moment on.
     pub(super) differing: Vec<(Instant, u32)>,
-    pub(super) disorders: Vec<Disorder>,
-    /// Empty if its keys are registers.
+    pub(super) disorders: Vec<CausalViolation>,
+    /// The applied counter and set updates; empty if the keys are registers.
     pub(super) applied: Vec<Applied>,
-    /// A key for which all replicas had the same writes and not the same values, and when.
+    /// A key whose values differed although all replicas had the same writes, and the time.
     pub(super) unequal: Option<(u32, Instant)>,
 }
 
@@ -113,17 +113,17 @@ impl Derived for AllWrites {
 impl Writes {
     pub(super) fn of(facts: &Facts<'_>, store: &NodeShape) -> Self {
         let mut fold = Fold::new(store);
-        for (turn, seen) in facts.observations_of(store).enumerate() {
-            fold.take(turn as u32, seen);
+        for (turn, observation) in facts.observations_of(store).enumerate() {
+            fold.take(turn as u32, observation);
         }
         let mut writes = fold.writes;
-        for (index, own) in writes
-            .made
+        for (index, write) in writes
+            .accepted
             .iter()
             .enumerate()
-            .filter(|(_, own)| !own.vanished)
+            .filter(|(_, write)| !write.lost_in_crash)
         {
-            let place = (own.key, own.dot.replica);
+            let place = (write.key, write.dot.replica);
             writes.by_key.entry(place).or_default().push(index as u32);
         }
         writes
@@ -133,7 +133,7 @@ impl Writes {
         self.merged[(write * self.members + replica) as usize]
     }
 
-    /// Time at which the last replica got a write; `NEVER` if one never had it.
+    /// When the last replica received a write; `NEVER` if some replica never did.
     pub(super) fn everywhere(&self, write: u32) -> Instant {
         let merged = (0..self.members).map(|replica| self.merged_at(write, replica).at);
         merged.max().unwrap_or(Instant::NEVER)
@@ -141,8 +141,10 @@ impl Writes {
 
     /// The processes that have a write.
     pub(super) fn holders(&self, write: u32) -> impl Iterator<Item = u32> {
-        let has = move |replica: &u32| self.merged_at(write, *replica).at != Instant::NEVER;
-        (0..self.members).filter(has).map(|own| self.first + own)
+        let has_merged = move |replica: &u32| self.merged_at(write, *replica).at != Instant::NEVER;
+        (0..self.members)
+            .filter(has_merged)
+            .map(|replica| self.first + replica)
     }
 
     /// A replica that does not have a write.
@@ -151,40 +153,42 @@ impl Writes {
     }
 
     /// All writes except those lost in a crash before they were durable.
-    pub(super) fn durable(&self) -> impl Iterator<Item = (u32, &Made)> {
-        let all = (0..).zip(&self.made);
-        all.filter(|(_, own)| !own.vanished)
+    pub(super) fn durable(&self) -> impl Iterator<Item = (u32, &AcceptedWrite)> {
+        let writes = (0..).zip(&self.accepted);
+        writes.filter(|(_, write)| !write.lost_in_crash)
     }
 
     /// A concurrent write of the same key at another replica, if any.
     ///
     /// Of the writes that the other replica accepted before it received this one, a prefix was known to this write. The rest conflict with
     /// it.
-    pub(super) fn rival(&self, write: u32) -> Option<u32> {
-        let own = &self.made[write as usize];
-        let others = (0..self.members).filter(|other| *other != own.dot.replica);
+    pub(super) fn concurrent_write(&self, write: u32) -> Option<u32> {
+        let accepted = &self.accepted[write as usize];
+        let others = (0..self.members).filter(|other| *other != accepted.dot.replica);
         let mut rivals = others.filter_map(|other| {
-            let theirs = self.by_key.get(&(own.key, other))?;
-            let has = |one: &u32| self.merged_at(*one, own.dot.replica).turn < own.turn;
-            let known = theirs.partition_point(has);
+            let theirs = self.by_key.get(&(accepted.key, other))?;
+            let was_known = |candidate: &u32| {
+                self.merged_at(*candidate, accepted.dot.replica).turn < accepted.turn
+            };
+            let known = theirs.partition_point(was_known);
             let first = *theirs.get(known)?;
-            let had = self.merged_at(write, other).turn;
-            (self.made[first as usize].turn < had).then_some(first)
+            let merged_turn = self.merged_at(write, other).turn;
+            (self.accepted[first as usize].turn < merged_turn).then_some(first)
         });
         rivals.next()
     }
 
     /// True if a write of that value is lost.
     pub(super) fn loses(&self, value: u32) -> bool {
-        let mut same = self.made.iter().filter(|own| own.value == value);
-        same.any(|own| own.lost().is_some())
+        let mut same = self.accepted.iter().filter(|write| write.value == value);
+        same.any(|write| write.lost().is_some())
     }
 }
 
-/// A key at one replica.
+/// The state of a key at one replica.
 #[derive(Default)]
-struct Shown {
-    /// Writes that are shown, or will be as soon as they are on disk, and that no later writer has seen.
+struct KeyState {
+    /// The writes that are visible, or will be once durable, and that no later write has observed.
     unseen: Vec<u32>,
     /// Number of current values.
     counts: u32,
@@ -192,9 +196,9 @@ struct Shown {
     alone: Option<u32>,
 }
 
-/// A key at all replicas.
+/// The replication progress of a key across all replicas.
 #[derive(Default)]
-struct Spread {
+struct KeyProgress {
     /// Replicas that have yet to merge a write, over all writes.
     missing: u32,
     /// Number of writes that are current at only some replicas.
@@ -208,8 +212,8 @@ struct Fold {
     numbers: Vec<Vec<u32>>,
     /// Writes that each replica has merged.
     has: Vec<Vector>,
-    shown: SortedMap<(u32, u32), Shown>,
-    spread: SortedMap<u32, Spread>,
+    shown: SortedMap<(u32, u32), KeyState>,
+    spread: SortedMap<u32, KeyProgress>,
     /// Number of keys whose values differ between replicas.
     differing: u32,
     /// The write that was merged last.
@@ -223,7 +227,7 @@ impl Fold {
             writes: Writes {
                 first: store.first,
                 members,
-                made: Vec::new(),
+                accepted: Vec::new(),
                 merged: Vec::new(),
                 by_key: SortedMap::new(),
                 differing: Vec::new(),
@@ -240,15 +244,15 @@ impl Fold {
         }
     }
 
-    fn take(&mut self, turn: u32, seen: &Observation) {
-        let (at, here) = (seen.at, seen.process - self.writes.first);
+    fn take(&mut self, turn: u32, observation: &Observation) {
+        let (at, local_replica) = (observation.at, observation.process - self.writes.first);
         let index = |fold: &Self, replica: u8, number: u32| {
             let numbers = &fold.numbers[replica as usize];
             numbers.get(number as usize - 1).copied()
         };
-        match seen.what {
+        match observation.what {
             Observed::Written { key, value, number } => {
-                let replica = here;
+                let replica = local_replica;
                 let dot = Dot { replica, number };
                 self.written((turn, at), dot, key, value);
             }
@@ -260,14 +264,14 @@ impl Fold {
             } => {
                 self.last = index(self, replica, number);
                 if let Some(write) = self.last {
-                    self.merged(Merged { turn, at }, here, write, counts);
+                    self.merged(Merged { turn, at }, local_replica, write, counts);
                 }
             }
             Observed::Replaced {
                 number, replica, ..
             } => {
                 if let Some(write) = index(self, replica, number) {
-                    self.replaced(at, here, write);
+                    self.replaced(at, local_replica, write);
                 }
             }
             Observed::Updated {
@@ -275,7 +279,7 @@ impl Fold {
             } => {
                 let applied = self.last.map(|write| Applied {
                     at,
-                    replica: here,
+                    replica: local_replica,
                     write,
                     update,
                     content,
@@ -290,44 +294,49 @@ impl Fold {
         let members = self.writes.members;
         let numbers = &mut self.numbers[dot.replica as usize];
         let gone = numbers.split_off((dot.number as usize - 1).min(numbers.len()));
-        let write = self.writes.made.len() as u32;
+        let write = self.writes.accepted.len() as u32;
         numbers.push(write);
         for gone in gone {
-            let gone = &mut self.writes.made[gone as usize];
-            gone.vanished = true;
+            let gone = &mut self.writes.accepted[gone as usize];
+            gone.lost_in_crash = true;
             self.spread.entry(gone.key).or_default().missing -= members;
         }
-        self.writes.made.push(Made {
+        self.writes.accepted.push(AcceptedWrite {
             dot,
             key,
             value,
             at,
             turn,
-            had: self.has[dot.replica as usize],
+            dependencies: self.has[dot.replica as usize],
             counts: 0,
             gone: Instant::NEVER,
             was_seen: false,
-            was_beside: false,
-            vanished: false,
+            had_sibling: false,
+            lost_in_crash: false,
         });
         let everywhere = self.writes.merged.len() + members as usize;
         self.writes.merged.resize(everywhere, NOT_YET);
         self.spread.entry(key).or_default().missing += members;
         let shown = self.shown.entry((dot.replica, key)).or_default();
-        for seen in std::mem::replace(&mut shown.unseen, vec![write]) {
-            self.writes.made[seen as usize].was_seen = true;
+        for observation in std::mem::replace(&mut shown.unseen, vec![write]) {
+            self.writes.accepted[observation as usize].was_seen = true;
         }
     }
 
-    fn merged(&mut self, now: Merged, here: u32, write: u32, counts: bool) {
-        let place = write * self.writes.members + here;
-        self.writes.merged[place as usize] = now;
-        let Made { key, dot, had, .. } = self.writes.made[write as usize];
-        self.check_order(now.at, here, write, &had);
-        self.has[here as usize].add(dot);
-        let shown = self.shown.entry((here, key)).or_default();
+    fn merged(&mut self, now: Merged, local_replica: u32, write: u32, counts: bool) {
+        let index = write * self.writes.members + local_replica;
+        self.writes.merged[index as usize] = now;
+        let AcceptedWrite {
+            key,
+            dot,
+            dependencies,
+            ..
+        } = self.writes.accepted[write as usize];
+        self.check_order(now.at, local_replica, write, &dependencies);
+        self.has[local_replica as usize].add(dot);
+        let shown = self.shown.entry((local_replica, key)).or_default();
         if counts {
-            if dot.replica != here {
+            if dot.replica != local_replica {
                 shown.unseen.push(write);
             }
             let other = shown.alone.take();
@@ -336,15 +345,15 @@ impl Fold {
                 shown.alone = Some(write);
             } else {
                 for beside in other.into_iter().chain([write]) {
-                    self.writes.made[beside as usize].was_beside = true;
+                    self.writes.accepted[beside as usize].had_sibling = true;
                 }
             }
             self.count(now.at, write, 1);
         } else {
             shown.unseen.retain(|other| *other != write);
-            let own = &mut self.writes.made[write as usize];
-            if own.counts == 0 {
-                own.gone = now.at;
+            let accepted = &mut self.writes.accepted[write as usize];
+            if accepted.counts == 0 {
+                accepted.gone = now.at;
             }
         }
         let spread = self.spread.entry(key).or_default();
@@ -354,9 +363,9 @@ impl Fold {
         }
     }
 
-    fn replaced(&mut self, at: Instant, here: u32, write: u32) {
-        let key = self.writes.made[write as usize].key;
-        let shown = self.shown.entry((here, key)).or_default();
+    fn replaced(&mut self, at: Instant, local_replica: u32, write: u32) {
+        let key = self.writes.accepted[write as usize].key;
+        let shown = self.shown.entry((local_replica, key)).or_default();
         shown.unseen.retain(|other| *other != write);
         shown.counts -= 1;
         shown.alone = shown.alone.filter(|alone| *alone != write);
@@ -366,14 +375,18 @@ impl Fold {
     /// Adjusts the number of replicas at which a write is current.
     fn count(&mut self, at: Instant, write: u32, change: i32) {
         let members = self.writes.members;
-        let own = &mut self.writes.made[write as usize];
+        let accepted = &mut self.writes.accepted[write as usize];
         let is_partial = |counts: u32| u32::from((1..members).contains(&counts));
-        let before = is_partial(own.counts);
-        own.counts = own.counts.saturating_add_signed(change);
-        own.gone = if own.counts == 0 { at } else { Instant::NEVER };
-        let spread = self.spread.entry(own.key).or_default();
+        let before = is_partial(accepted.counts);
+        accepted.counts = accepted.counts.saturating_add_signed(change);
+        accepted.gone = if accepted.counts == 0 {
+            at
+        } else {
+            Instant::NEVER
+        };
+        let spread = self.spread.entry(accepted.key).or_default();
         let differed = spread.partial > 0;
-        spread.partial = spread.partial + is_partial(own.counts) - before;
+        spread.partial = spread.partial + is_partial(accepted.counts) - before;
         let differs = spread.partial > 0;
         if differs != differed {
             self.differing = self.differing + u32::from(differs) - u32::from(differed);
@@ -382,22 +395,22 @@ impl Fold {
     }
 
     /// Checks that a replica has merged a write's dependencies before the write.
-    fn check_order(&mut self, at: Instant, here: u32, write: u32, had: &Vector) {
-        let has = &self.has[here as usize];
-        if has.includes(had) {
+    fn check_order(&mut self, at: Instant, local_replica: u32, write: u32, dependencies: &Vector) {
+        let merged = &self.has[local_replica as usize];
+        if merged.includes(dependencies) {
             return;
         }
         let mut others = 0..self.writes.members;
-        let missing = others.find(|other| has.of(*other) < had.of(*other));
+        let missing = others.find(|other| merged.of(*other) < dependencies.of(*other));
         let missing = missing.map(|other| {
-            let first = has.of(other) as usize;
+            let first = merged.of(other) as usize;
             self.numbers[other as usize][first]
         });
         self.writes
             .disorders
-            .extend(missing.map(|missing| Disorder {
+            .extend(missing.map(|missing| CausalViolation {
                 at,
-                replica: here,
+                replica: local_replica,
                 shown: write,
                 missing,
             }));

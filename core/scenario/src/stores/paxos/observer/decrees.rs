@@ -18,7 +18,7 @@ pub(super) struct Chosen {
 /// The global view of one Paxos instance (a decree).
 #[derive(Clone, Default, Debug)]
 pub(super) struct Decree {
-    /// Start of each of its ballots. A duel has thousands.
+    /// The start time of each ballot. Duelling proposers can start thousands.
     begun: SortedMap<BallotId, Instant>,
     /// Acceptances: the ballot and the process.
     accepted: SortedSet<(BallotId, u32)>,
@@ -27,25 +27,25 @@ pub(super) struct Decree {
 
 /// The kind of a safety violation.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) enum How {
+pub(super) enum ViolationKind {
     /// Another value was chosen before.
     Changed { first: Chosen },
     /// The value was never proposed.
-    Invented,
-    /// A process believes that it was chosen, and it was not.
-    Believed { chosen: Option<Chosen> },
+    NeverProposed,
+    /// A process learned a value that was not chosen.
+    WronglyLearned { chosen: Option<Chosen> },
 }
 
 /// The first safety violation.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) struct Breach {
+pub(super) struct Violation {
     pub(super) at: Instant,
     pub(super) decree: u32,
     /// The offending value.
     pub(super) value: DecreeValue,
-    /// The processes that have it.
+    /// The processes that hold the offending value.
     pub(super) processes: Vec<u32>,
-    pub(super) how: How,
+    pub(super) how: ViolationKind,
 }
 
 /// The decrees of a store.
@@ -53,9 +53,9 @@ pub(super) struct Breach {
 pub struct Decrees {
     pub(super) first: u32,
     acceptors: u32,
-    /// By their numbers from 1.
+    /// Indexed by decree number minus 1.
     all: Vec<Decree>,
-    pub(super) breach: Option<Breach>,
+    pub(super) breach: Option<Violation>,
 }
 
 impl Decree {
@@ -70,7 +70,10 @@ impl Decree {
     }
 
     fn open_ballots(&self) -> impl Iterator<Item = BallotId> {
-        let chosen = self.chosen.as_ref().map_or(Instant::NEVER, |one| one.at);
+        let chosen = self
+            .chosen
+            .as_ref()
+            .map_or(Instant::NEVER, |chosen| chosen.at);
         let open = self.begun.iter().filter(move |(_, at)| **at < chosen);
         open.map(|(ballot, _)| *ballot)
     }
@@ -82,8 +85,8 @@ impl Decree {
     }
 
     /// Time from its first ballot until its value was chosen, or until the end.
-    pub(super) fn takes(&self, end: Instant) -> Span {
-        let chosen = self.chosen.as_ref().map_or(end, |one| one.at);
+    pub(super) fn time_to_decide(&self, end: Instant) -> Span {
+        let chosen = self.chosen.as_ref().map_or(end, |chosen| chosen.at);
         self.begun().map_or(Span::ZERO, |begun| chosen.since(begun))
     }
 }
@@ -104,7 +107,7 @@ impl Decrees {
         self.all.iter()
     }
 
-    /// The decree of a number from 1.
+    /// The decree with this 1-based number.
     pub(super) fn get(&self, decree: u32) -> Option<&Decree> {
         self.all.get((decree as usize).checked_sub(1)?)
     }
@@ -116,45 +119,50 @@ impl Decrees {
     }
 
     /// Applies the next observation.
-    pub fn take(&mut self, seen: &Observation) {
+    pub fn take(&mut self, observation: &Observation) {
         let Observed::Decree {
             decree,
             ballot,
             change,
-        } = seen.what
+        } = observation.what
         else {
             return;
         };
-        let place = decree as usize - 1;
-        if self.all.len() <= place {
-            self.all.resize(place + 1, Decree::default());
+        let index = decree as usize - 1;
+        if self.all.len() <= index {
+            self.all.resize(index + 1, Decree::default());
         }
-        let own = &mut self.all[place];
+        let instance = &mut self.all[index];
         let broken = match change {
             DecreeChange::Begun => {
-                own.begun.entry(ballot).or_insert(seen.at);
+                instance.begun.entry(ballot).or_insert(observation.at);
                 None
             }
             DecreeChange::Promised => None,
             DecreeChange::Accepted(value) => {
-                own.accept(seen, ballot, value, self.acceptors as usize / 2 + 1)
+                instance.accept(observation, ballot, value, self.acceptors as usize / 2 + 1)
             }
-            DecreeChange::Learned(value) => own.learn(value),
+            DecreeChange::Learned(value) => instance.learn(value),
         };
         if let Some(how) = broken {
-            let mut processes = vec![seen.process];
-            if let How::Changed { first }
-            | How::Believed {
+            let mut processes = vec![observation.process];
+            if let ViolationKind::Changed { first }
+            | ViolationKind::WronglyLearned {
                 chosen: Some(first),
             } = &how
             {
-                processes.extend(first.by.iter().filter(|other| **other != seen.process));
+                processes.extend(
+                    first
+                        .by
+                        .iter()
+                        .filter(|other| **other != observation.process),
+                );
             }
             let (DecreeChange::Accepted(value) | DecreeChange::Learned(value)) = change else {
                 return;
             };
-            self.breach.get_or_insert(Breach {
-                at: seen.at,
+            self.breach.get_or_insert(Violation {
+                at: observation.at,
                 decree,
                 value,
                 processes,
@@ -167,40 +175,40 @@ impl Decrees {
 impl Decree {
     fn accept(
         &mut self,
-        seen: &Observation,
+        observation: &Observation,
         ballot: BallotId,
         value: DecreeValue,
         quorum: usize,
-    ) -> Option<How> {
+    ) -> Option<ViolationKind> {
         if !self.begun.contains_key(&value.proposed) {
-            return Some(How::Invented);
+            return Some(ViolationKind::NeverProposed);
         }
-        self.accepted.insert((ballot, seen.process));
-        let all = (ballot, 0)..=(ballot, u32::MAX);
+        self.accepted.insert((ballot, observation.process));
+        let ballot_range = (ballot, 0)..=(ballot, u32::MAX);
         let by: Vec<_> = self
             .accepted
-            .range(all)
+            .range(ballot_range)
             .map(|(_, process)| *process)
             .collect();
         if by.len() < quorum {
             return None;
         }
         let chosen = Chosen {
-            at: seen.at,
+            at: observation.at,
             ballot,
             value,
             by,
         };
         let first = self.chosen.get_or_insert(chosen);
         let changes = first.value != value;
-        changes.then(|| How::Changed {
+        changes.then(|| ViolationKind::Changed {
             first: first.clone(),
         })
     }
 
-    fn learn(&self, value: DecreeValue) -> Option<How> {
+    fn learn(&self, value: DecreeValue) -> Option<ViolationKind> {
         let chosen = self.chosen.clone();
         let is_chosen = chosen.as_ref().is_some_and(|chosen| chosen.value == value);
-        (!is_chosen).then_some(How::Believed { chosen })
+        (!is_chosen).then_some(ViolationKind::WronglyLearned { chosen })
     }
 }

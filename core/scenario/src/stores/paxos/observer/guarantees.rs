@@ -9,13 +9,16 @@ use netsplit_base::summary::Evidence;
 use netsplit_engine::observer::{Facts, Judgement};
 use netsplit_engine::plan::Plan;
 
-use super::All;
-use super::decrees::{Breach, Decrees, How};
-use super::log_lines::{ballot_says, value_says};
+use super::AllDecrees;
+use super::decrees::{Decrees, Violation, ViolationKind};
+use super::log_lines::{describe_ballot, describe_value};
 
-pub(super) fn one_value(facts: &Facts<'_>) -> Judgement {
-    let all = facts.get::<All>();
-    let worst = all.0.iter().min_by_key(|(_, store)| store.breach.is_none());
+pub(super) fn check_agreement(facts: &Facts<'_>) -> Judgement {
+    let stores = facts.get::<AllDecrees>();
+    let worst = stores
+        .0
+        .iter()
+        .min_by_key(|(_, store)| store.breach.is_none());
     let Some((label, store)) = worst else {
         return Judgement::empty("Paxos stores");
     };
@@ -25,7 +28,7 @@ pub(super) fn one_value(facts: &Facts<'_>) -> Judgement {
         Some(evidence) => evidence.says.clone(),
         None => holds(store),
     };
-    let decrees = all.0.iter().flat_map(|(_, store)| store.all());
+    let decrees = stores.0.iter().flat_map(|(_, store)| store.all());
     let chosen = decrees.filter(|decree| decree.chosen.is_some()).count();
     Judgement::checked(
         chosen,
@@ -44,26 +47,26 @@ fn holds(store: &Decrees) -> String {
     )
 }
 
-fn evidence_of(plan: &Plan, store: &Decrees, breach: &Breach) -> Evidence {
+fn evidence_of(plan: &Plan, store: &Decrees, breach: &Violation) -> Evidence {
     let name = plan.process_label(breach.processes[0]);
-    let (decree, value) = (breach.decree, value_says(breach.value));
+    let (decree, value) = (breach.decree, describe_value(breach.value));
     let how = match &breach.how {
-        How::Changed { first } => format!(
+        ViolationKind::Changed { first } => format!(
             "{name} completes a majority for {value} in slot {decree}, but {} was already chosen in {}",
-            value_says(first.value),
-            ballot_says(plan, store.first, first.ballot)
+            describe_value(first.value),
+            describe_ballot(plan, store.first, first.ballot)
         ),
-        How::Invented => {
+        ViolationKind::NeverProposed => {
             format!("{name} accepts {value} in slot {decree}, but no proposer proposed it")
         }
-        How::Believed { chosen: None } => {
+        ViolationKind::WronglyLearned { chosen: None } => {
             format!("{name} learns {value} for slot {decree}, but no majority has accepted it")
         }
-        How::Believed {
+        ViolationKind::WronglyLearned {
             chosen: Some(chosen),
         } => format!(
             "{name} learns {value} for slot {decree}, but a majority has accepted {}",
-            value_says(chosen.value)
+            describe_value(chosen.value)
         ),
     };
     Evidence {

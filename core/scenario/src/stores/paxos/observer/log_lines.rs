@@ -6,18 +6,18 @@ use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{BallotId, DecreeChange, DecreeValue, Observed};
 
 /// Describes a process's step in a decree.
-pub(super) fn tell(facts: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {
+pub(super) fn tell(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
     let Observed::Decree {
         decree,
         ballot,
         change,
-    } = seen.what
+    } = observation.what
     else {
         return None;
     };
-    let node = facts.plan.shape.processes[seen.process as usize].node;
+    let node = facts.plan.shape.processes[observation.process as usize].node;
     let first = facts.plan.shape.topology.nodes[node as usize].first;
-    let ballot = ballot_says(facts.plan, first, ballot);
+    let ballot = describe_ballot(facts.plan, first, ballot);
     let says = match change {
         DecreeChange::Begun => format!("starts {ballot} for slot {decree}"),
         DecreeChange::Promised => {
@@ -26,13 +26,13 @@ pub(super) fn tell(facts: &Facts<'_>, seen: &Observation) -> Option<(String, boo
         DecreeChange::Accepted(value) => {
             format!(
                 "accepts {} for slot {decree} in {ballot}",
-                value_says(value)
+                describe_value(value)
             )
         }
         DecreeChange::Learned(value) => {
             format!(
                 "learns that {} was chosen for slot {decree}",
-                value_says(value)
+                describe_value(value)
             )
         }
     };
@@ -40,14 +40,14 @@ pub(super) fn tell(facts: &Facts<'_>, seen: &Observation) -> Option<(String, boo
 }
 
 /// Describes a ballot. `first` is the store's first process.
-pub(super) fn ballot_says(plan: &Plan, first: u32, ballot: BallotId) -> String {
+pub(super) fn describe_ballot(plan: &Plan, first: u32, ballot: BallotId) -> String {
     let proposer = first + ballot.proposer();
     let name = plan.process_label(proposer);
     format!("ballot {} of {name}", ballot.round())
 }
 
-/// A value in a few words.
-pub(super) fn value_says(value: DecreeValue) -> String {
+/// Describes a value briefly.
+pub(super) fn describe_value(value: DecreeValue) -> String {
     match value.writes {
         0 => "a no-op".to_owned(),
         writes => format!("the write of {writes}"),

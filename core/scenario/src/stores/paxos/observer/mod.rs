@@ -24,8 +24,8 @@ pub(in crate::stores) const PAXOS: Observer = Observer {
     verdicts: &[VerdictDefinition {
         id: "one-value",
         name: "Paxos agreement",
-        applies: is_there,
-        check: guarantees::one_value,
+        applies: has_paxos_store,
+        check: guarantees::check_agreement,
     }],
     tables: &[table::of],
     tells: &[log_lines::tell],
@@ -41,9 +41,9 @@ const METRICS: [MetricDefinition; 3] = [
         shown: Shown::First,
         line: None,
         text: "Mean number of Paxos ballots needed to choose the value of a log slot, for slots started in the measurement window. Without competing proposers, each log slot needs only 1 ballot. If a log slot has no chosen value yet, the metric counts the Paxos ballots started for that slot so far.",
-        applies: is_there,
+        applies: has_paxos_store,
         measure: |facts| {
-            let measured = facts.get::<All>().measured(facts);
+            let measured = facts.get::<AllDecrees>().measured(facts);
             let ballots = measured.iter().map(Decree::ballots).sum::<usize>();
             share(ballots as u64, measured.len() as u64)
         },
@@ -57,9 +57,9 @@ const METRICS: [MetricDefinition; 3] = [
         shown: Shown::First,
         line: None,
         text: "Percentage of the Paxos log slots started in the measurement window for which two or more proposers competed.",
-        applies: is_there,
+        applies: has_paxos_store,
         measure: |facts| {
-            let measured = facts.get::<All>().measured(facts);
+            let measured = facts.get::<AllDecrees>().measured(facts);
             let contested = measured.iter().filter(|decree| decree.is_contested());
             share(contested.count() as u64, measured.len() as u64)
         },
@@ -73,12 +73,12 @@ const METRICS: [MetricDefinition; 3] = [
         shown: Shown::Later,
         line: None,
         text: "Longest time from a log slot's first ballot until its value was chosen. If Paxos never chooses a value for a slot, the time to decide is measured until the run ends.",
-        applies: is_there,
+        applies: has_paxos_store,
         measure: |facts| {
-            let measured = facts.get::<All>().measured(facts);
+            let measured = facts.get::<AllDecrees>().measured(facts);
             let times = measured
                 .iter()
-                .map(|decree| decree.takes(facts.recording.end));
+                .map(|decree| decree.time_to_decide(facts.recording.end));
             times.max().map(Span::as_secs)
         },
         note: no_note,
@@ -89,19 +89,19 @@ fn stores(plan: &Plan) -> impl Iterator<Item = (&NodeShape, &Parameters)> {
     plan.nodes_with::<Parameters>()
 }
 
-fn is_there(plan: &Plan) -> bool {
+fn has_paxos_store(plan: &Plan) -> bool {
     stores(plan).next().is_some()
 }
 
-/// The decrees of every such store, each with its label.
-struct All(Vec<(String, Decrees)>);
+/// The decrees of every Paxos store, with the store's label.
+struct AllDecrees(Vec<(String, Decrees)>);
 
-impl Derived for All {
+impl Derived for AllDecrees {
     fn of(facts: &Facts<'_>) -> Self {
         let stores = stores(facts.plan).map(|(store, parameters)| {
             let mut decrees = Decrees::new(store.first, parameters.acceptors);
-            for seen in facts.observations_of(store) {
-                decrees.take(seen);
+            for observation in facts.observations_of(store) {
+                decrees.take(observation);
             }
             (store.label.clone(), decrees)
         });
@@ -109,12 +109,12 @@ impl Derived for All {
     }
 }
 
-impl All {
+impl AllDecrees {
     /// Decrees whose first ballot began in the measured window.
     fn measured(&self, facts: &Facts<'_>) -> Vec<Decree> {
         let (from, to) = facts.window();
-        let all = self.0.iter().flat_map(|(_, store)| store.all());
-        let measured = all.filter(|decree| {
+        let decrees = self.0.iter().flat_map(|(_, store)| store.all());
+        let measured = decrees.filter(|decree| {
             let begun = decree.begun();
             begun.is_some_and(|at| (from..to).contains(&at))
         });

@@ -9,13 +9,13 @@ use netsplit_engine::vocabulary::{BallotId, DecreeChange, DecreeValue, Observed}
 use netsplit_machines::consensus::paxos::Parameters;
 
 use super::decrees::Decrees;
-use super::log_lines::{ballot_says, value_says};
+use super::log_lines::{describe_ballot, describe_value};
 
 /// The number of most recent log entries to show.
-const DECREES: u32 = 8;
+const MAX_DECREES: u32 = 8;
 
 /// The number of recent observations to scan, which is enough for the columns shown.
-const LOOKED_AT: usize = 4096;
+const SCAN_LIMIT: usize = 4096;
 
 #[derive(Debug)]
 struct Store {
@@ -37,9 +37,10 @@ pub(super) fn of(plan: &Plan, recording: &Recording, node: u32) -> Option<Box<dy
     let acceptors = settings.machine_as::<Parameters>()?.acceptors;
     let shape = &plan.shape.topology.nodes[node as usize];
     let mut decrees = Decrees::new(shape.first, acceptors);
-    let own = recording.observations.iter();
-    let own = own.filter(|seen| shape.processes().contains(&seen.process));
-    own.for_each(|seen| decrees.take(seen));
+    let observations = recording.observations.iter();
+    let observations =
+        observations.filter(|observation| shape.processes().contains(&observation.process));
+    observations.for_each(|observation| decrees.take(observation));
     Some(Box::new(Store { node, decrees }))
 }
 
@@ -47,7 +48,7 @@ impl NodeTable for Store {
     fn at(&self, moment: &Moment<'_>) -> StateTable {
         let parts = self.parts(moment);
         let last = parts.keys().map(|(decree, _)| *decree).max().unwrap_or(0);
-        let columns = last.saturating_sub(DECREES - 1).max(1)..=last;
+        let columns = last.saturating_sub(MAX_DECREES - 1).max(1)..=last;
         let heads = columns.clone().map(|decree| Cell {
             text: decree.to_string(),
             says: format!("slot {decree}"),
@@ -83,20 +84,20 @@ impl Store {
     fn parts(&self, moment: &Moment<'_>) -> SortedMap<(u32, u32), Part> {
         let shape = &moment.plan.shape.topology.nodes[self.node as usize];
         let observations = &moment.recording.observations;
-        let until = observations.partition_point(|seen| seen.at <= moment.at);
-        let own = observations[..until].iter().rev();
-        let own = own.filter(|seen| shape.processes().contains(&seen.process));
+        let until = observations.partition_point(|observation| observation.at <= moment.at);
+        let recent = observations[..until].iter().rev();
+        let recent = recent.filter(|observation| shape.processes().contains(&observation.process));
         let mut parts = SortedMap::<_, Part>::new();
-        for seen in own.take(LOOKED_AT) {
+        for observation in recent.take(SCAN_LIMIT) {
             let Observed::Decree {
                 decree,
                 ballot,
                 change,
-            } = seen.what
+            } = observation.what
             else {
                 continue;
             };
-            let part = parts.entry((decree, seen.process)).or_default();
+            let part = parts.entry((decree, observation.process)).or_default();
             match change {
                 DecreeChange::Begun | DecreeChange::Promised => {
                     part.ballot.get_or_insert(ballot);
@@ -111,18 +112,21 @@ impl Store {
     }
 
     fn cell(&self, moment: &Moment<'_>, decree: u32, part: Part) -> Cell {
-        let says = |ballot| ballot_says(moment.plan, self.decrees.first, ballot);
-        let chosen = self.decrees.get(decree).and_then(|one| one.chosen.as_ref());
+        let says = |ballot| describe_ballot(moment.plan, self.decrees.first, ballot);
+        let chosen = self
+            .decrees
+            .get(decree)
+            .and_then(|instance| instance.chosen.as_ref());
         let chosen = chosen.filter(|chosen| chosen.at <= moment.at);
         let promised = part
             .ballot
             .map(|ballot| format!("promised {}", says(ballot)));
-        let accepted = part
-            .accepted
-            .map(|(ballot, value)| format!("accepted {} in {}", value_says(value), says(ballot)));
+        let accepted = part.accepted.map(|(ballot, value)| {
+            format!("accepted {} in {}", describe_value(value), says(ballot))
+        });
         let knows = part.knows.then(|| "learned the chosen value".to_owned());
-        let all: Vec<_> = [promised, accepted, knows].into_iter().flatten().collect();
-        if all.is_empty() {
+        let clauses: Vec<_> = [promised, accepted, knows].into_iter().flatten().collect();
+        if clauses.is_empty() {
             return Cell::default();
         }
         let value = part.accepted.map(|(_, value)| value);
@@ -138,7 +142,7 @@ impl Store {
         };
         Cell {
             text,
-            says: format!("slot {decree}: {}", all.join(", ")),
+            says: format!("slot {decree}: {}", clauses.join(", ")),
             group: value.map_or(0, |value| value.proposed.0),
             tone,
         }

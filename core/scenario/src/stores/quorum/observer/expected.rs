@@ -14,15 +14,15 @@ use netsplit_engine::vocabulary::MessageKind;
 use netsplit_machines::replication::quorum::{QuorumSettings, Ring, Trip, fresh_after};
 
 /// Number of Monte Carlo trials, each a write followed by a read.
-const PAIRS: u64 = 1_000;
+const TRIALS: u64 = 1_000;
 
 /// Draws reserved per trial. It needs at most 103: two coordinators, two client latencies, and eleven for each of nine replicas.
-const DRAWS: u64 = 128;
+const DRAWS_PER_TRIAL: u64 = 128;
 
 /// The entity that keys the model's random draws.
-const LUCK: Entity = Entity::named("expected");
+const MODEL_ENTITY: Entity = Entity::named("expected");
 
-/// The model beside the curve of fresh reads, where one store has quorums. It assumes that reads go to all replicas.
+/// The predicted freshness curve for a scenario with one quorum store. It assumes that reads go to all replicas.
 pub(super) const FRESHNESS: ExpectationDefinition = ExpectationDefinition {
     curve: "freshness",
     name: "dashed: predicted from network and disk latency",
@@ -44,23 +44,23 @@ struct Model<'a> {
     plan: &'a Plan,
     settings: QuorumSettings,
     ring: Ring,
-    /// The route between its processes, and the one that its callers take.
+    /// The route between the store's processes, and the route from its callers.
     peers: usize,
     calls: usize,
     node: &'a NodeSettings,
 }
 
-/// Draws of one pair.
-struct Dice {
+/// The random draws of one trial.
+struct TrialDraws {
     luck: Luck,
     next: u64,
 }
 
-impl Dice {
+impl TrialDraws {
     fn draw(&mut self) -> Draw {
         self.next += 1;
         let key = DrawKey::ordinal(self.next);
-        self.luck.draw(LUCK, Purpose::Latency, key)
+        self.luck.draw(MODEL_ENTITY, Purpose::Latency, key)
     }
 
     fn sample(&mut self, sampler: &Sampler) -> Span {
@@ -88,67 +88,74 @@ impl<'a> Model<'a> {
 
     /// The fraction of reads that are fresh at each of these ages, in seconds.
     fn shares(&self, ages: &[f64]) -> Vec<f64> {
-        let mut fresh: Vec<Span> = (0..PAIRS).map(|pair| self.fresh_after(pair)).collect();
+        let mut fresh: Vec<Span> = (0..TRIALS).map(|pair| self.fresh_after(pair)).collect();
         fresh.sort_unstable();
         let share = |age: &f64| {
             let before = fresh.partition_point(|after| after.as_secs() <= *age);
-            before as f64 / PAIRS as f64
+            before as f64 / TRIALS as f64
         };
         ages.iter().map(share).collect()
     }
 
     /// For one trial, the minimum time from the write's response to the read's request at which the read is fresh.
     fn fresh_after(&self, pair: u64) -> Span {
-        let mut dice = Dice {
+        let mut draws = TrialDraws {
             luck: Luck::new(Seed(1)),
-            next: pair * DRAWS,
+            next: pair * DRAWS_PER_TRIAL,
         };
         let (first, last) = self.plan.shape.routes[self.calls].endpoints;
-        let mut coordinator = || first + dice.draw().below(last - first);
+        let mut coordinator = || first + draws.draw().below(last - first);
         let (writer, reader) = (coordinator(), coordinator());
         let trip = |replica| {
-            let mut way = |coordinator, kind| self.way(coordinator, replica, kind, &mut dice);
+            let mut delay =
+                |coordinator, kind| self.message_latency(coordinator, replica, kind, &mut draws);
             let (write, acknowledgement) = (
-                way(writer, MessageKind::Write),
-                way(writer, MessageKind::Acknowledge),
+                delay(writer, MessageKind::Write),
+                delay(writer, MessageKind::Acknowledge),
             );
             let (read, answer) = (
-                way(reader, MessageKind::Read),
-                way(reader, MessageKind::Value),
+                delay(reader, MessageKind::Read),
+                delay(reader, MessageKind::Value),
             );
             let fsync = self.node.fsync.as_ref();
-            let disk = fsync.map_or(Span::ZERO, |fsync| dice.sample(fsync));
+            let disk = fsync.map_or(Span::ZERO, |fsync| draws.sample(fsync));
             Trip {
-                write: write + self.service_time(Job::Write, &mut dice) + disk,
+                write: write + self.service_time(Job::Write, &mut draws) + disk,
                 acknowledgement,
-                read: read + self.service_time(Job::Read, &mut dice),
+                read: read + self.service_time(Job::Read, &mut draws),
                 answer,
             }
         };
         let mut trips: Vec<Trip> = self.ring.replicas_of(pair as u32).map(trip).collect();
         let fresh = fresh_after(&mut trips, self.settings.write, self.settings.read);
         let caller = self.profile(self.calls, 0, reader);
-        let ways = dice.sample(&caller.latency) + dice.sample(&caller.latency);
-        Span(fresh.0.saturating_sub(ways.0))
+        let client_latency = draws.sample(&caller.latency) + draws.sample(&caller.latency);
+        Span(fresh.0.saturating_sub(client_latency.0))
     }
 
     /// The time that a replica works on a request.
-    fn service_time(&self, job: Job, dice: &mut Dice) -> Span {
+    fn service_time(&self, job: Job, draws: &mut TrialDraws) -> Span {
         let program = self.node.handlers.of_type(job.kind());
         match program.and_then(|program| program.op(0)) {
-            Some(Op::Work(time)) => dice.sample(time),
+            Some(Op::Work(time)) => draws.sample(time),
             _ => Span::ZERO,
         }
     }
 
-    /// Time of a message between a coordinator and a replica; none to itself.
-    fn way(&self, coordinator: u32, replica: u32, kind: MessageKind, dice: &mut Dice) -> Span {
+    /// The latency of a message between a coordinator and a replica; zero if they are the same process.
+    fn message_latency(
+        &self,
+        coordinator: u32,
+        replica: u32,
+        kind: MessageKind,
+        draws: &mut TrialDraws,
+    ) -> Span {
         if coordinator == replica {
             return Span::ZERO;
         }
-        let latency = dice.sample(&self.profile(self.peers, coordinator, replica).latency);
+        let latency = draws.sample(&self.profile(self.peers, coordinator, replica).latency);
         let longer = self.plan.settings[0].message_times[self.peers].of(kind);
-        latency + longer.map_or(Span::ZERO, |longer| dice.sample(longer))
+        latency + longer.map_or(Span::ZERO, |longer| draws.sample(longer))
     }
 
     fn profile(&self, route: usize, from: u32, to: u32) -> &LinkProfile {

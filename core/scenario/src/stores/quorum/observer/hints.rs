@@ -11,7 +11,7 @@ use netsplit_engine::vocabulary::Observed;
 use super::stores;
 use crate::censoring::cut_off;
 
-/// A write, or a newer one of its key, that a process keeps for a replica.
+/// A hinted write that a process holds for an unreachable replica. A newer write of the key may replace it.
 struct Hint {
     from: Instant,
     /// When the hint was delivered; [`Instant::NEVER`] if it never was.
@@ -23,23 +23,27 @@ struct Hints(Vec<Hint>);
 
 impl Derived for Hints {
     fn of(facts: &Facts<'_>) -> Self {
-        let (mut all, mut kept) = (Vec::new(), SortedMap::new());
-        for seen in observations(facts) {
-            match seen.what {
+        let (mut hints, mut kept) = (Vec::new(), SortedMap::new());
+        for observation in observations(facts) {
+            match observation.what {
                 Observed::Hinted { key, home, .. } => {
-                    kept.entry((seen.process, home, key)).or_insert(seen.at);
+                    kept.entry((observation.process, home, key))
+                        .or_insert(observation.at);
                 }
                 Observed::HandedOver { key, home } => {
-                    if let Some(from) = kept.remove(&(seen.process, home, key)) {
-                        all.push(Hint { from, to: seen.at });
+                    if let Some(from) = kept.remove(&(observation.process, home, key)) {
+                        hints.push(Hint {
+                            from,
+                            to: observation.at,
+                        });
                     }
                 }
                 _ => {}
             }
         }
         let to = Instant::NEVER;
-        all.extend(kept.into_values().map(|from| Hint { from, to }));
-        Self(all)
+        hints.extend(kept.into_values().map(|from| Hint { from, to }));
+        Self(hints)
     }
 }
 
@@ -48,7 +52,7 @@ fn observations<'a>(facts: &Facts<'a>) -> impl Iterator<Item = &'a Observation> 
     stores.flat_map(move |(store, _)| facts.observations_of(store))
 }
 
-/// Moments at which the number changes, in order, each with the change.
+/// The changes in the number of hints, in time order.
 fn changes(hints: &Hints) -> Vec<(Instant, i64)> {
     let changes = hints
         .0
@@ -60,20 +64,20 @@ fn changes(hints: &Hints) -> Vec<(Instant, i64)> {
 }
 
 /// The peak number of hints in the measured window.
-pub(super) fn most(facts: &Facts<'_>) -> i64 {
+pub(super) fn peak(facts: &Facts<'_>) -> i64 {
     let (from, to) = facts.window();
-    let (mut kept, mut most) = (0, 0);
+    let (mut kept, mut peak) = (0, 0);
     for (at, change) in changes(&facts.get::<Hints>()) {
         if at >= to {
             break;
         }
-        // What there was when the window began counts, too.
+        // Hints that exist at the start of the window also count.
         if at > from {
-            most = most.max(kept);
+            peak = peak.max(kept);
         }
         kept += change;
     }
-    most.max(kept)
+    peak.max(kept)
 }
 
 /// The p99 handoff delay of the hints created in the measured window.
@@ -90,17 +94,17 @@ pub(super) fn p99(facts: &Facts<'_>) -> Option<f64> {
     p99.map(Span::as_secs)
 }
 
-/// A line for each store.
+/// A chart line of the pending hints of each store.
 pub(super) fn lines(facts: &Facts<'_>) -> Vec<Line> {
     let mut kept: SortedMap<u32, SortedSet<(u8, u32)>> = SortedMap::new();
-    let noted = observations(facts).filter_map(|seen| {
-        let own = kept.entry(seen.process).or_default();
-        match seen.what {
-            Observed::Hinted { key, home, .. } => own.insert((home, key)),
-            Observed::HandedOver { key, home } => own.remove(&(home, key)),
+    let noted = observations(facts).filter_map(|observation| {
+        let held = kept.entry(observation.process).or_default();
+        match observation.what {
+            Observed::Hinted { key, home, .. } => held.insert((home, key)),
+            Observed::HandedOver { key, home } => held.remove(&(home, key)),
             _ => return None,
         };
-        Some((seen, i64::from(own.len() as u32)))
+        Some((observation, i64::from(held.len() as u32)))
     });
     facts.levels(noted)
 }

@@ -33,11 +33,11 @@ pub(super) fn find(facts: &Facts<'_>) -> Vec<Loss> {
 fn discarded(facts: &Facts<'_>, store: &NodeShape) -> Vec<Loss> {
     // For each key, the versions that were the highest in turn.
     let mut winners: SortedMap<u32, Vec<(Instant, Version)>> = SortedMap::new();
-    for seen in facts.observations_of(store) {
-        if let Some((key, version)) = stored_version(seen) {
+    for observation in facts.observations_of(store) {
+        if let Some((key, version)) = stored_version(observation) {
             let of_key = winners.entry(key).or_default();
             if of_key.last().is_none_or(|(_, last)| *last < version) {
-                of_key.push((seen.at, version));
+                of_key.push((observation.at, version));
             }
         }
     }
@@ -70,14 +70,14 @@ pub(crate) fn stranded_writes(facts: &Facts<'_>) -> usize {
     let count = |(store, quorums): (&NodeShape, QuorumStore)| {
         let writes = acknowledged(facts, store);
         let mut keys: SortedMap<u32, (Version, Version)> = SortedMap::new();
-        for seen in facts.observations_of(store) {
+        for observation in facts.observations_of(store) {
             let Some((key, version)) =
-                stored_version(seen).filter(|_| quorums.is_readable(&seen.what))
+                stored_version(observation).filter(|_| quorums.is_readable(&observation.what))
             else {
                 continue;
             };
             let (required, available) = keys.entry(key).or_default();
-            if !is_down(seen.process) {
+            if !is_down(observation.process) {
                 *available = version.max(*available);
             } else if writes.contains_key(&(key, version.2)) {
                 *required = version.max(*required);

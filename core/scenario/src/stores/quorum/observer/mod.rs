@@ -23,7 +23,7 @@ pub(in crate::stores) const QUORUM: Observer = Observer {
     verdicts: &[VerdictDefinition {
         id: "complete",
         name: "Complete replication",
-        applies: |plan| has_anti_entropy(plan) || is_there(plan) && plan.wants("complete"),
+        applies: |plan| has_anti_entropy(plan) || has_quorum_store(plan) && plan.wants("complete"),
         check: under_replicated::check,
     }],
     charts: &[
@@ -31,7 +31,7 @@ pub(in crate::stores) const QUORUM: Observer = Observer {
             id: "lacking",
             title: "Under-replicated writes",
             unit: Unit::Count,
-            applies: is_there,
+            applies: has_quorum_store,
             lines: under_replicated::lines,
         },
         ChartDefinition {
@@ -43,7 +43,9 @@ pub(in crate::stores) const QUORUM: Observer = Observer {
         },
     ],
     losses: &[LossDefinition {
-        applies: |plan| is_there(plan) && (plan.wants("nothing-lost") || plan.wants("writes_lost")),
+        applies: |plan| {
+            has_quorum_store(plan) && (plan.wants("nothing-lost") || plan.wants("writes_lost"))
+        },
         find: losses::find,
     }],
     expectations: &[expected::FRESHNESS],
@@ -60,7 +62,7 @@ const METRICS: [MetricDefinition; 3] = [
         shown: Shown::Later,
         line: None,
         text: "Under-replicated writes: the number of writes that are still missing from a replica of a quorum store at the end of the run. An under-replicated write is counted once for each replica that has neither that write nor a newer version of its key. Writes stored after the measurement window do not count as under-replicated.",
-        applies: is_there,
+        applies: has_quorum_store,
         measure: |facts| Some(under_replicated::count(facts) as f64),
         note: no_note,
     },
@@ -73,7 +75,7 @@ const METRICS: [MetricDefinition; 3] = [
         line: None,
         text: "The peak number of writes that spare nodes or coordinators held for hinted handoff in the measurement window. For hinted handoff, a node keeps only the newest write (hint) for each combination of key and unreachable replica.",
         applies: has_hints,
-        measure: |facts| Some(hints::most(facts) as f64),
+        measure: |facts| Some(hints::peak(facts) as f64),
         note: no_note,
     },
     MetricDefinition {
@@ -94,7 +96,7 @@ fn stores(plan: &Plan) -> impl Iterator<Item = (&NodeShape, QuorumStore)> {
     QuorumStore::all(plan)
 }
 
-fn is_there(plan: &Plan) -> bool {
+fn has_quorum_store(plan: &Plan) -> bool {
     stores(plan).next().is_some()
 }
 

@@ -12,10 +12,10 @@ use netsplit_engine::vocabulary::Observed;
 use netsplit_machines::replication::quorum::{QuorumSettings, Ring};
 
 /// The number of most recently written keys to show.
-const KEYS: usize = 8;
+const MAX_KEYS: usize = 8;
 
 /// The number of recent observations to scan, which is enough for the columns shown.
-const LOOKED_AT: usize = 4096;
+const SCAN_LIMIT: usize = 4096;
 
 /// A stored version. The field order sorts newer versions last.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -26,7 +26,7 @@ struct Copy {
 }
 
 /// The newest version at each replica, by key.
-type Copies = SortedMap<u32, Vec<Option<Copy>>>;
+type ReplicaVersions = SortedMap<u32, Vec<Option<Copy>>>;
 
 /// The state table of a quorum store.
 #[derive(Debug)]
@@ -45,7 +45,7 @@ fn settings(plan: &Plan, node: u32) -> Option<&QuorumSettings> {
     plan.settings[0].nodes.get(node as usize)?.machine_as()
 }
 
-/// Indices of the processes that take writes in place of replicas.
+/// The process indices of the spare nodes.
 fn spares(plan: &Plan, node: u32) -> Range<u32> {
     let shape = &plan.shape.topology.nodes[node as usize];
     let count = settings(plan, node).map_or(0, |settings| settings.spares);
@@ -55,7 +55,7 @@ fn spares(plan: &Plan, node: u32) -> Range<u32> {
 
 impl NodeTable for Store {
     fn at(&self, moment: &Moment<'_>) -> StateTable {
-        let copies = self.newest_copies(moment);
+        let copies = self.newest_versions(moment);
         let shape = &moment.plan.shape.topology.nodes[self.node as usize];
         let rows = (0..shape.members()).map(|replica| {
             let cell = |(key, copies): (&u32, &Vec<Option<Copy>>)| {
@@ -84,8 +84,8 @@ impl NodeTable for Store {
 }
 
 impl Store {
-    /// Rows of the processes that take writes in place of replicas, if there are any.
-    fn spares(&self, copies: &Copies, moment: &Moment<'_>) -> Vec<StateTableRow> {
+    /// The rows of the spare nodes, if there are any.
+    fn spares(&self, copies: &ReplicaVersions, moment: &Moment<'_>) -> Vec<StateTableRow> {
         let shape = &moment.plan.shape.topology.nodes[self.node as usize];
         let hints = self.hints(moment);
         let rows = spares(moment.plan, self.node).map(|spare| {
@@ -110,19 +110,19 @@ impl Store {
         rows.collect()
     }
 
-    /// By spare and key: the last write that it keeps for a replica, and for which.
+    /// By spare and key: the intended replica and the value of the latest hint.
     fn hints(&self, moment: &Moment<'_>) -> SortedMap<(u32, u32), (u8, u32)> {
         let spares = spares(moment.plan, self.node);
         let observations = &moment.recording.observations;
         let until = observations.partition_point(|observation| observation.at <= moment.at);
-        let own = observations[..until].iter().rev();
+        let recent = observations[..until].iter().rev();
         let (mut hints, mut seen) = (SortedMap::new(), SortedSet::new());
-        for observation in own
+        for observation in recent
             .filter(|observation| spares.contains(&observation.process))
-            .take(LOOKED_AT)
+            .take(SCAN_LIMIT)
         {
             let spare = observation.process;
-            // What happened last to a write that is kept for a replica is how it stands.
+            // The latest observation of a hint gives its state.
             match observation.what {
                 Observed::Hinted {
                     key, value, home, ..
@@ -139,23 +139,23 @@ impl Store {
     }
 
     /// The newest versions of the recently written keys, from a scan of recent observations.
-    fn newest_copies(&self, moment: &Moment<'_>) -> Copies {
+    fn newest_versions(&self, moment: &Moment<'_>) -> ReplicaVersions {
         let shape = &moment.plan.shape.topology.nodes[self.node as usize];
         let observations = &moment.recording.observations;
         let until = observations.partition_point(|observation| observation.at <= moment.at);
-        let own = observations[..until]
+        let recent = observations[..until]
             .iter()
             .rev()
             .filter_map(|observation| {
                 let replica = observation.process.wrapping_sub(shape.first);
                 (replica < shape.members()).then_some((replica, observation.what))
             });
-        let mut copies = Copies::new();
-        for (replica, what) in own.take(LOOKED_AT) {
-            let Some((key, copy)) = stored(what) else {
+        let mut copies = ReplicaVersions::new();
+        for (replica, observed) in recent.take(SCAN_LIMIT) {
+            let Some((key, copy)) = stored(observed) else {
                 continue;
             };
-            if copies.len() == KEYS && !copies.contains_key(&key) {
+            if copies.len() == MAX_KEYS && !copies.contains_key(&key) {
                 continue;
             }
             let of_key = copies
@@ -169,13 +169,13 @@ impl Store {
 }
 
 /// The key and version in a `Stored` observation.
-fn stored(what: Observed) -> Option<(u32, Copy)> {
+fn stored(observed: Observed) -> Option<(u32, Copy)> {
     let Observed::Stored {
         key,
         value,
         timestamp,
         coordinator,
-    } = what
+    } = observed
     else {
         return None;
     };
@@ -187,8 +187,8 @@ fn stored(what: Observed) -> Option<(u32, Copy)> {
     Some((key, copy))
 }
 
-/// The row above the replicas.
-fn keys(copies: &Copies) -> StateTableRow {
+/// The header row, with the keys.
+fn keys(copies: &ReplicaVersions) -> StateTableRow {
     let cell = |key: &u32| Cell {
         text: key.to_string(),
         says: format!("key {key}"),
@@ -202,22 +202,22 @@ fn keys(copies: &Copies) -> StateTableRow {
 
 fn cell(key: u32, copies: &[Option<Copy>], replica: u32) -> Cell {
     let newest = copies.iter().copied().max().flatten();
-    let own = copies[replica as usize];
+    let local = copies[replica as usize];
     // Every write has a value of its own, so the value stands for the version.
-    let group = own.map_or(0, |copy| copy.value);
-    match (own, newest) {
-        (Some(own), Some(newest)) if own < newest => Cell {
-            text: own.value.to_string(),
+    let group = local.map_or(0, |copy| copy.value);
+    match (local, newest) {
+        (Some(local), Some(newest)) if local < newest => Cell {
+            text: local.value.to_string(),
             says: format!(
                 "key {key} = {}, stale; another replica has {}",
-                own.value, newest.value
+                local.value, newest.value
             ),
             group,
             tone: Tone::Bad,
         },
-        (Some(own), _) => Cell {
-            text: own.value.to_string(),
-            says: format!("key {key} = {}, the latest version", own.value),
+        (Some(local), _) => Cell {
+            text: local.value.to_string(),
+            says: format!("key {key} = {}, the latest version", local.value),
             group,
             tone: Tone::Plain,
         },

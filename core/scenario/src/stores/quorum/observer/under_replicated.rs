@@ -16,8 +16,8 @@ use super::stores;
 pub(super) type Version = (u64, u8, u32);
 
 /// The key and version that a replica or a spare has made durable.
-pub fn stored_version(seen: &Observation) -> Option<(u32, Version)> {
-    match seen.what {
+pub fn stored_version(observation: &Observation) -> Option<(u32, Version)> {
+    match observation.what {
         Observed::Stored {
             key,
             value,
@@ -39,7 +39,7 @@ pub fn stored_version(seen: &Observation) -> Option<(u32, Version)> {
 struct Versions {
     /// Every version that became durable, oldest first, each with the time at which it first did.
     known: Vec<(Version, Instant)>,
-    /// The newest on the disk of each replica.
+    /// The newest durable version at each replica.
     newest: Vec<Option<Version>>,
 }
 
@@ -57,7 +57,7 @@ impl Versions {
 }
 
 /// The durable versions in one store.
-struct Copies {
+struct ReplicaVersions {
     /// Index of its first replica.
     first: u32,
     ring: Ring,
@@ -68,7 +68,7 @@ struct Copies {
     over_time: Vec<Vec<f64>>,
 }
 
-impl Copies {
+impl ReplicaVersions {
     fn new(store: &NodeShape, ring: Ring) -> Self {
         let replicas = store.members() as usize;
         Self {
@@ -81,14 +81,14 @@ impl Copies {
     }
 
     /// Extends each series with its current value up to a sample point.
-    fn go_to(&mut self, moment: usize) {
+    fn extend_series(&mut self, moment: usize) {
         for (values, lacking) in self.over_time.iter_mut().zip(&self.lacking) {
             values.resize(values.len().max(moment + 1), *lacking as f64);
         }
     }
 
-    fn take(&mut self, seen: &Observation) {
-        let Some((key, version)) = stored_version(seen) else {
+    fn take(&mut self, observation: &Observation) {
+        let Some((key, version)) = stored_version(observation) else {
             return;
         };
         let replicas = self.lacking.len();
@@ -96,16 +96,16 @@ impl Copies {
             known: Vec::new(),
             newest: vec![None; replicas],
         });
-        let place = of_key.up_to(Some(version));
-        let is_known = place > 0 && of_key.known[place - 1].0 == version;
+        let index = of_key.up_to(Some(version));
+        let is_known = index > 0 && of_key.known[index - 1].0 == version;
         if !is_known {
-            of_key.known.insert(place, (version, seen.at));
+            of_key.known.insert(index, (version, observation.at));
             for replica in self.ring.replicas_of(key).map(|replica| replica as usize) {
                 self.lacking[replica] += i64::from(of_key.newest[replica] < Some(version));
             }
         }
-        let is_hint = matches!(seen.what, Observed::Hinted { .. });
-        let replica = (seen.process - self.first) as usize;
+        let is_hint = matches!(observation.what, Observed::Hinted { .. });
+        let replica = (observation.process - self.first) as usize;
         if !is_hint && of_key.newest[replica] < Some(version) {
             let before = of_key.up_to(of_key.newest[replica]);
             of_key.newest[replica] = Some(version);
@@ -113,7 +113,7 @@ impl Copies {
         }
     }
 
-    /// The writes from before a moment that replicas lack: replica, key, version, and the moment from which on a disk had it.
+    /// The writes from before an instant that replicas lack: replica, key, version, and when the version first became durable.
     fn missing(&self, before: Instant) -> impl Iterator<Item = (u32, u32, Version, Instant)> {
         let replicas = 0..self.lacking.len();
         replicas.flat_map(move |replica| {
@@ -131,18 +131,18 @@ impl Copies {
 }
 
 /// The durable versions in all quorum stores.
-struct AllCopies(Vec<Copies>);
+struct AllReplicaVersions(Vec<ReplicaVersions>);
 
-impl Derived for AllCopies {
+impl Derived for AllReplicaVersions {
     fn of(facts: &Facts<'_>) -> Self {
         let course = Course::of(facts.recording);
         let of_store = |store: &NodeShape, ring| {
-            let mut copies = Copies::new(store, ring);
-            for seen in facts.observations_of(store) {
-                copies.go_to(course.bin_of(seen.at));
-                copies.take(seen);
+            let mut copies = ReplicaVersions::new(store, ring);
+            for observation in facts.observations_of(store) {
+                copies.extend_series(course.bin_of(observation.at));
+                copies.take(observation);
             }
-            copies.go_to(course.bins());
+            copies.extend_series(course.bins());
             copies
         };
         Self(
@@ -156,32 +156,33 @@ impl Derived for AllCopies {
 /// Writes from before the end of the measured window that replicas lack when the run ends.
 pub(super) fn count(facts: &Facts<'_>) -> usize {
     let (_, to) = facts.window();
-    let copies = facts.get::<AllCopies>();
+    let copies = facts.get::<AllReplicaVersions>();
     copies.0.iter().map(|store| store.missing(to).count()).sum()
 }
 
-/// A line for each replica.
+/// A chart line of the missing writes of each replica.
 pub(super) fn lines(facts: &Facts<'_>) -> Vec<Line> {
     let processes = &facts.plan.shape.topology.processes;
-    let copies = facts.get::<AllCopies>();
+    let copies = facts.get::<AllReplicaVersions>();
     let lines = copies.0.iter().flat_map(|store| {
-        let own = processes[store.first as usize..].iter();
-        own.zip(&store.over_time)
+        let replicas = processes[store.first as usize..].iter();
+        replicas
+            .zip(&store.over_time)
             .map(|(process, values)| Line::new(&process.label, values.clone()))
     });
     lines.collect()
 }
 
-/// Every replica has every write of the measured window when the run ends, or a newer one of the key.
+/// Checks that every replica ends the run with every measured write, or a newer version of its key.
 pub(super) fn check(facts: &Facts<'_>) -> Judgement {
     let (_, to) = facts.window();
-    let copies = facts.get::<AllCopies>();
+    let copies = facts.get::<AllReplicaVersions>();
     let overdue = to.min(Instant(facts.recording.end.0.saturating_sub(IN_TRANSIT.0)));
     let first = copies
         .0
         .iter()
         .find_map(|store| store.missing(overdue).next());
-    let found = first.map(|(replica, key, (.., value), at)| {
+    let violation = first.map(|(replica, key, (.., value), at)| {
         let name = facts.plan.process_label(replica);
         Evidence {
             at: facts.recording.end.as_secs(),
@@ -194,10 +195,10 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
         }
     });
     let says = "At the end of the run, every replica has every write from the measurement window, or a newer write to the same key.";
-    let says = found.as_ref().map_or(says, |evidence| &evidence.says);
+    let says = violation.as_ref().map_or(says, |evidence| &evidence.says);
     let keys = copies.0.iter().flat_map(|store| store.keys.values());
     let written = keys.filter(|key| key.known.iter().any(|(_, at)| *at < to));
-    Judgement::checked(written.count(), "stored writes", says.to_owned(), found)
+    Judgement::checked(written.count(), "stored writes", says.to_owned(), violation)
         .unless_unfinished(count(facts), "replication of writes")
         .of_final_state(facts)
 }
