@@ -2,8 +2,8 @@
 //!
 //! Each folder holds one policy's parameters, validation and gate.
 //!
-//! A policy is registered twice: as a field of [`Call`], which names it in scenarios, and in [`gates`], in the order in
-//! which an attempt passes them.
+//! [`Call`] is released and gains no fields: declare new keys in `CallKeys` (`scenario/extension/call.rs`). All four slots of
+//! [`Gates`] are taken, so a new policy wraps or replaces a gate in `all_gates`, as the per-user and per-instance limits do.
 
 pub mod breaker;
 pub mod bulkhead;

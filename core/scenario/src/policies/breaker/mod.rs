@@ -15,19 +15,22 @@ use params::{Breaker, Counted};
 
 /// The circuit breaker of a call, if it is enabled.
 pub(super) fn gate(call: &Call) -> Option<Arc<dyn GateSettings>> {
-    let own = call.breaker.as_ref().filter(|own| own.enabled)?;
-    Some(Arc::new(settings(own)))
+    let breaker = call.breaker.as_ref().filter(|breaker| breaker.enabled)?;
+    Some(Arc::new(settings(breaker)))
 }
 
 /// True if the breaker of a call wraps its retries.
 pub(crate) fn counts_calls(call: &Call) -> bool {
-    let own = call.breaker.as_ref();
-    own.is_some_and(|own| own.counts == Counted::Calls)
+    let breaker = call.breaker.as_ref();
+    breaker.is_some_and(|breaker| breaker.counts == Counted::Calls)
 }
 
 /// Reports a slow call rate threshold without a slow call threshold.
 pub(super) fn check(call: &Call, path: &Path, issues: &mut Issues) {
-    let rate = call.breaker.as_ref().map(|own| (own.slow, &own.rate));
+    let rate = call
+        .breaker
+        .as_ref()
+        .map(|breaker| (breaker.slow, &breaker.rate));
     if let Some((None, Some(rate))) = rate
         && rate.slow.is_some()
     {

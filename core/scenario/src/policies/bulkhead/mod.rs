@@ -18,11 +18,11 @@ pub(super) use per_instance::per_instance;
 
 /// The bulkhead of a call, if it has one.
 pub(super) fn gate(call: &Call) -> Option<Arc<dyn GateSettings>> {
-    let own = call.bulkhead.as_ref()?;
+    let bulkhead = call.bulkhead.as_ref()?;
     Some(Arc::new(Settings(BulkheadSettings {
-        permits: own.permits,
-        queue: own.queue,
-        wait: own.wait,
+        permits: bulkhead.permits,
+        queue: bulkhead.queue,
+        wait: bulkhead.wait,
     })))
 }
 
@@ -36,15 +36,15 @@ impl GateSettings for Settings {
     }
 }
 
-/// One permit is like another, so all tickets are the same.
+/// Permits are interchangeable, so all tickets are the same.
 const PERMIT: Ticket = Ticket(0);
 
 struct BulkheadGate(Bulkhead<CallId>);
 
 impl Gate for BulkheadGate {
     fn configure(&mut self, settings: &dyn GateSettings) {
-        if let Some(Settings(own)) = settings.as_any().downcast_ref() {
-            self.0.configure(*own);
+        if let Some(Settings(limits)) = settings.as_any().downcast_ref() {
+            self.0.configure(*limits);
         }
     }
 

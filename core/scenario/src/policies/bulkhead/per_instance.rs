@@ -80,7 +80,7 @@ impl InstanceGate {
         let assigned = self
             .instances
             .iter()
-            .map(|own| own.in_flight + own.queue.len() as u32);
+            .map(|instance| instance.in_flight + instance.queue.len() as u32);
         if assigned.sum::<u32>() >= self.total.permits {
             return Assignment::Saturated;
         }
@@ -94,12 +94,12 @@ impl InstanceGate {
         match assignment {
             Assignment::Unavailable => Ok(UNASSIGNED),
             Assignment::Saturated => Err(&mut self.shared),
-            Assignment::Instance(own) if self.is_saturated(own) => {
-                Err(&mut self.instances[own as usize].queue)
+            Assignment::Instance(instance) if self.is_saturated(instance) => {
+                Err(&mut self.instances[instance as usize].queue)
             }
-            Assignment::Instance(own) => {
-                self.instances[own as usize].in_flight += 1;
-                Ok(Ticket(own))
+            Assignment::Instance(instance) => {
+                self.instances[instance as usize].in_flight += 1;
+                Ok(Ticket(instance))
             }
         }
     }
@@ -155,15 +155,18 @@ impl Gate for InstanceGate {
     }
 
     fn give_up(&mut self, call: CallId) -> Option<Outcome> {
-        let own = self.instances.iter_mut().map(|own| &mut own.queue);
-        let mut queues: Vec<_> = own.chain([&mut self.shared]).collect();
+        let instance_queues = self
+            .instances
+            .iter_mut()
+            .map(|instance| &mut instance.queue);
+        let mut queues: Vec<_> = instance_queues.chain([&mut self.shared]).collect();
         // A call that times out is nearly always first in its queue, so this search takes constant time.
         let longest = queues.iter().map(|queue| queue.len()).max()?;
-        (0..longest).find_map(|place| {
+        (0..longest).find_map(|index| {
             let queue = queues
                 .iter_mut()
-                .find(|own| own.get(place) == Some(&call))?;
-            queue.remove(place).map(|_| Outcome::BulkheadFull)
+                .find(|queue| queue.get(index) == Some(&call))?;
+            queue.remove(index).map(|_| Outcome::BulkheadFull)
         })
     }
 

@@ -37,8 +37,8 @@ pub(super) struct PoolGate {
     granted: VecDeque<(CallId, Ticket)>,
     /// Time of its next wake-up.
     wakes_at: Option<Instant>,
-    /// Number of wake-ups that it has asked for: only the last one counts.
-    wakes: u32,
+    /// The generation of the wake-up timer. Earlier generations are ignored.
+    wake_generation: u32,
     /// True once DNS has named a primary.
     knows_primary: bool,
 }
@@ -75,7 +75,7 @@ impl PoolGate {
             reserved: SortedMap::new(),
             granted: VecDeque::new(),
             wakes_at: None,
-            wakes: 0,
+            wake_generation: 0,
             knows_primary: false,
         }
     }
@@ -94,7 +94,7 @@ impl PoolGate {
             let shared = (!settings.per_instance || settings.follows_dns).then_some(None);
             self.pools = instances
                 .chain(shared)
-                .map(|own| Pool::new(&settings, own))
+                .map(|instance| Pool::new(&settings, instance))
                 .collect();
         }
         if settings.follows_dns && !self.knows_primary {
@@ -111,7 +111,10 @@ impl PoolGate {
             }
         }
         if !settings.per_instance {
-            let stale = self.open.iter().filter(|(_, own)| is_excluded(own.callee));
+            let stale = self
+                .open
+                .iter()
+                .filter(|(_, connection)| is_excluded(connection.callee));
             let stale: Vec<_> = stale.map(|(connection, _)| *connection).collect();
             for connection in stale {
                 self.drain(connection, run);
@@ -131,7 +134,7 @@ impl PoolGate {
         let stale = self
             .open
             .iter()
-            .filter(|(_, own)| own.pool == shared && own.callee != primary);
+            .filter(|(_, connection)| connection.pool == shared && connection.callee != primary);
         let stale: Vec<_> = stale.map(|(connection, _)| *connection).collect();
         for connection in stale {
             self.drain(connection, run);
@@ -141,12 +144,12 @@ impl PoolGate {
     /// The index of the pool whose connection attempt has ended.
     fn finish_connecting(&mut self, connection: Connection) -> usize {
         if let Some(shared) = self.pools.last_mut()
-            && let Some(place) = shared
+            && let Some(index) = shared
                 .connecting
                 .iter()
-                .position(|own| *own == connection.call)
+                .position(|opening| *opening == connection.call)
         {
-            shared.connecting.swap_remove(place);
+            shared.connecting.swap_remove(index);
             return self.pools.len() - 1;
         }
         self.pool_of(connection.callee)
@@ -155,18 +158,18 @@ impl PoolGate {
     /// Brings all pools up to date if the excluded instances have changed.
     fn refresh(&mut self, run: &mut dyn Caller) {
         if self.update_instances(run) {
-            self.tend_all(run);
+            self.maintain_all(run);
         }
     }
 
-    fn tend_all(&mut self, run: &mut dyn Caller) {
+    fn maintain_all(&mut self, run: &mut dyn Caller) {
         for index in 0..self.pools.len() {
-            self.tend(index, run);
+            self.maintain(index, run);
         }
     }
 
     /// Closes a pool's idle connections, opens the missing ones, and schedules the next wake-up.
-    fn tend(&mut self, index: usize, run: &mut dyn Caller) {
+    fn maintain(&mut self, index: usize, run: &mut dyn Caller) {
         let now = run.local_now();
         self.current = index;
         while let Some(connection) = self.pools[index].connections.close_idle(now) {
@@ -179,8 +182,8 @@ impl PoolGate {
             && self.wakes_at.is_none_or(|known| next < known)
         {
             self.wakes_at = Some(next);
-            self.wakes += 1;
-            run.wake_after(next.max(now) - now, self.wakes);
+            self.wake_generation += 1;
+            run.wake_after(next.max(now) - now, self.wake_generation);
         }
     }
 
@@ -255,7 +258,7 @@ impl PoolGate {
         match self.pools[index].connections.lease(call) {
             Lease::Connection(connection) => Admission::Passes(self.ticket(connection)),
             Lease::Queued(wait) => {
-                self.tend(index, run);
+                self.maintain(index, run);
                 Admission::Waits(wait)
             }
         }
@@ -264,8 +267,11 @@ impl PoolGate {
     /// Leases or opens a connection of the shared pool to one instance. Only a retry or hedge evicts an idle connection for it.
     fn prefer(&mut self, callee: u32, call: CallId, run: &mut dyn Caller) -> Option<Admission> {
         let (pool, open) = (&mut self.pools[0].connections, &self.open);
-        let leads_there = |own: CallId| open.get(&own).is_some_and(|own| own.callee == callee);
-        if let Some(connection) = pool.lease_if(leads_there) {
+        let is_to_callee = |id: CallId| {
+            open.get(&id)
+                .is_some_and(|connection| connection.callee == callee)
+        };
+        if let Some(connection) = pool.lease_if(is_to_callee) {
             return Some(Admission::Passes(self.ticket(connection)));
         }
         if !pool.may_connect(run.local_now()) {
@@ -303,7 +309,10 @@ impl PoolGate {
             self.drain(name, run);
         }
         if let Some(call) = reserved {
-            let admission = match self.pools[index].connections.lease_if(|own| own == name) {
+            let admission = match self.pools[index]
+                .connections
+                .lease_if(|candidate| candidate == name)
+            {
                 Some(connection) => Admission::Passes(self.ticket(connection)),
                 None => self.lease(index, call, run),
             };
@@ -311,12 +320,12 @@ impl PoolGate {
                 self.granted.push_back((call, ticket));
             }
         }
-        self.tend(index, run);
+        self.maintain(index, run);
     }
 
     /// True if the connection can be used again. After an abandoned attempt, an exclusive connection would deliver the late
     /// response to the next one; a multiplexed connection only resets the stream.
-    fn is_clean(&self, outcome: Outcome) -> bool {
+    fn is_reusable_after(&self, outcome: Outcome) -> bool {
         let is_abandoned = matches!(outcome, Outcome::Timeout | Outcome::Cancelled);
         outcome != Outcome::Refused && (!is_abandoned || self.settings.streams > 1)
     }
@@ -390,10 +399,10 @@ impl Gate for PoolGate {
         };
         // A `set` fault may have lowered the size.
         let has_room = self.pools[index].connections.open() <= self.settings.pool.size;
-        let is_clean = self.settings.reuse && has_room && self.is_clean(outcome);
+        let is_reusable_after = self.settings.reuse && has_room && self.is_reusable_after(outcome);
         let reusable = self.open.get_mut(&connection).is_some_and(|open| {
             open.attempts -= 1;
-            is_clean && !open.is_draining
+            is_reusable_after && !open.is_draining
         });
         if !reusable {
             self.drain(connection, run);
@@ -401,7 +410,7 @@ impl Gate for PoolGate {
         self.pools[index]
             .connections
             .release(connection, reusable, run.local_now());
-        self.tend(index, run);
+        self.maintain(index, run);
     }
 
     fn next(&mut self) -> Option<(CallId, Ticket)> {
@@ -413,7 +422,7 @@ impl Gate for PoolGate {
 
     fn give_up(&mut self, call: CallId) -> Option<Outcome> {
         let reserved = self.reserved.len();
-        self.reserved.retain(|_, own| *own != call);
+        self.reserved.retain(|_, waiter| *waiter != call);
         let mut pools = self.pools.iter_mut();
         let waited =
             self.reserved.len() < reserved || pools.any(|pool| pool.connections.give_up(&call));
@@ -428,7 +437,7 @@ impl Gate for PoolGate {
 
     fn start(&mut self, run: &mut dyn Caller) {
         self.update_instances(run);
-        self.tend_all(run);
+        self.maintain_all(run);
     }
 
     fn resume(&mut self, run: &mut dyn Caller) {
@@ -440,7 +449,7 @@ impl Gate for PoolGate {
         }
         // An incomplete gate is started or restarted next.
         if self.is_complete() {
-            self.tend_all(run);
+            self.maintain_all(run);
         }
     }
 
@@ -481,13 +490,13 @@ impl Gate for PoolGate {
         let lease = self.leases.of(ticket);
         let is_open = lease
             .connection
-            .is_some_and(|own| self.open.contains_key(&own));
+            .is_some_and(|connection| self.open.contains_key(&connection));
         let is_shared = self.pools[lease.pool].instance.is_none();
         // Without DNS, a follower redirects a write.
         is_open
             && (is_shared
                 || !run.needs_primary()
-                || run.primary().is_none_or(|own| own == lease.callee))
+                || run.primary().is_none_or(|primary| primary == lease.callee))
     }
 
     /// The instances that `reconnect` skips. While none is connected, attempts wait for those that have not failed yet.
@@ -505,12 +514,12 @@ impl Gate for PoolGate {
         if let Some(Open { pool: index, .. }) = self.forget(connection) {
             self.pools[index].connections.lose(connection);
             self.refresh(run);
-            self.tend(index, run);
+            self.maintain(index, run);
         }
     }
 
     fn woken(&mut self, number: u32, run: &mut dyn Caller) {
-        if number != self.wakes {
+        if number != self.wake_generation {
             return;
         }
         self.wakes_at = None;
@@ -521,6 +530,6 @@ impl Gate for PoolGate {
             self.drain(connection, run);
         }
         self.update_instances(run);
-        self.tend_all(run);
+        self.maintain_all(run);
     }
 }

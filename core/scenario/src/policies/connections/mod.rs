@@ -18,7 +18,7 @@ pub(crate) use super::resolved::ResolvedPool as Settings;
 use crate::scenario::{Balance, Call, RetryHost, defaults};
 use params::{Connections, Tls};
 
-/// Spells out the pool that the other policies of a call imply. `is_addressed` is true if attempts must reach a particular instance.
+/// Adds the pool settings that a call's other policies imply. `is_addressed` is true if attempts must reach a particular instance.
 pub(crate) fn imply(call: &mut Call, is_addressed: bool) {
     if call.reconnect.is_some() && call.connections.is_none() {
         call.connections = Some(Connections {
@@ -28,8 +28,8 @@ pub(crate) fn imply(call: &mut Call, is_addressed: bool) {
         });
     }
     let is_split = is_addressed || picks_instances(call).is_some();
-    if let Some(own) = &mut call.connections {
-        own.per_instance |= is_split;
+    if let Some(pool) = &mut call.connections {
+        pool.per_instance |= is_split;
     }
 }
 
@@ -47,7 +47,9 @@ pub(crate) fn picks_instances(call: &Call) -> Option<&'static str> {
         ),
         (call.backups > 0, "`backups`"),
         (
-            call.eject.as_ref().is_some_and(|own| own.half_open),
+            call.eject
+                .as_ref()
+                .is_some_and(|outlier_detection| outlier_detection.half_open),
             "`outlier_detection.half_open`",
         ),
     ];
@@ -58,25 +60,26 @@ pub(crate) fn picks_instances(call: &Call) -> Option<&'static str> {
 
 /// The pool of a call, if it has one.
 pub(super) fn gate(call: &Call) -> Option<Arc<dyn GateSettings>> {
-    let own = call.connections.as_ref()?;
+    let params = call.connections.as_ref()?;
     let pool = ConnectionSettings {
-        size: own.size,
-        initial: own.initial,
-        least: own.least,
-        idle: own.idle,
-        wait: own.wait,
-        pause: own.pause,
+        size: params.size,
+        initial: params.initial,
+        least: params.least,
+        idle: params.idle,
+        wait: params.wait,
+        pause: params.pause,
     };
     let reconnect = call.reconnect.as_ref();
     Some(Arc::new(Settings {
         pool,
-        streams: own.streams,
-        per_instance: own.per_instance,
+        streams: params.streams,
+        per_instance: params.per_instance,
         follows_dns: false,
-        reuse: own.reuse,
-        lifetime: own.lifetime,
-        reconnect: reconnect
-            .map(|own| ConnectBackoff::new(own.base, own.cap, own.factor, own.jitter.0)),
+        reuse: params.reuse,
+        lifetime: params.lifetime,
+        reconnect: reconnect.map(|backoff| {
+            ConnectBackoff::new(backoff.base, backoff.cap, backoff.factor, backoff.jitter.0)
+        }),
         balances_attempts: call.balance != Balance::RoundRobin,
     }))
 }
@@ -85,31 +88,31 @@ pub(super) fn gate(call: &Call) -> Option<Arc<dyn GateSettings>> {
 pub(crate) fn share_behind_dns(route: &mut RouteSettings) {
     if route.has_primary
         && route.dns_ttl.is_some()
-        && let Some(&own) = route.gate_as::<Settings>()
-        && own.reconnect.is_none()
+        && let Some(&pool) = route.gate_as::<Settings>()
+        && pool.reconnect.is_none()
     {
         route.pools_per_instance = route.spreads_reads;
         let [.., gate] = &mut route.gates;
         *gate = Some(Arc::new(Settings {
             per_instance: route.spreads_reads,
             follows_dns: true,
-            ..own
+            ..pool
         }));
     }
 }
 
-/// The time limit of each round trip of a handshake. One of several instances must not hold a place in the pool for ever.
+/// The timeout of each handshake round trip. It keeps one unresponsive instance from holding a pool slot for ever.
 pub(crate) fn connect_timeout(call: &Call, instances: u32) -> Option<Span> {
-    let wait = call.connections.as_ref().map(|own| own.wait);
-    let reconnect = call.reconnect.as_ref().map(|own| own.timeout);
+    let wait = call.connections.as_ref().map(|pool| pool.wait);
+    let reconnect = call.reconnect.as_ref().map(|reconnect| reconnect.timeout);
     reconnect
         .or(call.timeout)
         .or(wait.filter(|_| instances > 1))
 }
 
-/// Round trips that open a connection of a call.
+/// The number of round trips needed to open a connection.
 pub(crate) fn round_trips(call: &Call) -> u16 {
-    match call.connections.as_ref().map_or(Tls::Off, |own| own.tls) {
+    match call.connections.as_ref().map_or(Tls::Off, |pool| pool.tls) {
         Tls::Off => 1,
         Tls::Tls13 => 2,
         Tls::Tls12 => 3,
@@ -118,10 +121,14 @@ pub(crate) fn round_trips(call: &Call) -> u16 {
 
 /// Reports inconsistent connection pool settings.
 pub(super) fn check(call: &Call, path: &Path, issues: &mut Issues) {
-    if let Some(own) = call.reconnect.as_ref().filter(|own| own.cap < own.base) {
+    if let Some(reconnect) = call
+        .reconnect
+        .as_ref()
+        .filter(|reconnect| reconnect.cap < reconnect.base)
+    {
         let problem = format!(
             "expected a maximum reconnection delay of at least the initial delay `base` ({}), found {}",
-            own.base, own.cap
+            reconnect.base, reconnect.cap
         );
         issues.add(&path.child("reconnect").child("cap"), problem);
     }
@@ -131,22 +138,22 @@ pub(super) fn check(call: &Call, path: &Path, issues: &mut Issues) {
             "expected either `dns` or `discovery`, found both; remove one (`discovery.refresh` is the equivalent of the DNS TTL)",
         );
     }
-    let Some(own) = &call.connections else {
+    let Some(pool) = &call.connections else {
         return;
     };
     let path = path.child("connections");
-    if own.streams > 1 && !own.reuse {
+    if pool.streams > 1 && !pool.reuse {
         let problem = format!(
             "expected 1 stream per connection when `reuse` is false, found {}; set `reuse` to true to multiplex requests",
-            own.streams
+            pool.streams
         );
         issues.add(&path.child("streams"), problem);
     }
-    for (name, found) in [("initial", own.initial), ("least", own.least)] {
-        if found > own.size {
+    for (name, found) in [("initial", pool.initial), ("least", pool.least)] {
+        if found > pool.size {
             let problem = format!(
                 "expected a number of connections no larger than the pool size ({}), found {found}",
-                own.size
+                pool.size
             );
             issues.add(&path.child(name), problem);
         }

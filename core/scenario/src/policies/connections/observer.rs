@@ -18,7 +18,10 @@ pub(in crate::policies) const CONNECTIONS: Observer = Observer {
         title: "Open connections",
         unit: Unit::Count,
         applies: has_pools,
-        lines: |facts| facts.levels(changes(facts).map(|(seen, open, _)| (seen, i64::from(open)))),
+        lines: |facts| {
+            facts
+                .levels(changes(facts).map(|(observation, open, _)| (observation, i64::from(open))))
+        },
     }],
     tells: &[tell],
     ..Observer::NONE
@@ -102,7 +105,9 @@ fn pool_owners(plan: &Plan) -> SortedSet<u16> {
 fn peak(facts: &Facts<'_>, at_pooler: bool) -> Option<f64> {
     let (owners, processes) = (pool_owners(facts.plan), &facts.plan.shape.processes);
     changes(facts)
-        .filter(|(seen, _, _)| owners.contains(&processes[seen.process as usize].node) == at_pooler)
+        .filter(|(observation, _, _)| {
+            owners.contains(&processes[observation.process as usize].node) == at_pooler
+        })
         .map(|(_, open, _)| f64::from(open))
         .reduce(f64::max)
 }
@@ -112,27 +117,28 @@ fn has_pools(plan: &Plan) -> bool {
     pooled_routes(plan).next().is_some()
 }
 
-/// Changes of connections, each with the number that the process had then.
+/// The connection events, each with the process's connection count at that time.
 fn changes<'a>(
     facts: &Facts<'a>,
 ) -> impl Iterator<Item = (&'a Observation, u32, ConnectionChange)> + use<'a> {
-    let all = facts.recording.observations.iter();
-    all.filter_map(|seen| match seen.what {
-        Observed::Connections { open, change } => Some((seen, open, change)),
+    let observations = facts.recording.observations.iter();
+    observations.filter_map(|observation| match observation.what {
+        Observed::Connections { open, change } => Some((observation, open, change)),
         _ => None,
     })
 }
 
 fn count(facts: &Facts<'_>, wanted: ConnectionChange) -> f64 {
     let (from, to) = facts.window();
-    let measured = changes(facts)
-        .filter(|(seen, _, change)| *change == wanted && (from..to).contains(&seen.at));
+    let measured = changes(facts).filter(|(observation, _, change)| {
+        *change == wanted && (from..to).contains(&observation.at)
+    });
     measured.count() as f64
 }
 
 /// Logs refusals, and changes in a caller's view of its callee.
-fn tell(facts: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {
-    match seen.what {
+fn tell(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+    match observation.what {
         Observed::Connections {
             open,
             change: ConnectionChange::Refused,

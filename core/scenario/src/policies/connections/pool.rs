@@ -16,7 +16,7 @@ pub(super) struct Pool {
     pub(super) instance: Option<u32>,
     /// True if new connections lead to the primary that DNS names.
     follows_dns: bool,
-    /// The connections that such a pool is opening.
+    /// The connections that a DNS-following pool is opening.
     pub(super) connecting: Vec<CallId>,
     /// True while load balancing leaves that instance out.
     pub(super) is_excluded: bool,
@@ -62,7 +62,7 @@ impl Pool {
         });
     }
 
-    /// Its instance leaves load balancing, or returns with a fresh backoff.
+    /// Excludes the pool's instance from load balancing, or readmits it with a fresh backoff.
     pub(super) fn set_excluded(&mut self, is_excluded: bool, settings: &Settings, now: Instant) {
         self.is_excluded = is_excluded;
         self.configure(settings);
@@ -72,7 +72,7 @@ impl Pool {
         }
     }
 
-    /// True if it has a connection to an instance that may be used.
+    /// True if the pool has a connection to a usable instance.
     pub(super) fn is_ready(&self) -> bool {
         !self.is_excluded && self.connections.open() > 0
     }
@@ -107,17 +107,19 @@ impl Pool {
         }
     }
 
-    /// The connections that it has when the run begins.
+    /// Creates the connections that are already open when the run begins.
     pub(super) fn resume(&mut self, run: &mut dyn Caller) -> Vec<Connection> {
-        let had = (0..self.connections.least()).map_while(|_| match self.address(run) {
+        let initial = (0..self.connections.least()).map_while(|_| match self.address(run) {
             Some(instance) => run.connected_before_to(instance),
             None => run.connected_before(),
         });
-        let mut had: Vec<_> = had.collect();
-        sort::by_key(&mut had, |own| own.call);
-        self.connections
-            .resume(had.iter().map(|own| own.call), run.local_now());
-        had
+        let mut initial: Vec<_> = initial.collect();
+        sort::by_key(&mut initial, |connection| connection.call);
+        self.connections.resume(
+            initial.iter().map(|connection| connection.call),
+            run.local_now(),
+        );
+        initial
     }
 
     /// A connection attempt has succeeded.

@@ -27,12 +27,12 @@ pub(super) fn gate(call: &Call) -> Option<Arc<dyn GateSettings>> {
 
 /// Reports a minimum limit above the maximum.
 pub(super) fn check(call: &Call, path: &Path, issues: &mut Issues) {
-    if let Some(Limit::Aimd(own) | Limit::Gradient(own)) = &call.limit
-        && own.min > own.max
+    if let Some(Limit::Aimd(adaptive) | Limit::Gradient(adaptive)) = &call.limit
+        && adaptive.min > adaptive.max
     {
         let problem = format!(
             "expected a minimum concurrency limit of at most `max` ({}), found {}",
-            own.max, own.min
+            adaptive.max, adaptive.min
         );
         issues.add(&path.child("limit").child("min"), problem);
     }
@@ -68,11 +68,11 @@ impl Settings {
                     wait: interval(rate.0) * u64::from(*queue),
                 }))
             }
-            Limit::FixedWindow(own) => Self::window(Counting::Fixed, own),
-            Limit::SlidingLog(own) => Self::window(Counting::Log, own),
-            Limit::SlidingWindow(own) => Self::window(Counting::Sliding, own),
-            Limit::Aimd(own) => Self::adaptive(Search::Aimd, own),
-            Limit::Gradient(own) => Self::adaptive(Search::Gradient, own),
+            Limit::FixedWindow(window) => Self::window(Counting::Fixed, window),
+            Limit::SlidingLog(window) => Self::window(Counting::Log, window),
+            Limit::SlidingWindow(window) => Self::window(Counting::Sliding, window),
+            Limit::Aimd(adaptive) => Self::adaptive(Search::Aimd, adaptive),
+            Limit::Gradient(adaptive) => Self::adaptive(Search::Gradient, adaptive),
             Limit::Throttle(Throttle { multiplier, window }) => Self::Throttle(ThrottleSettings {
                 multiplier: (multiplier * 1000.0) as u32,
                 window: *window,
@@ -80,21 +80,21 @@ impl Settings {
         }
     }
 
-    fn window(counting: Counting, own: &Window) -> Self {
+    fn window(counting: Counting, window: &Window) -> Self {
         Self::Rate(RateSettings::Window(WindowSettings {
             counting,
-            limit: own.limit,
-            window: own.window,
+            limit: window.limit,
+            window: window.window,
         }))
     }
 
-    fn adaptive(search: Search, own: &Adaptive) -> Self {
+    fn adaptive(search: Search, adaptive: &Adaptive) -> Self {
         Self::Adaptive(AdaptiveSettings {
             search,
-            initial: own.initial,
-            min: own.min,
-            max: own.max,
-            slow: own.slow,
+            initial: adaptive.initial,
+            min: adaptive.min,
+            max: adaptive.max,
+            slow: adaptive.slow,
         })
     }
 }
@@ -132,7 +132,7 @@ impl LimitGate {
     }
 }
 
-/// True if the callee took the call, whatever came of it.
+/// True if the callee accepted the call, whatever the result.
 fn is_accepted(outcome: Outcome) -> bool {
     outcome.is_sound() && outcome != Outcome::TooManyRequests
 }
@@ -149,13 +149,15 @@ fn admit_by_rate(limiter: &mut RateLimiter, now: Instant, time_left: Span) -> Ad
 
 impl Gate for LimitGate {
     fn configure(&mut self, settings: &dyn GateSettings) {
-        // A limit stays of its sort as long as a run lasts.
+        // The algorithm of a limit cannot change during a run.
         match (self, settings.as_any().downcast_ref()) {
-            (Self::Rate(own), Some(Settings::Rate(settings))) => own.configure(*settings),
-            (Self::Adaptive(own, _), Some(Settings::Adaptive(settings))) => {
-                own.configure(*settings);
+            (Self::Rate(limiter), Some(Settings::Rate(settings))) => limiter.configure(*settings),
+            (Self::Adaptive(limit, _), Some(Settings::Adaptive(settings))) => {
+                limit.configure(*settings);
             }
-            (Self::Throttle(own), Some(Settings::Throttle(settings))) => own.configure(*settings),
+            (Self::Throttle(throttle), Some(Settings::Throttle(settings))) => {
+                throttle.configure(*settings)
+            }
             _ => {}
         }
     }
@@ -163,16 +165,16 @@ impl Gate for LimitGate {
     fn admit(&mut self, _: CallId, run: &mut dyn Caller) -> Admission {
         let now = run.local_now();
         match self {
-            Self::Rate(own) => admit_by_rate(own, now, run.time_left()),
-            Self::Adaptive(own, began) => {
-                if own.enter() {
+            Self::Rate(limiter) => admit_by_rate(limiter, now, run.time_left()),
+            Self::Adaptive(limit, began) => {
+                if limit.enter() {
                     Admission::Passes(began.keep(now))
                 } else {
                     REFUSED
                 }
             }
-            Self::Throttle(own) => {
-                if own.ask(now, run.draw()) {
+            Self::Throttle(throttle) => {
+                if throttle.ask(now, run.draw()) {
                     Admission::Passes(PASSED)
                 } else {
                     REFUSED
@@ -184,13 +186,13 @@ impl Gate for LimitGate {
     fn ended(&mut self, ticket: Ticket, outcome: Outcome, run: &mut dyn Caller) {
         match self {
             Self::Rate(_) => {}
-            Self::Adaptive(own, began) => {
+            Self::Adaptive(limit, began) => {
                 let latency = run.local_now() - began.take(ticket);
-                own.leave(latency, is_accepted(outcome));
+                limit.leave(latency, is_accepted(outcome));
             }
-            Self::Throttle(own) => {
+            Self::Throttle(throttle) => {
                 if is_accepted(outcome) {
-                    own.accepted(run.local_now());
+                    throttle.accepted(run.local_now());
                 }
             }
         }

@@ -34,7 +34,7 @@ pub fn has_breakers(plan: &Plan) -> bool {
     (0..plan.shape.routes.len()).any(|route| plan.has_breaker(route))
 }
 
-/// The breakers of a route that are not closed.
+/// The badge of a route whose breakers are not all closed.
 fn mark(moment: &Moment<'_>, route: u32) -> Option<Mark> {
     let plan = moment.plan;
     if !plan.has_breaker(route as usize) {
@@ -49,9 +49,9 @@ fn mark(moment: &Moment<'_>, route: u32) -> Option<Mark> {
         states.filter(|state| *state == wanted).count()
     };
     let (open, half_open) = (count(BreakerState::Open), count(BreakerState::HalfOpen));
-    let breakers = |found: usize, word: &str| match caller.replicas {
+    let breakers = |count: usize, word: &str| match caller.replicas {
         1 => format!("breaker {word}"),
-        all => format!("{found} of {all} breakers {word}"),
+        total => format!("{count} of {total} breakers {word}"),
     };
     match (open, half_open) {
         (0, 0) => None,
@@ -83,7 +83,8 @@ fn rows(moment: &Moment<'_>, process: u32) -> Vec<Row> {
     let shape = &moment.plan.shape;
     let node = shape.processes[process as usize].node;
     let routes = shape.routes.iter().enumerate();
-    let own = routes.filter(|(index, route)| route.from == node && moment.plan.has_breaker(*index));
+    let guarded_routes =
+        routes.filter(|(index, route)| route.from == node && moment.plan.has_breaker(*index));
     let row = |(index, route): (usize, &RoutePlan)| {
         let callee = &shape.topology.nodes[route.to as usize].label;
         Row {
@@ -91,5 +92,5 @@ fn rows(moment: &Moment<'_>, process: u32) -> Vec<Row> {
             value: moment.breaker(process, index as u16).word().to_owned(),
         }
     };
-    own.map(row).collect()
+    guarded_routes.map(row).collect()
 }

@@ -9,34 +9,35 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{BreakerState, Observed};
 
-/// The maximum number of rows of a band.
-const ROWS: usize = 24;
+/// The maximum number of rows in the timeline.
+const MAX_ROWS: usize = 24;
 
 /// The maximum number of spans of a row.
-const SPANS: usize = 200;
+const MAX_SPANS: usize = 200;
 
 /// Changes of state of one breaker, each with its moment.
 type Changes = Vec<(Instant, BreakerState)>;
 
 /// The state timeline of all breakers.
 pub(super) fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
-    let mut all = changes(facts.plan, facts.recording);
+    let mut breakers = changes(facts.plan, facts.recording);
     let end = facts.recording.end;
-    let found = all.len();
-    // Those that changed come first, so that a cut leaves out those of which there is least to see.
-    sort::by_key(&mut all, |(_, changes)| changes.is_empty());
-    all.truncate(ROWS);
-    let longest = all.iter().map(|(_, changes)| changes.len()).max();
-    let what =
+    let total = breakers.len();
+    // Breakers that changed state come first, so that truncation drops the least informative rows.
+    sort::by_key(&mut breakers, |(_, changes)| changes.is_empty());
+    breakers.truncate(MAX_ROWS);
+    let longest = breakers.iter().map(|(_, changes)| changes.len()).max();
+    let description =
         "The state of the circuit breaker in each calling replica: closed, open or half-open.";
-    let rows = (found > ROWS).then(|| {
+    let rows = (total > MAX_ROWS).then(|| {
         format!(
-            "Showing {ROWS} of {found} circuit breakers, starting with those that changed state."
+            "Showing {MAX_ROWS} of {total} circuit breakers, starting with those that changed state."
         )
     });
-    let spans = (longest >= Some(SPANS))
-        .then(|| format!("Each row shows only the first {SPANS} states of its circuit breaker."));
-    let definition = [Some(what.to_owned()), rows, spans];
+    let spans = (longest >= Some(MAX_SPANS)).then(|| {
+        format!("Each row shows only the first {MAX_SPANS} states of its circuit breaker.")
+    });
+    let definition = [Some(description.to_owned()), rows, spans];
     vec![StateTimeline {
         id: "breakers".to_owned(),
         title: "Circuit breakers".to_owned(),
@@ -45,7 +46,7 @@ pub(super) fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
             .flatten()
             .collect::<Vec<_>>()
             .join(" "),
-        rows: all
+        rows: breakers
             .into_iter()
             .map(|(label, changes)| row(label, &changes, end))
             .collect(),
@@ -58,7 +59,7 @@ fn changes(plan: &Plan, recording: &Recording) -> Vec<(String, Changes)> {
     for observation in &recording.observations {
         if let Observed::Breaker { route, to, .. } = observation.what {
             let of = observed.entry((route, observation.process)).or_default();
-            // After a crash it is closed, and may have been before.
+            // A crash resets the breaker to closed, which may be no change.
             if of.last().map_or(BreakerState::Closed, |(_, state)| *state) != to {
                 of.push((observation.at, to));
             }
@@ -96,6 +97,6 @@ fn row(label: String, changes: &Changes, end: Instant) -> StateTimelineRow {
     };
     StateTimelineRow {
         label,
-        spans: states.iter().zip(ends).take(SPANS).map(span).collect(),
+        spans: states.iter().zip(ends).take(MAX_SPANS).map(span).collect(),
     }
 }

@@ -7,38 +7,38 @@ use netsplit_engine::recording::{Guarded, Told};
 use netsplit_engine::vocabulary::{BreakerState, Cause, Feedback};
 use netsplit_machines::resilience::{BreakerSettings, Trip, Window};
 
-use super::{Changed, Step, What};
+use super::{BreakerEvent, Changed, Step};
 
-/// Parts into which a window of time is cut, as the breaker documents it.
-const SLICES: u64 = 20;
+/// The number of buckets in a time-based window, as the breaker documents it.
+const WINDOW_BUCKETS: u64 = 20;
 
 /// How a breaker broke a rule.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Wrong {
-    /// It let a call pass while open.
+pub(super) enum Violation {
+    /// The breaker admitted a call while open.
     PassedWhileOpen,
-    /// It admitted more probes than its limit.
+    /// The breaker admitted more probes than its limit.
     TooManyProbes,
-    /// It refused a call while closed.
+    /// The breaker rejected a call while closed.
     RefusedWhileClosed,
-    /// It refused a call though it had been open long enough, or had room for a probe.
+    /// The breaker rejected a call although the open period was over, or it had room for a probe.
     RefusedProbe,
-    /// It changed its state although the condition for that transition was not met.
-    NoReason(BreakerState, BreakerState),
-    /// It probed before its time.
+    /// The breaker changed state although the condition for that transition was not met.
+    UnjustifiedTransition(BreakerState, BreakerState),
+    /// The breaker became half-open before the open period was over.
     TooEarly,
-    /// It did not change its state when it had to.
-    Stayed(BreakerState, BreakerState),
+    /// The breaker missed a required transition.
+    MissedTransition(BreakerState, BreakerState),
 }
 
-impl Wrong {
+impl Violation {
     pub(super) fn says(self) -> String {
         match self {
             Self::PassedWhileOpen => "admitted a call while open".to_owned(),
             Self::TooManyProbes => "admitted more probes than its limit".to_owned(),
             Self::RefusedWhileClosed => "rejected a call while closed".to_owned(),
             Self::RefusedProbe => "rejected a call that should have been a probe".to_owned(),
-            Self::NoReason(from, to) => {
+            Self::UnjustifiedTransition(from, to) => {
                 format!(
                     "went from {} to {} although the condition for that transition was not met",
                     from.word(),
@@ -46,7 +46,7 @@ impl Wrong {
                 )
             }
             Self::TooEarly => "became half-open before its open duration had elapsed".to_owned(),
-            Self::Stayed(in_state, due) => {
+            Self::MissedTransition(in_state, due) => {
                 format!(
                     "stayed {} when it should have become {}",
                     in_state.word(),
@@ -60,7 +60,7 @@ impl Wrong {
 /// An ended call in the window.
 #[derive(Clone, Copy, Debug)]
 struct Ended {
-    /// By the caller's clock.
+    /// The end time, on the caller's clock.
     at: Instant,
     failed: bool,
     slow: bool,
@@ -68,7 +68,7 @@ struct Ended {
 
 /// State of one breaker.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Account {
+pub(super) struct ReferenceBreaker {
     pub(super) changes: u64,
     pub(super) passed_closed: u64,
     pub(super) passed_half_open: u64,
@@ -77,51 +77,56 @@ pub(super) struct Account {
     /// The sequence number of the event that began the current state.
     began: u32,
     since: Instant,
-    /// The state that it must change to before anything else happens to it.
+    /// The state that the breaker must enter before its next event.
     due: Option<BreakerState>,
     window: VecDeque<Ended>,
-    /// Calls of the window that failed, and those that were slow.
+    /// The numbers of failed calls and of slow calls in the window.
     sums: (u64, u64),
     /// The length of the window, if it is time-based.
     window_length: Option<Span>,
-    /// Calls of the present state, while half open.
+    /// The number of probes admitted in the current half-open state.
     probes: u32,
     succeeded: u32,
     failed: u32,
-    /// Times that it went from half open to open since it was closed.
-    relapses: u32,
+    /// The number of transitions from half-open to open since the breaker was last closed.
+    reopenings: u32,
 }
 
-impl Account {
-    /// Takes the next step, if the rules allow it.
-    pub(super) fn take(&mut self, step: &Step, settings: &BreakerSettings) -> Result<(), Wrong> {
+impl ReferenceBreaker {
+    /// Applies the next event, or returns the rule that it violates.
+    pub(super) fn take(
+        &mut self,
+        step: &Step,
+        settings: &BreakerSettings,
+    ) -> Result<(), Violation> {
         self.follow_window(settings.trip);
         match step.what {
-            What::Changed(changed) => self.changed(step.turn, changed, settings),
-            What::Asked(_) | What::Told(_) if self.due.is_some() => {
+            BreakerEvent::Changed(changed) => self.changed(step.turn, changed, settings),
+            BreakerEvent::Asked(_) | BreakerEvent::Finished(_) if self.due.is_some() => {
                 self.missed().map_or(Ok(()), Err)
             }
-            What::Asked(call) if call.asked.passed => self.passed(settings),
-            What::Asked(call) => self.refused(&call, settings),
-            What::Told(call) => {
-                // What began in another state says nothing about this one.
-                if let Some(told) = call.told.filter(|_| call.turn > self.began) {
-                    self.told(&call, &told, settings);
+            BreakerEvent::Asked(call) if call.asked.passed => self.passed(settings),
+            BreakerEvent::Asked(call) => self.refused(&call, settings),
+            BreakerEvent::Finished(call) => {
+                // Ignore the result of a call that was admitted in an earlier state.
+                if let Some(result) = call.told.filter(|_| call.turn > self.began) {
+                    self.record_result(&call, &result, settings);
                 }
                 Ok(())
             }
         }
     }
 
-    /// The change of state that has not come, if one is due.
-    pub(super) fn missed(&self) -> Option<Wrong> {
-        self.due.map(|due| Wrong::Stayed(self.state, due))
+    /// The violation if a required transition is still outstanding.
+    pub(super) fn missed(&self) -> Option<Violation> {
+        self.due
+            .map(|due| Violation::MissedTransition(self.state, due))
     }
 
-    /// Time that it has to stay open: longer after each relapse, up to a limit.
+    /// The required open period, which grows with each reopening up to a limit.
     fn open_time(&self, settings: &BreakerSettings) -> Span {
         let mut time = settings.open_for;
-        for _ in 0..self.relapses {
+        for _ in 0..self.reopenings {
             if time >= settings.longest {
                 break;
             }
@@ -139,7 +144,7 @@ impl Account {
         in_flight == 0 || in_flight < trial.probes && self.probes <= undecided
     }
 
-    /// A window of another kind or length of time starts empty.
+    /// Empties the window if its kind or duration has changed.
     fn follow_window(&mut self, trip: Trip) {
         let (Trip::Failures { window, .. } | Trip::Rate { window, .. }) = trip;
         let length = match window {
@@ -152,11 +157,13 @@ impl Account {
         }
     }
 
-    fn passed(&mut self, settings: &BreakerSettings) -> Result<(), Wrong> {
+    fn passed(&mut self, settings: &BreakerSettings) -> Result<(), Violation> {
         match self.state {
             BreakerState::Closed => self.passed_closed += 1,
-            BreakerState::Open => return Err(Wrong::PassedWhileOpen),
-            BreakerState::HalfOpen if !self.has_room(settings) => return Err(Wrong::TooManyProbes),
+            BreakerState::Open => return Err(Violation::PassedWhileOpen),
+            BreakerState::HalfOpen if !self.has_room(settings) => {
+                return Err(Violation::TooManyProbes);
+            }
             BreakerState::HalfOpen => {
                 self.passed_half_open += 1;
                 self.probes += 1;
@@ -165,31 +172,31 @@ impl Account {
         Ok(())
     }
 
-    fn refused(&mut self, call: &Guarded, settings: &BreakerSettings) -> Result<(), Wrong> {
+    fn refused(&mut self, call: &Guarded, settings: &BreakerSettings) -> Result<(), Violation> {
         self.refused += 1;
         match self.state {
-            BreakerState::Closed => Err(Wrong::RefusedWhileClosed),
+            BreakerState::Closed => Err(Violation::RefusedWhileClosed),
             BreakerState::Open if call.asked.local >= self.since + self.open_time(settings) => {
-                Err(Wrong::RefusedProbe)
+                Err(Violation::RefusedProbe)
             }
-            BreakerState::HalfOpen if self.has_room(settings) => Err(Wrong::RefusedProbe),
+            BreakerState::HalfOpen if self.has_room(settings) => Err(Violation::RefusedProbe),
             BreakerState::Open | BreakerState::HalfOpen => Ok(()),
         }
     }
 
-    fn told(&mut self, call: &Guarded, told: &Told, settings: &BreakerSettings) {
-        if told.shows == Feedback::Nothing {
-            // Its place is free again.
+    fn record_result(&mut self, call: &Guarded, result: &Told, settings: &BreakerSettings) {
+        if result.shows == Feedback::Nothing {
+            // Free the probe's slot.
             self.probes = self.probes.saturating_sub(1);
             return;
         }
-        let success = told.shows == Feedback::Success;
-        let took = told.local - call.asked.local;
+        let success = result.shows == Feedback::Success;
+        let took = result.local - call.asked.local;
         let slow = settings.slow.filter(|slow| took > slow.longer_than);
         match self.state {
             BreakerState::Closed => {
                 let failed = !success || slow.is_some_and(|slow| slow.fails);
-                self.watch(told.local, failed, slow.is_some(), settings.trip);
+                self.add_to_window(result.local, failed, slow.is_some(), settings.trip);
             }
             BreakerState::HalfOpen => {
                 let failed = !success || slow.is_some();
@@ -205,13 +212,13 @@ impl Account {
         }
     }
 
-    fn watch(&mut self, now: Instant, failed: bool, slow: bool, trip: Trip) {
+    fn add_to_window(&mut self, now: Instant, failed: bool, slow: bool, trip: Trip) {
         let (Trip::Failures { window, .. } | Trip::Rate { window, .. }) = trip;
         let (capacity, start) = match window {
             Window::Calls(calls) => (calls as usize, Instant::ZERO),
             Window::Time(length) => {
-                let slice = (length.0 / SLICES).max(1);
-                let age = now.0 % slice + (SLICES - 1) * slice;
+                let slice = (length.0 / WINDOW_BUCKETS).max(1);
+                let age = now.0 % slice + (WINDOW_BUCKETS - 1) * slice;
                 (usize::MAX, Instant(now.0.saturating_sub(age)))
             }
             Window::Interval(_) => (usize::MAX, Instant::ZERO),
@@ -230,14 +237,14 @@ impl Account {
             self.sums.0 -= u64::from(old.failed);
             self.sums.1 -= u64::from(old.slow);
         }
-        if self.is_met(trip, self.window.len() == capacity) {
+        if self.is_threshold_reached(trip, self.window.len() == capacity) {
             self.due = Some(BreakerState::Open);
         }
     }
 
-    fn is_met(&self, trip: Trip, is_full: bool) -> bool {
-        let (all, (failed, slow_ones)) = (self.window.len() as u64, self.sums);
-        let reaches = |part: u64, share: u32| part * 1000 >= u64::from(share) * all;
+    fn is_threshold_reached(&self, trip: Trip, is_full: bool) -> bool {
+        let (total, (failed, slow_calls)) = (self.window.len() as u64, self.sums);
+        let reaches = |part: u64, share: u32| part * 1000 >= u64::from(share) * total;
         match trip {
             Trip::Failures { count, .. } => failed >= u64::from(count),
             Trip::Rate {
@@ -246,8 +253,9 @@ impl Account {
                 minimum_calls,
                 ..
             } => {
-                let slow = slow.is_some_and(|share| reaches(slow_ones, share));
-                (is_full || all >= u64::from(minimum_calls)) && (reaches(failed, failures) || slow)
+                let slow = slow.is_some_and(|share| reaches(slow_calls, share));
+                (is_full || total >= u64::from(minimum_calls))
+                    && (reaches(failed, failures) || slow)
             }
         }
     }
@@ -257,7 +265,7 @@ impl Account {
         turn: u32,
         changed: Changed,
         settings: &BreakerSettings,
-    ) -> Result<(), Wrong> {
+    ) -> Result<(), Violation> {
         let Changed { to, cause, local } = changed;
         let from = self.state;
         let by_rule = match (from, to, cause) {
@@ -267,24 +275,24 @@ impl Account {
             }
             (BreakerState::Open, BreakerState::HalfOpen, Cause::Time) => {
                 if local < self.since + self.open_time(settings) {
-                    return Err(Wrong::TooEarly);
+                    return Err(Violation::TooEarly);
                 }
                 true
             }
             (_, _, Cause::Calls | Cause::Time | Cause::Crash) => false,
         };
         if !by_rule {
-            return Err(Wrong::NoReason(from, to));
+            return Err(Violation::UnjustifiedTransition(from, to));
         }
         *self = Self {
             changes: self.changes + u64::from(from != to),
             passed_closed: self.passed_closed,
             passed_half_open: self.passed_half_open,
             refused: self.refused,
-            relapses: match (from, to) {
-                (BreakerState::HalfOpen, BreakerState::Open) => self.relapses + 1,
+            reopenings: match (from, to) {
+                (BreakerState::HalfOpen, BreakerState::Open) => self.reopenings + 1,
                 (_, BreakerState::Closed) => 0,
-                (_, BreakerState::Open | BreakerState::HalfOpen) => self.relapses,
+                (_, BreakerState::Open | BreakerState::HalfOpen) => self.reopenings,
             },
             state: to,
             began: turn,

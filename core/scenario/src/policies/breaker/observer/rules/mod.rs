@@ -19,9 +19,9 @@ use netsplit_engine::recording::{Guarded, Recording};
 use netsplit_engine::vocabulary::{BreakerState, Cause, NO_REQUEST, Observed};
 use netsplit_machines::resilience::BreakerSettings;
 
-use account::{Account, Wrong};
+use account::{ReferenceBreaker, Violation};
 
-/// Something that happened to a breaker.
+/// An event of one circuit breaker.
 #[derive(Clone, Copy, Debug)]
 struct Step {
     /// Its sequence number among all circuit breaker events.
@@ -29,13 +29,13 @@ struct Step {
     at: Instant,
     process: u32,
     route: u16,
-    what: What,
+    what: BreakerEvent,
 }
 
 #[derive(Clone, Copy, Debug)]
-enum What {
+enum BreakerEvent {
     Asked(Guarded),
-    Told(Guarded),
+    Finished(Guarded),
     Changed(Changed),
 }
 
@@ -49,16 +49,16 @@ struct Changed {
 
 /// Checks the breakers of a recording.
 pub fn check(facts: &Facts<'_>) -> Judgement {
-    let mut accounts = SortedMap::new();
-    match go_through(facts.plan, &steps(facts.recording), &mut accounts) {
+    let mut models = SortedMap::new();
+    match replay(facts.plan, &steps(facts.recording), &mut models) {
         Ok(()) => Judgement::checked(
-            accounts.len(),
+            models.len(),
             "calls through a circuit breaker",
-            summary(&accounts),
+            summary(&models),
             None,
         ),
-        Err((step, wrong)) => {
-            let evidence = evidence(facts.plan, &step, wrong);
+        Err((step, violation)) => {
+            let evidence = evidence(facts.plan, &step, violation);
             Judgement::failed(evidence.says.clone(), evidence)
         }
     }
@@ -69,17 +69,17 @@ fn steps(recording: &Recording) -> Vec<Step> {
     let mut steps = Vec::with_capacity(recording.guarded.len() * 2);
     for call in &recording.guarded {
         let (process, route) = (call.asked.process, call.asked.route);
-        let step = |turn, at, what| Step {
+        let step = |turn, at, event| Step {
             turn,
             at,
             process,
             route,
-            what,
+            what: event,
         };
-        steps.push(step(call.turn, call.asked.at, What::Asked(*call)));
+        steps.push(step(call.turn, call.asked.at, BreakerEvent::Asked(*call)));
         steps.extend(
             call.told
-                .map(|told| step(told.turn, told.at, What::Told(*call))),
+                .map(|result| step(result.turn, result.at, BreakerEvent::Finished(*call))),
         );
     }
     for observation in &recording.observations {
@@ -96,7 +96,7 @@ fn steps(recording: &Recording) -> Vec<Step> {
                 at: observation.at,
                 process: observation.process,
                 route,
-                what: What::Changed(Changed { to, cause, local }),
+                what: BreakerEvent::Changed(Changed { to, cause, local }),
             });
         }
     }
@@ -104,9 +104,13 @@ fn steps(recording: &Recording) -> Vec<Step> {
     steps
 }
 
-type Accounts = SortedMap<(u32, u16), Account>;
+type ReferenceBreakers = SortedMap<(u32, u16), ReferenceBreaker>;
 
-fn go_through(plan: &Plan, steps: &[Step], accounts: &mut Accounts) -> Result<(), (Step, Wrong)> {
+fn replay(
+    plan: &Plan,
+    steps: &[Step],
+    models: &mut ReferenceBreakers,
+) -> Result<(), (Step, Violation)> {
     let mut last = SortedMap::new();
     let timetable = Timetable::new(plan);
     for step in steps {
@@ -115,21 +119,21 @@ fn go_through(plan: &Plan, steps: &[Step], accounts: &mut Accounts) -> Result<()
             continue;
         };
         let of = (step.process, step.route);
-        let account = accounts.entry(of).or_default();
+        let account = models.entry(of).or_default();
         account
             .take(step, settings)
-            .map_err(|wrong| (*step, wrong))?;
+            .map_err(|violation| (*step, violation))?;
         last.insert(of, *step);
     }
-    // What is due at the end of the run had no next step to be missed by.
-    let missed = accounts
+    // A transition that is due at the end of the run has no later event to reveal that it was missed.
+    let missed = models
         .iter()
         .find_map(|(of, account)| Some((last[of], account.missed()?)));
     missed.map_or(Ok(()), Err)
 }
 
-fn summary(accounts: &Accounts) -> String {
-    let sum = |of: fn(&Account) -> u64| accounts.values().map(of).sum::<u64>();
+fn summary(models: &ReferenceBreakers) -> String {
+    let sum = |of: fn(&ReferenceBreaker) -> u64| models.values().map(of).sum::<u64>();
     format!(
         "Every state change of the circuit breaker was valid ({} in total). Calls admitted: {} while closed, {} while half-open, none while open. Calls rejected: {}.",
         sum(|account| account.changes),
@@ -139,11 +143,11 @@ fn summary(accounts: &Accounts) -> String {
     )
 }
 
-fn evidence(plan: &Plan, step: &Step, wrong: Wrong) -> Evidence {
+fn evidence(plan: &Plan, step: &Step, violation: Violation) -> Evidence {
     let topology = &plan.shape.topology;
     let request = match step.what {
-        What::Asked(call) | What::Told(call) => Some(call.asked.request),
-        What::Changed(_) => None,
+        BreakerEvent::Asked(call) | BreakerEvent::Finished(call) => Some(call.asked.request),
+        BreakerEvent::Changed(_) => None,
     };
     let request = request.filter(|request| *request != NO_REQUEST);
     let about = request.map_or(String::new(), |request| format!(" (request {request})"));
@@ -156,7 +160,7 @@ fn evidence(plan: &Plan, step: &Step, wrong: Wrong) -> Evidence {
             step.at.as_secs(),
             topology.processes[step.process as usize].label,
             topology.routes[step.route as usize].label,
-            wrong.says(),
+            violation.says(),
         ),
     }
 }
