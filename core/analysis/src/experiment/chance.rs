@@ -2,8 +2,10 @@
 
 use std::fmt;
 
+use netsplit_model::internal::binomial_test_rejects;
+
 /// The error probability (alpha) of a confidence interval.
-const MISSES: f64 = 0.05;
+const ALPHA: f64 = 0.05;
 
 /// A probability, estimated from how often an event occurred in independent runs.
 #[doc(alias = "Probability", alias = "Proportion")]
@@ -28,10 +30,10 @@ impl Chance {
     pub fn interval(self) -> (f64, f64) {
         let Self { times, runs } = self;
         let one_sided = times == 0 || times == runs;
-        let misses = if one_sided { MISSES } else { MISSES / 2.0 };
-        let to =
-            (times < runs).then(|| root(|chance| 1.0 - at_least(times + 1, runs, chance) > misses));
-        (self.lower_bound(misses), to.unwrap_or(1.0))
+        let alpha = if one_sided { ALPHA } else { ALPHA / 2.0 };
+        let is_plausible = |ratio| !binomial_test_rejects(runs.into(), times.into(), ratio, alpha);
+        let to = (times < runs).then(|| bisect(is_plausible));
+        (self.lower_bound(alpha), to.unwrap_or(1.0))
     }
 
     /// The one-sided lower confidence bound with error probability `alpha`.
@@ -39,8 +41,11 @@ impl Chance {
         if self.times == 0 {
             return 0.0;
         }
-        // The more likely it is, the likelier are this many times or more.
-        root(|chance| at_least(self.times, self.runs, chance) < alpha)
+        // A lower bound on the event is an upper bound on its complement.
+        let complement = self.runs.saturating_sub(self.times);
+        bisect(|ratio| {
+            binomial_test_rejects(self.runs.into(), complement.into(), 1.0 - ratio, alpha)
+        })
     }
 }
 
@@ -73,7 +78,7 @@ fn percent(share: f64) -> String {
 }
 
 /// Bisects 0 to 1 for the point at which `is_below` becomes false.
-fn root(is_below: impl Fn(f64) -> bool) -> f64 {
+fn bisect(is_below: impl Fn(f64) -> bool) -> f64 {
     let (mut from, mut to) = (0.0, 1.0);
     for _ in 0..50 {
         let middle = f64::midpoint(from, to);
@@ -86,26 +91,13 @@ fn root(is_below: impl Fn(f64) -> bool) -> f64 {
     to
 }
 
-/// The binomial probability of at least `times` successes in `runs` trials.
-fn at_least(times: u32, runs: u32, chance: f64) -> f64 {
-    let (yes, no) = (libm::log(chance), libm::log1p(-chance));
-    let mut ways = 0.0;
-    let mut fewer = 0.0;
-    for number in 0..times {
-        let others = f64::from(runs - number);
-        fewer += libm::exp(ways + f64::from(number) * yes + others * no);
-        ways += libm::log(others / f64::from(number + 1));
-    }
-    1.0 - fewer
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
-    fn the_interval_is_that_of_clopper_and_pearson() {
-        // Tables of the exact interval.
+    fn interval_matches_clopper_pearson_tables() {
+        // Published values of the exact interval.
         for (times, runs, from, to) in [
             (1, 20, 0.0013, 0.2487),
             (10, 20, 0.2720, 0.7280),
@@ -113,28 +105,28 @@ mod tests {
             (0, 2000, 0.0, 0.001_497),
             (20, 20, 0.8609, 1.0),
         ] {
-            let found = Chance { times, runs }.interval();
-            let is_near = |one: f64, other: f64| (one - other).abs() < 1e-4;
+            let interval = Chance { times, runs }.interval();
+            let is_near = |actual: f64, expected: f64| (actual - expected).abs() < 1e-4;
             assert!(
-                is_near(found.0, from) && is_near(found.1, to),
-                "{times}: {found:?}"
+                is_near(interval.0, from) && is_near(interval.1, to),
+                "{times}: {interval:?}"
             );
         }
     }
 
     #[test]
-    fn a_chance_is_told_with_its_interval() {
-        let told = |times, runs| Chance { times, runs }.to_string();
+    fn display_includes_the_confidence_interval() {
+        let display = |times, runs| Chance { times, runs }.to_string();
         assert_eq!(
-            told(0, 2000),
+            display(0, 2000),
             "0 of 2,000 runs: below 0.15 % with 95 % confidence"
         );
         assert_eq!(
-            told(20, 20),
+            display(20, 20),
             "20 of 20 runs: above 86 % with 95 % confidence"
         );
         assert_eq!(
-            told(1, 20),
+            display(1, 20),
             "1 of 20 runs: 0.13 % to 25 % with 95 % confidence"
         );
     }

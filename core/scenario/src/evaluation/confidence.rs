@@ -1,40 +1,48 @@
-//! What a sample of requests shows about the ratio that miss an SLO: the one-sided Clopper-Pearson bound at 95 % confidence.
+//! The exact binomial test behind every Clopper-Pearson bound, and the one-sided 95 % bound on the ratio of requests that miss an SLO.
 //!
-//! It takes the requests to be independent. The failures of one outage are not, so it says nothing about other outages.
+//! The bound assumes independent requests. The failures of one outage are correlated, so it says nothing about other outages.
 
-/// The odds of 95 % to 5 %.
-const CONFIDENCE: f64 = 19.0;
+/// The error probability of the bound on the miss ratio.
+const ALPHA: f64 = 0.05;
 
 /// Binomial terms below this ratio of their sum are left out.
 const NEGLIGIBLE: f64 = 1e-12;
 
-/// The most requests that a run can be asked for.
+/// The largest sample size that a warning may recommend.
 const MAX_REQUESTS: f64 = 4e9;
 
-/// True if a true miss ratio of `ratio` would give at most `misses` of `requests` in under 5 % of all runs.
-pub fn excludes(requests: u64, misses: u64, ratio: f64) -> bool {
-    let (all, odds) = (requests as f64, ratio / (1.0 - ratio));
-    if misses as f64 >= ratio * all {
+/// True if at most `events` occurrences in `trials`, each of probability `ratio`, have a probability of at most `alpha`.
+///
+/// The Clopper-Pearson upper bound is the lowest such `ratio`. `alpha` must be below 0.5.
+pub fn binomial_test_rejects(trials: u64, events: u64, ratio: f64, alpha: f64) -> bool {
+    let min_tail_ratio = 1.0 / alpha - 1.0;
+    let (total, odds) = (trials as f64, ratio / (1.0 - ratio));
+    if events as f64 >= ratio * total {
         return false;
     }
-    // The binomial probabilities, relative to that of `misses`.
+    // The binomial probabilities, relative to that of `events`.
     let (mut below, mut term) = (1.0, 1.0);
-    for count in (1..=misses).rev() {
-        term *= count as f64 / ((all - count as f64 + 1.0) * odds);
+    for count in (1..=events).rev() {
+        term *= count as f64 / ((total - count as f64 + 1.0) * odds);
         below += term;
         if term < NEGLIGIBLE * below {
             break;
         }
     }
     let (mut above, mut term) = (0.0, 1.0);
-    for count in misses..requests {
-        term *= (all - count as f64) / (count as f64 + 1.0) * odds;
+    for count in events..trials {
+        term *= (total - count as f64) / (count as f64 + 1.0) * odds;
         above += term;
-        if above >= CONFIDENCE * below || term < NEGLIGIBLE * above {
+        if above >= min_tail_ratio * below || term < NEGLIGIBLE * above {
             break;
         }
     }
-    above >= CONFIDENCE * below
+    above >= min_tail_ratio * below
+}
+
+/// True if `misses` among `requests` rule out a true miss ratio of `ratio` or more, with 95 % confidence.
+pub fn excludes(requests: u64, misses: u64, ratio: f64) -> bool {
+    binomial_test_rejects(requests, misses, ratio, ALPHA)
 }
 
 /// The lowest value between `low` and `high` for which `holds` is true, to four digits.
