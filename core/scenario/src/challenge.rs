@@ -63,8 +63,8 @@ impl Locks {
 
     /// True if a solution may not change `name`, which is a control's name or a setting's dotted path.
     pub fn is_locked(&self, name: &str) -> bool {
-        !self.settings.iter().any(|own| matches(own, name))
-            && !self.groups.iter().any(|own| contains(own, name))
+        !self.settings.iter().any(|pattern| matches(pattern, name))
+            && !self.groups.iter().any(|pattern| contains(pattern, name))
     }
 }
 
@@ -188,7 +188,10 @@ impl Mask<'_> {
         if values.contains(found) || values.iter().any(is_found) {
             return Ok(());
         }
-        if values.iter().any(|one| one.is_object() || one.is_array()) {
+        if values
+            .iter()
+            .any(|value| value.is_object() || value.is_array())
+        {
             return Err(format!(
                 "this challenge does not allow this change to {}",
                 rule.path

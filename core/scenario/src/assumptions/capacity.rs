@@ -16,7 +16,7 @@ const MAX_LOAD_FACTOR: f64 = 1.51;
 /// The peak rate is the highest mean rate among this many equal parts of a run.
 const SLICES: u64 = 100;
 
-/// The maximum number of values that are named.
+/// The maximum number of assumed values that a caveat lists.
 const MAX_LISTED: usize = 8;
 
 /// Names the assumed values that the plan's load depends on; `None` if there are none.

@@ -26,18 +26,18 @@ pub(crate) fn is_qualified(result: &ObjectiveResult) -> bool {
 }
 
 /// Makes a pass on assumed capacity inconclusive, and marks an assumed SLO.
-pub(crate) fn qualify(own: &Assumptions, goal: &Goal, result: &mut ObjectiveResult) {
-    if prevents_pass(own, goal) && result.holds == Holds::Yes {
+pub(crate) fn qualify(assumptions: &Assumptions, goal: &Goal, result: &mut ObjectiveResult) {
+    if prevents_pass(assumptions, goal) && result.holds == Holds::Yes {
         result.holds = Holds::Undecided;
         result.says = format!("{ASSUMED_CAPACITY}: {}", result.says);
     }
-    if own.is_assumed_slo(&result.want) {
+    if assumptions.is_assumed_slo(&result.want) {
         result.says += " This SLO is assumed; replace it with your own.";
     }
 }
 
-pub(crate) fn prevents_pass(own: &Assumptions, goal: &Goal) -> bool {
-    own.capacity.is_some() && matches!(goal, Goal::Metric { id, .. } if id != "cost")
+pub(crate) fn prevents_pass(assumptions: &Assumptions, goal: &Goal) -> bool {
+    assumptions.capacity.is_some() && matches!(goal, Goal::Metric { id, .. } if id != "cost")
 }
 
 /// Marks the costs that include placeholders. The mark is in the name, which every table, tile and chart shows.
@@ -69,20 +69,20 @@ pub(crate) fn document_of(plan: &Plan) -> Option<&Document> {
 
 /// Stores a document's assumptions in its plan.
 pub(crate) fn attach(document: &Document, scenario: &Scenario, plan: &mut Plan) {
-    let (mut own, mut slos) = (Assumptions::default(), Vec::new());
-    own.prices = prices(document, scenario);
+    let (mut assumptions, mut slos) = (Assumptions::default(), Vec::new());
+    assumptions.prices = prices(document, scenario);
     if document.has_provenance() || document.value().get("recorded").is_some() {
         let recorded = document.recorded();
-        own.fit = (recorded.fit == Some(Fit::Failed)).then(|| FAILED_FIT.to_owned());
-        own.capacity = capacity::caveat(document, scenario, &recorded, plan);
+        assumptions.fit = (recorded.fit == Some(Fit::Failed)).then(|| FAILED_FIT.to_owned());
+        assumptions.capacity = capacity::caveat(document, scenario, &recorded, plan);
         slos = document.assumed_slos();
-        own.slos = (!slos.is_empty()).then(|| {
+        assumptions.slos = (!slos.is_empty()).then(|| {
             let wants = slos.join(", ");
             format!("These SLOs are assumed, because the importer chose them: {wants}. Set your own in `slos`.")
         });
     }
     PlanOptions::edit(Arc::make_mut(&mut plan.settings[0]), |options| {
-        options.assume(own, slos);
+        options.assume(assumptions, slos);
         options.is_lab = scenario.id.is_some();
         options.shown_metrics.clone_from(&scenario.story.tiles);
         for shown in scenario.story.tries.0.iter().flat_map(|step| &step.shows) {

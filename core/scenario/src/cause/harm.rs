@@ -1,6 +1,6 @@
-//! The harms that have measured parts.
+//! The harms, such as lost writes or failed requests, that can be attributed to measured causes.
 
-/// A harm that a recording splits into parts. The harms to data come first, before [`Self::Failures`].
+/// An undesirable outcome whose metric can be broken down by cause. Data integrity harms are listed before [`Self::Failures`].
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Harm {
     /// Time in which two majorities could each commit.
@@ -63,7 +63,7 @@ pub enum Harm {
     StaleCost,
     /// Concurrent writes to one key.
     Conflicts,
-    /// The terms that stores began.
+    /// Election terms started by replicated stores.
     Elections,
     /// The wait for a lock at the 99th percentile.
     LockWait,
@@ -117,16 +117,16 @@ impl Harm {
 
     /// The harm that a metric measures.
     pub fn of(metric: &str) -> Option<Self> {
-        let found = Self::ALL.iter().find(|(_, id)| *id == Some(metric));
-        found.map(|(harm, _)| *harm)
+        let entry = Self::ALL.iter().find(|(_, id)| *id == Some(metric));
+        entry.map(|(harm, _)| *harm)
     }
 
-    /// The id of its metric.
+    /// The id of the metric that measures this harm.
     pub fn metric(self) -> Option<&'static str> {
         Self::ALL.iter().find(|(harm, _)| *harm == self)?.1
     }
 
-    /// The harms of which a counterexample to a verdict is an occurrence.
+    /// The harms that can make the check `verdict` fail.
     pub fn violating(verdict: &str) -> &'static [Self] {
         match verdict {
             "one-majority" | "election-safety" | "leader-completeness" | "state-machine-safety" => {
@@ -149,7 +149,7 @@ impl Harm {
         }
     }
 
-    /// True if it reaches users only through another harm.
+    /// True if this harm affects users only through another harm.
     pub fn is_indirect(self) -> bool {
         matches!(
             self,

@@ -68,19 +68,19 @@ impl Place {
     }
 }
 
-/// A mechanism at a place.
+/// The cause of a harm: a mechanism, and the process or call at which it acts.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct Cause {
     /// How the harm arises.
     pub mechanism: Mechanism,
-    /// Where it arises.
+    /// The process or call at which the harm arises.
     pub place: Place,
 }
 
 /// The occurrence that shows a cause.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Witness {
-    /// Its time.
+    /// The time of the occurrence.
     pub at: Instant,
     /// The client request, which also identifies a saga, a transaction or an event. `None` for an election.
     pub request: Option<u32>,
@@ -89,11 +89,11 @@ pub struct Witness {
 /// The contribution of one occurrence to a metric.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Part {
-    /// Its cause.
+    /// The cause of the occurrence.
     pub cause: Cause,
-    /// The occurrence.
+    /// The time and request of the occurrence.
     pub witness: Witness,
-    /// In the unit of the metric.
+    /// The contribution, in the metric's unit.
     pub amount: f64,
 }
 
@@ -109,17 +109,17 @@ pub enum Vacancy {
     Unnoticed,
     /// No successor has been appointed.
     Failover,
-    /// Several candidates stand, and none of them wins.
+    /// Several candidates split the vote, and none wins.
     SplitVote,
     /// A candidate times out in less than a round trip.
     SlowVotes,
-    /// A single candidate stands and does not win.
+    /// The only candidate fails to win the election.
     LostElection,
     /// The eventual winner, or a pre-candidate, collects votes.
     Voting,
     /// A replica has started a higher term although the leader was working.
     Deposed,
-    /// Likewise, with an election timeout below the heartbeat interval.
+    /// A working leader is deposed because the election timeout is below the heartbeat interval.
     RareHeartbeats,
 }
 
@@ -184,7 +184,7 @@ pub enum Delay {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Mechanism {
-    /// Time is spent.
+    /// Time is spent in this activity.
     #[serde(skip)]
     Spent(Delay),
     /// A timeout expires, mostly during this activity.
@@ -277,7 +277,7 @@ pub enum Mechanism {
     PartialWrite,
     /// A replica accepts a write before it has received another to the same key.
     ConcurrentWrite,
-    /// Likewise, during a partition.
+    /// Replicas accept concurrent writes to a key during a network partition.
     PartitionedWrite,
     /// A merge of concurrent versions undoes an update.
     Merged,
@@ -290,7 +290,7 @@ pub enum Mechanism {
 }
 
 impl Mechanism {
-    /// This mechanism at a process.
+    /// Attributes this mechanism to a process.
     pub fn at(self, process: u32) -> Cause {
         Cause {
             mechanism: self,
@@ -298,7 +298,7 @@ impl Mechanism {
         }
     }
 
-    /// This mechanism on a route.
+    /// Attributes this mechanism to a route.
     pub fn on(self, route: u16) -> Cause {
         Cause {
             mechanism: self,

@@ -16,7 +16,7 @@ impl Mechanism {
         }
     }
 
-    /// Its most specific part, such as `split-vote` for a timeout after split votes.
+    /// The mechanism's most specific name, such as `split-vote` for a timeout after split votes.
     pub fn name(self) -> String {
         let name = match (self, self.delay()) {
             (Self::Failed(outcome), _) => return outcome_name(outcome),

@@ -1,4 +1,4 @@
-//! The words for typed causes.
+//! The phrases that describe causes to users.
 //!
 //! In a phrase, `@` is the node or callee, `#` is the process if only one is involved, and `^` is the two ends of a route.
 //! `*` is like `#`, but never stands for a whole replicated node.
@@ -36,7 +36,7 @@ pub fn locate(phrase: &str, place: Place, is_exact: bool, shape: &Shape) -> Stri
     text
 }
 
-/// Completes "requests spend longer" and "requests time out".
+/// The phrase for a delay, which follows "requests spend longer" or "requests time out".
 pub fn activity(delay: Delay) -> String {
     let phrase = match delay {
         Delay::Queue => "in @'s queue",
@@ -70,7 +70,7 @@ pub fn activity(delay: Delay) -> String {
     phrase.to_owned()
 }
 
-/// Completes "the store has no leader".
+/// The phrase for a reason, which follows "the store has no leader".
 pub fn vacancy(reason: Vacancy) -> &'static str {
     match reason {
         Vacancy::NoMajority => "while too few replicas are up for a quorum",
@@ -186,7 +186,7 @@ pub fn predicate(harm: Harm, mechanism: Mechanism) -> Option<String> {
     Some(phrase.to_owned())
 }
 
-/// The predicate of a mechanism in any harm.
+/// The phrase for a mechanism that has no wording specific to the harm.
 #[rustfmt::skip]
 fn general(mechanism: Mechanism) -> String {
     let phrase = match mechanism {
@@ -245,7 +245,7 @@ fn general(mechanism: Mechanism) -> String {
     phrase.to_owned()
 }
 
-/// The label of a request that a mechanism ends in a figure.
+/// The label that figures give to a request that this mechanism has ended.
 pub fn tag(mechanism: Mechanism) -> &'static str {
     match mechanism {
         Mechanism::Down => "refused",

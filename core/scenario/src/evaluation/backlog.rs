@@ -38,7 +38,7 @@ pub struct Backlog {
     /// The label of the node, `all` for the only subscription, or the name of the call that overflows.
     name: String,
     kind: Kind,
-    /// Its growth per second in the second half of the run or since a later onset, or the rejected calls per second.
+    /// The growth per second in the second half of the run or since a later onset, or the rejected calls per second.
     pub growth: f64,
 }
 
@@ -48,11 +48,11 @@ enum Kind {
     ConsumerLag,
     /// Work in a node that waits outside its queue: for a connection, a lock, the CPU or delivery.
     InFlight,
-    /// A backlog that its name describes in full.
+    /// Any other backlog; its name is a complete description.
     Named,
-    /// In seconds.
+    /// Replication lag, in seconds.
     ReplicationLag,
-    /// With the number of rejected calls.
+    /// A full queue, with the number of rejected calls.
     Overflow(u64),
 }
 
@@ -88,7 +88,7 @@ impl fmt::Display for Backlog {
 }
 
 impl Backlog {
-    /// True if it counts rejected calls. The count covers the whole run.
+    /// True if the backlog is an overflowing queue. Its count of rejected calls covers the whole run.
     pub fn is_overflow(&self) -> bool {
         matches!(self.kind, Kind::Overflow(_))
     }
@@ -99,7 +99,7 @@ pub fn overflowing(plan: &Plan, recording: &Recording) -> Option<Backlog> {
     let overflow = |route: u16| {
         let series = &recording.routes[usize::from(route)];
         let [rejected, served] =
-            [Outcome::Rejected, Outcome::Success].map(|own| series.outcomes[own as usize]);
+            [Outcome::Rejected, Outcome::Success].map(|outcome| series.outcomes[outcome as usize]);
         // A retry may still deliver a rejected call.
         let lost = rejected.min(series.originals.saturating_sub(served));
         (lost as f64 > MIN_INCREASE.max(MIN_REJECTED * series.originals as f64)).then(|| Backlog {
@@ -132,7 +132,7 @@ pub fn growing(charts: &[Chart]) -> Option<Backlog> {
     let charts = charts
         .iter()
         .filter(|chart| CHARTS[..2].contains(&&*chart.id));
-    let all = charts.flat_map(|chart| {
+    let backlogs = charts.flat_map(|chart| {
         let is_consumer_lag = chart.id == CHARTS[0];
         let has_total = is_consumer_lag && chart.lines.len() > 1;
         let lines = chart.lines.iter().skip(usize::from(has_total));
@@ -148,7 +148,7 @@ pub fn growing(charts: &[Chart]) -> Option<Backlog> {
             })
         })
     });
-    all.max_by(|one, other| one.growth.total_cmp(&other.growth))
+    backlogs.max_by(|left, right| left.growth.total_cmp(&right.growth))
 }
 
 /// The growth of a line per second, if it exceeds the drift of a random walk with the same steps, and has not stopped.
@@ -184,7 +184,7 @@ fn late_slope(values: &[f64], low: f64) -> Option<f64> {
 /// The mean of each quarter of a series.
 fn quarters(values: &[f64]) -> Option<[f64; 4]> {
     let length = Some(values.len() / 4).filter(|length| *length > 1)?;
-    let mean = |part: &[f64]| part.iter().map(|own| own.max(0.0)).sum::<f64>() / length as f64;
+    let mean = |part: &[f64]| part.iter().map(|value| value.max(0.0)).sum::<f64>() / length as f64;
     let mut means = values.rchunks_exact(length).map(mean);
     let (fourth, third, second) = (means.next()?, means.next()?, means.next()?);
     Some([means.next()?, second, third, fourth])
@@ -200,7 +200,7 @@ pub(super) fn unsteady(facts: &Facts<'_>, charts: &[Chart]) -> Option<Backlog> {
     let chart = |id| charts.iter().find(|chart| chart.id == id);
     let queues = chart(CHARTS[1])?;
     let values = |id| chart(id).and_then(|chart| Some(chart.lines.first()?.values.clone()));
-    // `step` is the amount that counts as one request does in a queue.
+    // `step` scales the series: it is the amount that is equivalent to one queued request.
     let named = |name: &str, kind, mut values: Vec<f64>, step: f64| {
         for value in &mut values {
             *value /= step;
@@ -237,7 +237,7 @@ fn saturated(facts: &Facts<'_>, queues: &Chart, utilisation: &Chart) -> Option<B
     const MIN_RISE: f64 = 1.2;
     let nodes = facts.plan.settings[0].nodes.iter();
     let mut loads = nodes.filter_map(|node| node.workload.as_ref());
-    loads.find(|own| matches!(own.load, Load::Open { .. }))?;
+    loads.find(|workload| matches!(workload.load, Load::Open { .. }))?;
     let mut lines = queues.lines.iter().zip(&utilisation.lines);
     lines.find_map(|(queue, threads)| {
         let [.., late, last] = quarters(&threads.values)?;
@@ -257,11 +257,11 @@ fn saturated(facts: &Facts<'_>, queues: &Chart, utilisation: &Chart) -> Option<B
 /// The node whose unfinished work grows faster than the load. Its callers' work grows with it, so the last such node is the cause.
 fn in_flight(facts: &Facts<'_>, axis: &Chart) -> Option<Backlog> {
     const MIN_RISE: f64 = 1.5;
-    let (shape, course) = (&facts.plan.shape, Course::of(facts.recording));
-    let offered = quarters(&course.rates(&facts.get::<Totals>().0.offered))?;
+    let (shape, time_axis) = (&facts.plan.shape, Course::of(facts.recording));
+    let offered = quarters(&time_axis.rates(&facts.get::<Totals>().0.offered))?;
     let rise = MIN_RISE * (offered[3] / offered[1]).max(1.0);
     let grows = |node: &NodeShape| {
-        let mut areas = vec![0; course.bins()];
+        let mut areas = vec![0; time_axis.bins()];
         for process in node.processes() {
             let bins = &facts.recording.processes[process as usize].bins;
             for (sum, bin) in areas.iter_mut().zip(bins) {
@@ -274,7 +274,7 @@ fn in_flight(facts: &Facts<'_>, axis: &Chart) -> Option<Backlog> {
             ratio(*area as f64, time as f64)
         };
         let values: Vec<_> = areas.iter().enumerate().map(level).collect();
-        quarters(&values).filter(|own| own[3] > rise * own[1].max(MIN_INCREASE))?;
+        quarters(&values).filter(|means| means[3] > rise * means[1].max(MIN_INCREASE))?;
         growth(axis, &values, false)
     };
     let rates: Vec<_> = shape.topology.nodes.iter().map(grows).collect();

@@ -1,4 +1,4 @@
-//! Caveats: all that qualifies the results of a run.
+//! Caveats: the warnings and notices that qualify the results of a run.
 
 use std::fmt;
 
@@ -57,7 +57,7 @@ impl fmt::Display for CaveatCode {
 /// A warning on an SLO that passed, or a notice on a whole run.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize)]
 pub struct Caveat {
-    /// Its kind.
+    /// The kind of caveat.
     pub code: CaveatCode,
     /// The SLO of a warning, as written.
     pub slo: Option<String>,
@@ -66,7 +66,7 @@ pub struct Caveat {
 }
 
 impl Caveat {
-    /// Its entry in the `notices` of a summary, which has a separate field for a truncation.
+    /// The caveat's entry in a summary's `notices`; `None` for a truncation, which has a separate field.
     pub fn notice(&self) -> Option<String> {
         (self.code != CaveatCode::Truncated).then(|| match &self.slo {
             Some(slo) => warning_notice(slo, &self.text),

@@ -33,7 +33,7 @@ pub(super) const DEPLOYMENTS: Observer = Observer {
             lines: autoscaler_lines,
         },
     ],
-    tells: &[tell],
+    tells: &[log_line],
     marks: &[version_mark],
     ..Observer::NONE
 };
@@ -50,8 +50,8 @@ const METRICS: [MetricDefinition; 7] = [
         applies: has_deployments,
         measure: |facts| {
             let counts = facts.get::<ReplicaCounts>();
-            let peak = |all: &Steps| all.parts(facts.window()).map(|(_, count)| count).max();
-            let peaks = counts.0.values().map(|own| peak(&own.all));
+            let peak = |steps: &Steps| steps.parts(facts.window()).map(|(_, count)| count).max();
+            let peaks = counts.0.values().map(|replicas| peak(&replicas.all));
             peaks.sum::<Option<u32>>().map(f64::from)
         },
         note: no_note,
@@ -67,7 +67,13 @@ const METRICS: [MetricDefinition; 7] = [
         applies: has_deployments,
         measure: |facts| {
             let counts = facts.get::<ReplicaCounts>();
-            Some(counts.0.values().map(|own| f64::from(own.all.last())).sum())
+            Some(
+                counts
+                    .0
+                    .values()
+                    .map(|replicas| f64::from(replicas.all.last()))
+                    .sum(),
+            )
         },
         note: no_note,
     },
@@ -82,7 +88,11 @@ const METRICS: [MetricDefinition; 7] = [
         applies: has_autoscalers,
         measure: |facts| {
             let deployments = facts.plan.deployments.iter();
-            Some(deployments.map(|own| reversals(facts, own)).sum::<usize>() as f64)
+            Some(
+                deployments
+                    .map(|deployment| reversals(facts, deployment))
+                    .sum::<usize>() as f64,
+            )
         },
         note: no_note,
     },
@@ -120,7 +130,7 @@ const METRICS: [MetricDefinition; 7] = [
                 counts
                     .0
                     .values()
-                    .map(|own| f64::from(own.updated.last()))
+                    .map(|replicas| f64::from(replicas.updated.last()))
                     .sum(),
             )
         },
@@ -153,7 +163,7 @@ const METRICS: [MetricDefinition; 7] = [
         applies: has_releases,
         measure: |facts| {
             let deployments = facts.plan.deployments.iter();
-            let times = deployments.filter_map(|own| longest_rollout(facts, own));
+            let times = deployments.filter_map(|deployment| longest_rollout(facts, deployment));
             times.max().map(Span::as_secs)
         },
         note: no_note,
@@ -165,17 +175,22 @@ fn has_deployments(plan: &Plan) -> bool {
 }
 
 fn has_autoscalers(plan: &Plan) -> bool {
-    plan.deployments.iter().any(|own| own.autoscale.is_some())
+    plan.deployments
+        .iter()
+        .any(|deployment| deployment.autoscale.is_some())
 }
 
 fn has_releases(plan: &Plan) -> bool {
-    plan.deployments.iter().any(|own| !own.releases.is_empty())
+    plan.deployments
+        .iter()
+        .any(|deployment| !deployment.releases.is_empty())
 }
 
 /// The changes of one deployment, in order.
-fn changes(facts: &Facts<'_>, own: &DeploymentPlan) -> Vec<(Instant, DeploymentChange)> {
-    let all = facts.observations_of(&facts.plan.shape.topology.nodes[own.node as usize]);
-    let changes = all.filter_map(|seen| match seen.what {
+fn changes(facts: &Facts<'_>, deployment: &DeploymentPlan) -> Vec<(Instant, DeploymentChange)> {
+    let observations =
+        facts.observations_of(&facts.plan.shape.topology.nodes[deployment.node as usize]);
+    let changes = observations.filter_map(|seen| match seen.what {
         Observed::Deployment(change) => Some((seen.at, change)),
         _ => None,
     });
@@ -184,13 +199,15 @@ fn changes(facts: &Facts<'_>, own: &DeploymentPlan) -> Vec<(Instant, DeploymentC
 
 fn total(facts: &Facts<'_>, count: fn(DeploymentChange) -> u32) -> f64 {
     let deployments = facts.plan.deployments.iter();
-    let all = deployments.flat_map(|own| changes(facts, own));
-    all.map(|(_, change)| u64::from(count(change))).sum::<u64>() as f64
+    let all_changes = deployments.flat_map(|deployment| changes(facts, deployment));
+    all_changes
+        .map(|(_, change)| u64::from(count(change)))
+        .sum::<u64>() as f64
 }
 
-fn reversals(facts: &Facts<'_>, own: &DeploymentPlan) -> usize {
+fn reversals(facts: &Facts<'_>, deployment: &DeploymentPlan) -> usize {
     let mut directions = Vec::new();
-    for (_, change) in changes(facts, own) {
+    for (_, change) in changes(facts, deployment) {
         if let DeploymentChange::Scaled { from, to } = change {
             directions.push(to > from);
         }
@@ -199,9 +216,9 @@ fn reversals(facts: &Facts<'_>, own: &DeploymentPlan) -> usize {
     directions.len().saturating_sub(1)
 }
 
-fn longest_rollout(facts: &Facts<'_>, own: &DeploymentPlan) -> Option<Span> {
+fn longest_rollout(facts: &Facts<'_>, deployment: &DeploymentPlan) -> Option<Span> {
     let (mut started, mut longest) = (None, None);
-    for (at, change) in changes(facts, own) {
+    for (at, change) in changes(facts, deployment) {
         match change {
             DeploymentChange::Released { .. } => started = started.or(Some(at)),
             DeploymentChange::Completed { .. } => {
@@ -213,20 +230,22 @@ fn longest_rollout(facts: &Facts<'_>, own: &DeploymentPlan) -> Option<Span> {
     longest.max(started.map(|start| facts.recording.end - start))
 }
 
-/// A line with a value for the time of each of the charts' moments.
+/// A chart line that samples `value` at each point of the time axis.
 fn line(facts: &Facts<'_>, name: String, value: impl Fn(Instant) -> f64) -> Line {
-    let course = Course::of(facts.recording);
-    let times = course.moments().map(|moment| course.range_before(moment).1);
+    let time_axis = Course::of(facts.recording);
+    let times = time_axis
+        .moments()
+        .map(|moment| time_axis.range_before(moment).1);
     Line::new(name, times.map(value).collect::<Vec<_>>())
 }
 
 fn replica_lines(facts: &Facts<'_>) -> Vec<Line> {
     let counts = facts.get::<ReplicaCounts>();
     let mut lines = Vec::new();
-    for (own, counts) in facts.plan.deployments.iter().zip(counts.0.values()) {
-        let label = &facts.plan.shape.topology.nodes[own.node as usize].label;
+    for (deployment, counts) in facts.plan.deployments.iter().zip(counts.0.values()) {
+        let label = &facts.plan.shape.topology.nodes[deployment.node as usize].label;
         lines.push(line(facts, label.clone(), |at| counts.all.at(at).into()));
-        if !own.releases.is_empty() {
+        if !deployment.releases.is_empty() {
             let name = format!("{label}, new version");
             lines.push(line(facts, name, |at| counts.updated.at(at).into()));
         }
@@ -236,19 +255,19 @@ fn replica_lines(facts: &Facts<'_>) -> Vec<Line> {
 
 fn autoscaler_lines(facts: &Facts<'_>) -> Vec<Line> {
     let mut lines = Vec::new();
-    for own in &facts.plan.deployments {
-        let Some(settings) = own.autoscale else {
+    for deployment in &facts.plan.deployments {
+        let Some(settings) = deployment.autoscale else {
             continue;
         };
         let mut samples = vec![(Instant::ZERO, f64::NAN)];
-        for (at, change) in changes(facts, own) {
+        for (at, change) in changes(facts, deployment) {
             if let DeploymentChange::Measured { percent } = change {
                 samples.push((at, f64::from(percent) / 100.0));
             }
         }
         let latest = |time| samples[samples.partition_point(|(at, _)| *at <= time) - 1].1;
-        let label = &facts.plan.shape.topology.nodes[own.node as usize].label;
-        let metric = own.target_lag.map_or("", |_| ", consumer lag");
+        let label = &facts.plan.shape.topology.nodes[deployment.node as usize].label;
+        let metric = deployment.target_lag.map_or("", |_| ", consumer lag");
         lines.push(line(facts, format!("{label}{metric}"), latest));
         lines.push(line(facts, format!("{label}, target"), |_| settings.target));
     }
@@ -260,9 +279,9 @@ pub(crate) fn postponed_replicas(plan: &Plan, recording: &Recording) -> Option<N
     if !has_deployments(plan) {
         return None;
     }
-    let mut all = recording.observations.iter();
-    let seen =
-        all.find(|seen| matches!(seen.what, Observed::Deployment(DeploymentChange::Postponed)))?;
+    let mut observations = recording.observations.iter();
+    let seen = observations
+        .find(|seen| matches!(seen.what, Observed::Deployment(DeploymentChange::Postponed)))?;
     let node = plan.shape.processes[seen.process as usize].node;
     let path = Path::root()
         .child("nodes")
@@ -275,7 +294,7 @@ pub(crate) fn postponed_replicas(plan: &Plan, recording: &Recording) -> Option<N
     ))
 }
 
-fn tell(_: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {
+fn log_line(_: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {
     let Observed::Deployment(change) = seen.what else {
         return None;
     };

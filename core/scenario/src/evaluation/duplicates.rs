@@ -57,7 +57,7 @@ fn by_request(facts: &Facts<'_>) -> SortedMap<(u16, u32), u32> {
 struct Versions {
     /// The first value of each version's request, sorted.
     values: Vec<u32>,
-    /// False without a log: a version that is outdated on arrival leaves no trace.
+    /// False for a store without a log, where a version that is outdated on arrival leaves no trace.
     is_complete: bool,
 }
 

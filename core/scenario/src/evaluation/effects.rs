@@ -78,7 +78,7 @@ fn may_repeat(plan: &Plan) -> bool {
 }
 
 /// The nodes that faults target, each with the start of its first fault.
-fn hit_nodes(plan: &Plan) -> Vec<(u16, Instant)> {
+fn faulted_nodes(plan: &Plan) -> Vec<(u16, Instant)> {
     let mut hit: Vec<(u16, Instant)> = Vec::new();
     let harmful = |fault: &&PlannedFault| fault.effect.is_some() && fault.does_something();
     for fault in plan.faults.iter().filter(harmful) {
@@ -94,7 +94,7 @@ fn hit_nodes(plan: &Plan) -> Vec<(u16, Instant)> {
 }
 
 /// The utilisation at which a thread pool counts as exhausted.
-const FULL: f64 = 0.99;
+const EXHAUSTED_UTILISATION: f64 = 0.99;
 
 /// The end of the first bin in which a node's threads are exhausted.
 fn exhausted_at(facts: &Facts<'_>, node: u16) -> Option<Instant> {
@@ -105,11 +105,11 @@ fn exhausted_at(facts: &Facts<'_>, node: u16) -> Option<Instant> {
     (0..recording.end.0 / recording.bin.0.max(1)).find_map(|bin| {
         let busy: u64 = processes
             .iter()
-            .map(|own| own.bins[bin as usize].slot_area)
+            .map(|process| process.bins[bin as usize].slot_area)
             .sum();
         let [from, to] = [bin, bin + 1].map(|bin| Instant(bin * recording.bin.0));
         let used = replica_counts::utilisation(facts, (node, &capacity), busy as f64, (from, to))?;
-        (used >= FULL).then_some(to)
+        (used >= EXHAUSTED_UTILISATION).then_some(to)
     })
 }
 
@@ -117,7 +117,7 @@ fn exhausted_at(facts: &Facts<'_>, node: u16) -> Option<Instant> {
 #[derive(Clone, Copy)]
 struct Exposure {
     node: u16,
-    because_of: u16,
+    faulty_node: u16,
     /// The start of the fault.
     from: Instant,
 }
@@ -125,13 +125,13 @@ struct Exposure {
 /// Every exposed node, with its earliest fault.
 fn exposures(facts: &Facts<'_>) -> Vec<Exposure> {
     let shape = &facts.plan.shape;
-    let mut hit = hit_nodes(facts.plan);
+    let mut hit = faulted_nodes(facts.plan);
     hit.retain(|(_, from)| *from < facts.recording.end);
     sort::by_key(&mut hit, |(_, from)| *from);
     let mut known: SortedSet<_> = hit.iter().map(|(node, _)| *node).collect();
-    let mut all = Vec::new();
-    for (because_of, from) in hit {
-        let mut callees = vec![because_of];
+    let mut exposures = Vec::new();
+    for (faulty_node, from) in hit {
+        let mut callees = vec![faulty_node];
         while let Some(callee) = callees.pop() {
             for (route, series) in shape.routes.iter().zip(&facts.recording.routes) {
                 let node = route.from;
@@ -140,9 +140,9 @@ fn exposures(facts: &Facts<'_>) -> Vec<Exposure> {
                     && !shape.is_client(node)
                     && known.insert(node)
                 {
-                    all.push(Exposure {
+                    exposures.push(Exposure {
                         node,
-                        because_of,
+                        faulty_node,
                         from,
                     });
                     callees.push(node);
@@ -150,24 +150,25 @@ fn exposures(facts: &Facts<'_>) -> Vec<Exposure> {
             }
         }
     }
-    all
+    exposures
 }
 
 fn check_cascade(facts: &Facts<'_>) -> Judgement {
     let exposed = exposures(facts);
     let exhausted = exposed
         .iter()
-        .filter_map(|own| Some((*own, exhausted_at(facts, own.node)?)));
-    let (before, after): (Vec<_>, Vec<_>) = exhausted.partition(|(own, at)| *at <= own.from);
+        .filter_map(|exposure| Some((*exposure, exhausted_at(facts, exposure.node)?)));
+    let (before, after): (Vec<_>, Vec<_>) =
+        exhausted.partition(|(exposure, at)| *at <= exposure.from);
     let Some((
         Exposure {
-            node, because_of, ..
+            node, faulty_node, ..
         },
         at,
     )) = after.into_iter().min_by_key(|(_, at)| *at)
     else {
-        if let Some((own, _)) = before.first() {
-            let label = &facts.plan.shape.topology.nodes[own.node as usize].label;
+        if let Some((exposure, _)) = before.first() {
+            let label = &facts.plan.shape.topology.nodes[exposure.node as usize].label;
             return Judgement::inconclusive(format!(
                 "Fault containment cannot be checked, because {label} had exhausted its thread pool before the fault."
             ));
@@ -177,19 +178,19 @@ fn check_cascade(facts: &Facts<'_>) -> Judgement {
         return Judgement::checked(exposed.len(), cases, says.to_owned(), None);
     };
     let nodes = &facts.plan.shape.topology.nodes;
-    let (own, other) = (&nodes[node as usize], &nodes[because_of as usize]);
+    let (victim, faulty) = (&nodes[node as usize], &nodes[faulty_node as usize]);
     let says = format!(
         "Cascading failure at {:.3} s: all threads of {} are blocked because of a fault in {}.",
         at.as_secs(),
-        own.label,
-        other.label
+        victim.label,
+        faulty.label
     );
     let evidence = Evidence {
         at: at.as_secs(),
         requests: Vec::new(),
-        processes: own
+        processes: victim
             .endpoints()
-            .map(|own_number| own.first + own_number)
+            .map(|own_number| victim.first + own_number)
             .collect(),
         says: says.clone(),
     };

@@ -24,11 +24,11 @@ const AFTERMATH: Span = Span(SECOND);
 #[derive(Clone, Copy, Default)]
 pub(super) struct FailureRatios {
     pub(super) measured: f64,
-    /// Without the first election, which a running system does not repeat.
+    /// The failure ratio after the first election, which a running system does not repeat.
     pub(super) steady: f64,
 }
 
-/// `None` if the ratios are unknown.
+/// The failure ratios of the fault-free run; `None` if they are unknown.
 pub(super) struct FaultFree(pub(super) Option<FailureRatios>);
 
 impl Derived for FaultFree {
@@ -56,7 +56,7 @@ pub fn skip_fault_free_run(facts: &Facts<'_>) {
     facts.get::<IsSkipped>().0.set(true);
 }
 
-/// A fault that is active from the start of the measurement is a condition of the system.
+/// True for a fault that starts during the measurement. A fault that is active from its start is part of the baseline.
 pub(super) fn is_incident(plan: &Plan, fault: &PlannedFault) -> bool {
     fault.does_something() && fault.from > plan.window.0
 }

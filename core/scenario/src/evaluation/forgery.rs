@@ -30,7 +30,7 @@ pub(super) const FORGERY: Observer = Observer {
         applies: |plan| !forged_types(plan).is_empty() || plan.wants("no-forgery"),
         check,
     }],
-    tells: &[tell],
+    tells: &[log_line],
     ..Observer::NONE
 };
 
@@ -41,8 +41,8 @@ fn forged_types(plan: &Plan) -> &[RequestKind] {
 
 /// Each execution of a forged request, with the request.
 fn executions<'a>(facts: &Facts<'a>) -> impl Iterator<Item = (&'a Observation, u32)> + use<'a> {
-    let all = facts.recording.observations.iter();
-    all.filter_map(|seen| match seen.what {
+    let observations = facts.recording.observations.iter();
+    observations.filter_map(|seen| match seen.what {
         Observed::Forged { request } => Some((seen, request)),
         _ => None,
     })
@@ -61,7 +61,7 @@ fn check(facts: &Facts<'_>) -> Judgement {
     let forged = requests.filter(|(kind, _)| types.contains(kind));
     let sent = forged.clone().count();
     let Some((seen, request)) = executions(facts).next() else {
-        let rejected = forged.filter(|(_, own)| own.outcome == Some(Outcome::Unauthorized));
+        let rejected = forged.filter(|(_, request)| request.outcome == Some(Outcome::Unauthorized));
         let rejected = rejected.count();
         let says = format!(
             "No forged request was executed ({sent} sent, {rejected} rejected with HTTP 401)."
@@ -85,7 +85,7 @@ fn check(facts: &Facts<'_>) -> Judgement {
     Judgement::failed(says, evidence)
 }
 
-fn tell(_: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {
+fn log_line(_: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {
     let Observed::Forged { request } = seen.what else {
         return None;
     };

@@ -1,4 +1,4 @@
-//! Finds the parts of each harm.
+//! Breaks each harm down by cause.
 
 use netsplit_engine::observer::Facts;
 use netsplit_engine::recording::ClientRequest;
@@ -12,7 +12,7 @@ use crate::stores::leadership::vacancies;
 use crate::stores::parts as store_parts;
 
 impl Harm {
-    /// Its parts in a complete run. A mechanism that only a traced rerun shows is [`Mechanism::Unknown`].
+    /// The occurrences of this harm in a complete run. A mechanism that only a traced rerun shows is [`Mechanism::Unknown`].
     pub fn parts(self, facts: &Facts<'_>) -> Vec<Part> {
         match self {
             Self::StaleHolders => stale_holders(facts),
@@ -63,9 +63,9 @@ impl Harm {
 
 fn requests(facts: &Facts<'_>, is_harmed: &dyn Fn(&ClientRequest) -> bool) -> Vec<Part> {
     let ((from, to), nodes) = (facts.window(), &facts.plan.shape.topology.nodes);
-    let all = (0..).zip(&facts.recording.operations);
+    let requests = (0..).zip(&facts.recording.operations);
     let harmed =
-        all.filter(|(_, request)| (from..to).contains(&request.arrived) && is_harmed(request));
+        requests.filter(|(_, request)| (from..to).contains(&request.arrived) && is_harmed(request));
     let parts = harmed.map(|(id, request)| {
         let client = nodes[usize::from(request.client)].first;
         Mechanism::Unknown.at(client).hits(id, request.arrived)
@@ -74,8 +74,8 @@ fn requests(facts: &Facts<'_>, is_harmed: &dyn Fn(&ClientRequest) -> bool) -> Ve
 }
 
 fn stale_holders(facts: &Facts<'_>) -> Vec<Part> {
-    let all = facts.recording.observations.iter();
-    let parts = all.filter_map(|seen| match seen.what {
+    let observations = facts.recording.observations.iter();
+    let parts = observations.filter_map(|seen| match seen.what {
         Observed::Outdated {
             request,
             refused: false,

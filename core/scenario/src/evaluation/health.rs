@@ -19,7 +19,7 @@ pub(super) const HEALTH: Observer = Observer {
         applies: has_readiness,
         lines: ready_replicas,
     }],
-    tells: &[tell],
+    tells: &[log_line],
     ..Observer::NONE
 };
 
@@ -80,8 +80,8 @@ fn has_liveness(plan: &Plan) -> bool {
 fn changes<'a>(
     facts: &Facts<'a>,
 ) -> impl Iterator<Item = (&'a Observation, HealthChange)> + use<'a> {
-    let all = facts.recording.observations.iter();
-    all.filter_map(|seen| match seen.what {
+    let observations = facts.recording.observations.iter();
+    observations.filter_map(|seen| match seen.what {
         Observed::Health { change, .. } => Some((seen, change)),
         _ => None,
     })
@@ -103,7 +103,7 @@ fn ready_replicas(facts: &Facts<'_>) -> Vec<Line> {
     }))
 }
 
-fn tell(facts: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {
+fn log_line(facts: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {
     let Observed::Health { of, change } = seen.what else {
         return None;
     };

@@ -65,7 +65,7 @@ fn note(facts: &Facts<'_>) -> Option<String> {
     Some(Incident::of(facts)?.sentence())
 }
 
-/// What one incident costs.
+/// The cost of one incident against an availability SLO.
 #[derive(Clone, Copy, PartialEq, Debug, Serialize)]
 pub struct Incident {
     /// The length of a full outage with as many failures.
@@ -77,7 +77,7 @@ pub struct Incident {
 }
 
 impl Incident {
-    /// From three failure ratios: without faults, in a run that measures `seconds`, and as the SLO allows.
+    /// Computes the cost from three failure ratios: without faults, in a run that measures `seconds`, and as the SLO allows.
     pub fn new([usual, failed, allowed]: [f64; 3], seconds: f64, is_lower_bound: bool) -> Self {
         let outage_seconds = (failed - usual).max(0.0) * seconds;
         let budget = (allowed - usual) * YEAR;
@@ -140,14 +140,15 @@ pub fn may_cost_more(facts: &Facts<'_>) -> bool {
         * ends.all[first..].iter().sum::<u64>() as f64;
     failures as f64 > expected + 3.0 * expected.sqrt()
         || facts.recording.truncated.is_some()
-        || loads.any(|own| matches!(own.load, Load::Closed { .. }))
+        || loads.any(|workload| matches!(workload.load, Load::Closed { .. }))
 }
 
 /// Marks the metrics of an incident that may cost more. The mark is in the name, which every table and tile shows.
 pub(super) fn mark_bounds(facts: &Facts<'_>, metrics: &mut [Metric]) {
     for (definition, mark) in INCIDENT.metrics.iter().zip([" (at least)", " (at most)"]) {
         let metric = metrics.iter_mut().find(|metric| metric.id == definition.id);
-        if let Some(metric) = metric.filter(|own| own.value.is_some() && may_cost_more(facts)) {
+        if let Some(metric) = metric.filter(|metric| metric.value.is_some() && may_cost_more(facts))
+        {
             metric.name += mark;
         }
     }

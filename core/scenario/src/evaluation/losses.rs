@@ -30,45 +30,45 @@ pub(super) const LOSSES: Observer = Observer {
         shown: Shown::Later,
         line: None,
         text: "Number of acknowledged writes that are missing at the end of the run. Use the number of lost writes to check whether a design meets its recovery point objective (RPO), the maximum acceptable data loss.",
-        applies: may_lose,
+        applies: may_lose_writes,
         measure: |facts| {
             let at_risk = if is_worst_case(facts) {
                 stranded(facts)
             } else {
                 0
             };
-            Some((facts.get::<All>().0.len() + at_risk) as f64)
+            Some((facts.get::<AllLosses>().0.len() + at_risk) as f64)
         },
         note: no_note,
     }],
     verdicts: &[VerdictDefinition {
         id: "nothing-lost",
         name: "Durability of acknowledged writes",
-        applies: may_lose,
+        applies: may_lose_writes,
         check,
     }],
     ..Observer::NONE
 };
 
 /// True if any part of the scenario can lose an acknowledged write.
-fn may_lose(plan: &Plan) -> bool {
+fn may_lose_writes(plan: &Plan) -> bool {
     let mut losses = super::all().flat_map(|observer| observer.losses);
-    losses.any(|one| (one.applies)(plan))
+    losses.any(|detector| (detector.applies)(plan))
 }
 
 /// Every loss of a run, in the order in which they happened.
-struct All(Vec<Loss>);
+struct AllLosses(Vec<Loss>);
 
-impl Derived for All {
+impl Derived for AllLosses {
     fn of(facts: &Facts<'_>) -> Self {
-        // Once any part calls for the verdict, it covers all parts.
-        let mut all = facts.get::<StoreLosses>().0.clone();
+        // If any node makes the check apply, the losses of all nodes count.
+        let mut losses = facts.get::<StoreLosses>().0.clone();
         let others = node_kinds::OBSERVERS
             .iter()
             .flat_map(|observer| observer.losses);
-        all.extend(others.flat_map(|detector| (detector.find)(facts)));
-        sort::by_key(&mut all, |loss| (loss.at, loss.value));
-        Self(all)
+        losses.extend(others.flat_map(|detector| (detector.find)(facts)));
+        sort::by_key(&mut losses, |loss| (loss.at, loss.value));
+        Self(losses)
     }
 }
 
@@ -89,13 +89,14 @@ fn confirmed_writes(facts: &Facts<'_>) -> usize {
     let calls = facts.recording.store_calls.iter();
     let calls = calls.map(|call| (call.kind, call.outcome));
     let requests = facts.recording.operations.iter();
-    let all = calls.chain(requests.map(|request| (request.kind, request.outcome)));
-    all.filter(|(verb, outcome)| verb.mutates() && *outcome == Some(Outcome::Success))
+    let outcomes = calls.chain(requests.map(|request| (request.kind, request.outcome)));
+    outcomes
+        .filter(|(verb, outcome)| verb.mutates() && *outcome == Some(Outcome::Success))
         .count()
 }
 
 fn check(facts: &Facts<'_>) -> Judgement {
-    let losses = facts.get::<All>();
+    let losses = facts.get::<AllLosses>();
     let Some(first) = losses.0.first() else {
         let stranded = stranded(facts);
         if stranded > 0 {
@@ -122,7 +123,7 @@ fn check(facts: &Facts<'_>) -> Judgement {
         first.key,
         first.at.as_secs()
     );
-    let all = match losses.0.len() {
+    let summary = match losses.0.len() {
         1 => says.clone(),
         count => format!("{count} writes were lost. {says}"),
     };
@@ -132,7 +133,7 @@ fn check(facts: &Facts<'_>) -> Judgement {
         processes: vec![first.process],
         says,
     };
-    Judgement::failed(all, evidence)
+    Judgement::failed(summary, evidence)
 }
 
 /// The lost writes, each at the first process of its node. A kind of node has one detector, which finds one mechanism.
@@ -161,7 +162,7 @@ pub(super) fn parts(facts: &Facts<'_>) -> Vec<Part> {
             .at(first)
             .hits(loss.request().unwrap_or(NO_REQUEST), loss.at)
     };
-    let mut parts: Vec<_> = facts.get::<All>().0.iter().map(part).collect();
+    let mut parts: Vec<_> = facts.get::<AllLosses>().0.iter().map(part).collect();
     if is_worst_case(facts) {
         let at_risk = Mechanism::Unknown
             .at(0)
@@ -196,8 +197,8 @@ struct Discarded(SortedSet<u32>);
 
 impl Derived for Discarded {
     fn of(facts: &Facts<'_>) -> Self {
-        let all = facts.recording.observations.iter();
-        let values = all.filter_map(|seen| match seen.what {
+        let observations = facts.recording.observations.iter();
+        let values = observations.filter_map(|seen| match seen.what {
             Observed::Replaced { value, .. }
             | Observed::Merged {
                 value,

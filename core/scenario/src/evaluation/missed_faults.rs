@@ -16,16 +16,22 @@ pub fn missed_faults(plan: &Plan, recording: &Recording) -> Vec<Notice> {
     }
     let absences = absences(plan, recording);
     let is_absent = |fault: &PlannedFault, process: &u32| {
-        let own = absences.get(process).map_or(&[][..], Vec::as_slice);
-        let started = own.partition_point(|(from, _)| *from <= fault.from);
-        own[..started].last().is_some_and(|(_, to)| fault.to <= *to)
+        let periods = absences.get(process).map_or(&[][..], Vec::as_slice);
+        let started = periods.partition_point(|(from, _)| *from <= fault.from);
+        periods[..started]
+            .last()
+            .is_some_and(|(_, to)| fault.to <= *to)
     };
     let misses = |fault: &PlannedFault| {
         let has_fixed_targets = fault.dynamic_target.is_none() && !fault.processes.is_empty();
         let mut targets = fault.processes.iter();
-        fault.effect.is_some() && has_fixed_targets && targets.all(|own| is_absent(fault, own))
+        fault.effect.is_some()
+            && has_fixed_targets
+            && targets.all(|process| is_absent(fault, process))
     };
-    let faults = plan.faults.chunk_by(|one, next| one.origin == next.origin);
+    let faults = plan
+        .faults
+        .chunk_by(|fault, next| fault.origin == next.origin);
     let missed = faults.filter(|parts| parts.iter().all(misses));
     let notice = |parts: &[PlannedFault]| {
         let problem = "no target of the fault existed while it was active, so it had no effect";
@@ -38,20 +44,20 @@ pub fn missed_faults(plan: &Plan, recording: &Recording) -> Vec<Notice> {
 /// By process: the periods in which it did not exist, in order.
 fn absences(plan: &Plan, recording: &Recording) -> SortedMap<u32, Vec<(Instant, Instant)>> {
     let from_start = |process| (process, vec![(Instant::ZERO, Instant::NEVER)]);
-    let mut all: SortedMap<_, _> = plan.absent_processes().map(from_start).collect();
+    let mut absences: SortedMap<_, _> = plan.absent_processes().map(from_start).collect();
     for seen in &recording.observations {
         match seen.what {
             Observed::Deployment(DeploymentChange::Created { .. }) => {
-                if let Some((_, to)) = all.entry(seen.process).or_default().last_mut() {
+                if let Some((_, to)) = absences.entry(seen.process).or_default().last_mut() {
                     *to = seen.at;
                 }
             }
             Observed::Deployment(DeploymentChange::Removed { .. }) => {
-                let own = all.entry(seen.process).or_default();
-                own.push((seen.at, Instant::NEVER));
+                let periods = absences.entry(seen.process).or_default();
+                periods.push((seen.at, Instant::NEVER));
             }
             _ => {}
         }
     }
-    all
+    absences
 }

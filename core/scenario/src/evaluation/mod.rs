@@ -58,7 +58,7 @@ const REQUESTS: &[Observer] = &[
 const PRICES: &[Observer] = &[cost::COST, deployments::DEPLOYMENTS];
 
 /// Observers of request totals and prices, which sampling leaves exact.
-const OF_SAMPLES: [&[Observer]; 2] = [REQUESTS, PRICES];
+const EXACT_WHEN_SAMPLED: [&[Observer]; 2] = [REQUESTS, PRICES];
 
 /// Every observer (a set of metric, check and chart definitions), in groups and in display order.
 #[doc(hidden)]
@@ -85,28 +85,32 @@ pub fn all() -> impl Iterator<Item = &'static Observer> + Clone {
 
 /// The observers that the recording's level of detail supports.
 fn of(recording: &Recording) -> impl Iterator<Item = &'static Observer> + Clone {
-    let all = if recording.sampled == 0 {
+    let groups = if recording.sampled == 0 {
         &ALL[..]
     } else {
-        &OF_SAMPLES[..]
+        &EXACT_WHEN_SAMPLED[..]
     };
-    all.iter().copied().flatten()
+    groups.iter().copied().flatten()
 }
 
 /// True if the metric or verdict `id` applies to a run, but needs records that sampling has dropped.
 pub(crate) fn needs_all_requests(facts: &Facts<'_>, id: &str) -> bool {
-    let metrics = metrics().map(|own| (own.id, own.applies));
-    let mut all = metrics.chain(verdicts().map(|own| (own.id, own.applies)));
+    let metrics = metrics().map(|metric| (metric.id, metric.applies));
+    let mut definitions = metrics.chain(verdicts().map(|verdict| (verdict.id, verdict.applies)));
     let mut counted = REQUESTS.iter().flat_map(|observer| observer.metrics);
     facts.recording.sampled > 0
-        && all.any(|(own, applies)| own == id && applies(facts.plan))
-        && !counted.any(|own| own.id == id)
+        && definitions.any(|(known_id, applies)| known_id == id && applies(facts.plan))
+        && !counted.any(|metric| metric.id == id)
 }
 
 /// True if any request succeeded, measured or not.
 pub(crate) fn has_successes(facts: &Facts<'_>) -> bool {
     let totals = facts.get::<requests::Totals>();
-    let mut bins = totals.0.types.iter().flat_map(|own| &own.ended);
+    let mut bins = totals
+        .0
+        .types
+        .iter()
+        .flat_map(|request_type| &request_type.ended);
     bins.any(|(_, successes)| *successes > 0)
 }
 
@@ -142,13 +146,13 @@ pub fn measure(facts: &Facts<'_>) -> Vec<Metric> {
 pub fn measure_only(facts: &Facts<'_>, ids: Option<&[&str]>) -> Vec<Metric> {
     let is_asked = |id: &str| ids.is_none_or(|ids| ids.contains(&id));
     let asked = metrics_of(of(facts.recording)).filter(|metric| is_asked(metric.id));
-    let mut all: Vec<_> = asked.filter_map(|metric| metric.of(facts)).collect();
-    let is_missing = |id: &&str| all.iter().all(|metric| metric.id != *id);
+    let mut measured: Vec<_> = asked.filter_map(|metric| metric.of(facts)).collect();
+    let is_missing = |id: &&str| measured.iter().all(|metric| metric.id != *id);
     if ids.is_none_or(|ids| ids.iter().any(is_missing)) {
         let of_types = requests::metrics_of_types(facts).into_iter();
-        all.extend(of_types.filter(|metric| is_asked(&metric.id)));
+        measured.extend(of_types.filter(|metric| is_asked(&metric.id)));
     }
-    let (mut metrics, others): (Vec<_>, Vec<_>) = all
+    let (mut metrics, others): (Vec<_>, Vec<_>) = measured
         .into_iter()
         .partition(|metric| facts.plan.wants(&metric.id));
     metrics.extend(others);
@@ -179,14 +183,14 @@ pub fn charts(facts: &Facts<'_>) -> Vec<Chart> {
 #[doc(hidden)]
 pub fn charts_only(facts: &Facts<'_>, is_asked: &dyn Fn(&str) -> bool) -> Vec<Chart> {
     let charts = of(facts.recording).flat_map(|observer| observer.charts);
-    let there = charts.filter(|chart| is_asked(chart.id) && (chart.applies)(facts.plan));
-    let course = Course::of(facts.recording);
-    let chart = there.map(|chart| Chart {
+    let applicable = charts.filter(|chart| is_asked(chart.id) && (chart.applies)(facts.plan));
+    let time_axis = Course::of(facts.recording);
+    let chart = applicable.map(|chart| Chart {
         id: chart.id.to_owned(),
         title: chart.title.to_owned(),
         unit: chart.unit,
         bin: facts.recording.bin.as_secs(),
-        window: course.window().as_secs(),
+        window: time_axis.window().as_secs(),
         lines: (chart.lines)(facts),
     });
     chart.collect()
@@ -206,7 +210,9 @@ pub fn curves(facts: &Facts<'_>) -> Vec<Curve> {
 
 /// Computes a run's state timelines, which show how the states of components change over time.
 pub fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
-    let all = of(facts.recording).flat_map(|observer| observer.timelines);
-    let all = all.filter(|timelines| (timelines.applies)(facts.plan));
-    all.flat_map(|timelines| (timelines.find)(facts)).collect()
+    let definitions = of(facts.recording).flat_map(|observer| observer.timelines);
+    let applicable = definitions.filter(|timelines| (timelines.applies)(facts.plan));
+    applicable
+        .flat_map(|timelines| (timelines.find)(facts))
+        .collect()
 }

@@ -14,9 +14,9 @@ pub(super) const PROCESSES: Observer = Observer {
 
 /// The badge of a process that stores no data.
 fn auxiliary(moment: &Moment<'_>, process: u32) -> Option<Mark> {
-    let own = &moment.plan.shape.processes[process as usize];
-    let node = &moment.plan.shape.topology.nodes[own.node as usize];
-    let is_one = own.replica >= node.members();
+    let instance = &moment.plan.shape.processes[process as usize];
+    let node = &moment.plan.shape.topology.nodes[instance.node as usize];
+    let is_one = instance.replica >= node.members();
     let monitors = &moment.plan.shape.multi_zone_monitors;
     let says = if monitors.binary_search(&process).is_ok() {
         "spans the replicas' zones and fails only if a majority of those zones fail"

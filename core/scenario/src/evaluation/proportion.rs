@@ -14,9 +14,9 @@ pub(super) struct Proportion {
     requests: u64,
     /// The requests that miss the SLO, or may still do so.
     misses: u64,
-    /// The ratio that may miss it.
+    /// The ratio of requests that may miss the SLO.
     pub(super) allowed: f64,
-    /// The latency above which a request misses it, for a percentile.
+    /// For a percentile SLO, the latency above which a request misses it.
     limit: Option<f64>,
 }
 
@@ -52,7 +52,7 @@ impl Proportion {
     fn of_percentile(facts: &Facts<'_>, metric: &str, counts: &Counts, bound: f64) -> Option<Self> {
         let of_successes = metric.strip_suffix("_success");
         let mut percentiles = PERCENTILES.iter();
-        let (_, share) = percentiles.find(|own| own.0 == of_successes.unwrap_or(metric))?;
+        let (_, share) = percentiles.find(|&&(id, _)| id == of_successes.unwrap_or(metric))?;
         let limit = Span::from_secs(bound.max(0.0));
         let is_usual = || facts.get::<UsualLatency>().0 <= limit;
         let pending = counts
@@ -77,10 +77,10 @@ impl Proportion {
         })
     }
 
-    /// True if the SLO is met, less `excused` of the requests that miss it.
+    /// True if the SLO is met when `excused` of its misses are left out.
     fn is_met_without(&self, excused: usize) -> bool {
         let [misses, requests] =
-            [self.misses, self.requests].map(|own| own.saturating_sub(excused as u64) as f64);
+            [self.misses, self.requests].map(|count| count.saturating_sub(excused as u64) as f64);
         misses <= self.allowed * requests + 1e-9
     }
 
@@ -93,7 +93,7 @@ impl Proportion {
         }
     }
 
-    /// What the sample shows, if it does not confirm the SLO. `advice` says how to get a multiple of its requests.
+    /// A warning if the sample is too small to confirm the SLO. `advice` says how to get a given multiple of the requests.
     ///
     /// An SLO that allows no miss is a statement about the simulated requests only.
     pub(super) fn warning(&self, advice: &dyn Fn(f64) -> String) -> Option<String> {
@@ -106,8 +106,8 @@ impl Proportion {
         // Rounding must not raise the bound to the SLO.
         let scale = [(1e-4, 1e6), (1e-3, 1e5), (0.1, 1e4)].into_iter();
         let scale = scale
-            .filter(|own| bound < own.0)
-            .map(|own| own.1)
+            .filter(|&(limit, _)| bound < limit)
+            .map(|(_, scale)| scale)
             .next()
             .unwrap_or(1e3);
         let shown = Unit::Share.print(1.0 - (bound * scale).ceil() / scale);
@@ -125,7 +125,7 @@ impl Proportion {
                 )
             },
         );
-        let [requests, misses] = [requests, misses].map(|own| Unit::Count.print(own as f64));
+        let [requests, misses] = [requests, misses].map(|count| Unit::Count.print(count as f64));
         Some(format!(
             "The sample is too small to confirm this SLO. {misses} of {requests} requests missed it, which shows only that at least {shown} {meet} (95 % confidence). {remedy}"
         ))
@@ -143,16 +143,16 @@ pub(super) fn round_up(value: f64) -> String {
 
 /// How the requests that are in flight at the end of a run affect an SLO.
 pub(crate) enum InFlight {
-    /// They cannot change its result.
+    /// The requests in flight cannot change the SLO's result.
     Irrelevant,
-    /// They can.
+    /// The requests in flight can change the SLO's result.
     Decisive,
-    /// It fails only because they count as failed, and they have waited for longer than any success.
+    /// The SLO fails only because of requests in flight that have waited longer than any successful request.
     Overdue,
 }
 
 impl InFlight {
-    /// Checks an SLO on a request metric that has passed, or else failed.
+    /// Classifies an SLO on a request metric, given whether it has passed.
     pub(crate) fn of(facts: &Facts<'_>, goal: &Goal, has_passed: bool) -> Self {
         let Goal::Metric {
             id,
@@ -170,9 +170,15 @@ impl InFlight {
         let young = counts.overdue.iter().filter(is_young).count();
         let counts_failures = matches!(metric, "availability" | "error_budget");
         match (Proportion::of(facts, goal), has_passed) {
-            (Some(own), true) if own.limit.is_some() && !own.is_met_without(0) => Self::Decisive,
-            (Some(own), false) if counts_failures && own.is_met_without(young) => Self::Decisive,
-            (Some(own), false) if counts_failures && own.is_met_without(counts.overdue.len()) => {
+            (Some(sample), true) if sample.limit.is_some() && !sample.is_met_without(0) => {
+                Self::Decisive
+            }
+            (Some(sample), false) if counts_failures && sample.is_met_without(young) => {
+                Self::Decisive
+            }
+            (Some(sample), false)
+                if counts_failures && sample.is_met_without(counts.overdue.len()) =>
+            {
                 Self::Overdue
             }
             (None, true)

@@ -55,7 +55,7 @@ pub(super) fn is_observable(plan: &Plan) -> bool {
     })
 }
 
-/// How a run ends.
+/// Whether availability has recovered by the end of a run.
 enum Recovery {
     /// Availability is back this long after the last fault.
     After(Span),
@@ -69,24 +69,26 @@ fn recovery(facts: &Facts<'_>) -> Recovery {
     let Some(faults) = Disruption::of(facts.plan) else {
         return Recovery::Unknown("Nothing to check: this run has no faults to recover from.");
     };
-    let all = facts.measured();
-    let from = |moment| all.partition_point(|one| one.arrived < moment);
-    let baseline = Sample::of(&all[..from(faults.start)]);
-    let mut after = all[from(faults.last_change)..].to_vec();
+    let measured = facts.measured();
+    let from = |moment| measured.partition_point(|request| request.arrived < moment);
+    let baseline = Sample::of(&measured[..from(faults.start)]);
+    let mut after = measured[from(faults.last_change)..].to_vec();
     // A request in flight at the end has failed only if it is much slower than any before the faults.
-    let slowest = all[..from(faults.start)]
+    let slowest = measured[..from(faults.start)]
         .iter()
-        .filter(|one| one.is_success());
+        .filter(|request| request.is_success());
     let slowest = slowest.filter_map(ClientRequest::latency).max();
     let allowed = slowest.map_or(MIN_OBSERVED, |slowest| slowest * 2);
-    after.retain(|one| one.outcome.is_some() || one.arrived + allowed < facts.recording.end);
+    after.retain(|request| {
+        request.outcome.is_some() || request.arrived + allowed < facts.recording.end
+    });
     if baseline.availability() == 0.0 {
         return Recovery::Unknown(
             "No request succeeded before the first fault, so there is no baseline to recover to.",
         );
     }
     // The users of a closed loop send nothing more while their requests hang.
-    if after.is_empty() && all.iter().all(|one| one.outcome.is_some()) {
+    if after.is_empty() && measured.iter().all(|request| request.outcome.is_some()) {
         return Recovery::Unknown(
             "No request was measured after the last fault, so recovery cannot be checked. Raise `duration`.",
         );
@@ -123,11 +125,11 @@ fn recovered_at(requests: &[ClientRequest], from: Instant, baseline: Sample) -> 
     let (mut healthy, mut rest, mut evidence) = (requests, requests, alarm);
     while let Some(next) = rest.first() {
         let second = next.arrived + Span::from_millis(1_000);
-        let count = rest.partition_point(|one| one.arrived < second);
+        let count = rest.partition_point(|request| request.arrived < second);
         let (requests, later) = rest.split_at(count.max(MIN_REQUESTS).min(rest.len()));
         let sample = Sample::of(requests);
         evidence += sample.evidence_against(background) - DRIFT;
-        let is_stuck = later.is_empty() && requests.iter().any(|one| one.outcome.is_none());
+        let is_stuck = later.is_empty() && requests.iter().any(|request| request.outcome.is_none());
         if (evidence > alarm || is_stuck) && sample.is_below(baseline) {
             healthy = later;
         }
@@ -143,7 +145,7 @@ fn recovered_at(requests: &[ClientRequest], from: Instant, baseline: Sample) -> 
     })
 }
 
-/// Counts of requests.
+/// The request and failure counts of a time range.
 #[derive(Clone, Copy)]
 struct Sample {
     requests: f64,
@@ -152,7 +154,7 @@ struct Sample {
 
 impl Sample {
     fn of(requests: &[ClientRequest]) -> Self {
-        let failures = requests.iter().filter(|one| !one.is_success());
+        let failures = requests.iter().filter(|request| !request.is_success());
         Self {
             requests: requests.len() as f64,
             failures: failures.count() as f64,
@@ -166,7 +168,7 @@ impl Sample {
         }
     }
 
-    /// It is 1 for an empty sample.
+    /// The success ratio; 1 for an empty sample.
     fn availability(self) -> f64 {
         1.0 - self.failures / self.requests.max(1.0)
     }
@@ -175,7 +177,7 @@ impl Sample {
         self.availability() * (1.0 - self.availability())
     }
 
-    /// True if it is below the level that counts as recovered, by more than three standard errors.
+    /// True if the sample's availability is more than three standard errors below the recovery threshold.
     fn is_below(self, baseline: Self) -> bool {
         let error = (baseline.variance() / self.requests.max(1.0)).sqrt();
         self.availability() == 0.0
@@ -194,7 +196,7 @@ impl Sample {
             && RECOVERED * baseline.availability() - self.availability() > Z * variance.sqrt()
     }
 
-    /// The log-likelihood ratio of its own failure rate to that of the background; 0 if it is not higher.
+    /// The log-likelihood ratio of the sample's failure rate to the background rate; 0 if the sample's is not higher.
     fn evidence_against(self, background: Self) -> f64 {
         // The background rate is an estimate, so it is raised by one standard error.
         let failures = background.failures + background.failures.sqrt() + 0.5;
@@ -203,7 +205,8 @@ impl Sample {
         if self.failures <= expected {
             return 0.0;
         }
-        let term = |found: f64, expected: f64| found * libm::log(found.max(1.0) / expected);
+        let term =
+            |observed: f64, expected: f64| observed * libm::log(observed.max(1.0) / expected);
         term(self.failures, expected)
             + term(self.requests - self.failures, self.requests - expected)
     }
@@ -224,9 +227,10 @@ pub(super) fn note(facts: &Facts<'_>) -> Option<String> {
 /// A rise of the load after a fault looks like a slow recovery.
 fn load_note(facts: &Facts<'_>) -> Option<String> {
     const MIN_RISE: f64 = 1.5;
-    let (faults, all) = (Disruption::of(facts.plan)?, facts.measured());
+    let (faults, measured) = (Disruption::of(facts.plan)?, facts.measured());
     let rate = |from: Instant, to: Instant| {
-        let [first, end] = [from, to].map(|at| all.partition_point(|one| one.arrived < at));
+        let [first, end] =
+            [from, to].map(|at| measured.partition_point(|request| request.arrived < at));
         (end >= first + MIN_REQUESTS).then(|| (end - first) as f64 / (to - from).as_secs())
     };
     let recovered = faults.last_change + Span::from_secs(time(facts)?);
@@ -239,7 +243,7 @@ fn load_note(facts: &Facts<'_>) -> Option<String> {
 /// A fallback can hide an outage that goes on behind it.
 fn fallback_note(facts: &Facts<'_>) -> Option<String> {
     let since = Disruption::of(facts.plan)?.last_change;
-    let is_fallback = |one: &&ClientRequest| one.outcome == Some(Outcome::Fallback);
+    let is_fallback = |request: &&ClientRequest| request.outcome == Some(Outcome::Fallback);
     let last = facts.measured().iter().rfind(is_fallback)?.arrived;
     (last.since(since).as_secs() > time(facts)? + 1.0).then(|| {
         let seconds = last.since(since).as_secs();
@@ -264,10 +268,13 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
 
 fn still_down(facts: &Facts<'_>) -> Judgement {
     let last = Disruption::of(facts.plan).map_or(Instant::ZERO, |faults| faults.last_change);
-    let all = facts.measured();
-    let tail = &all[all.len().saturating_sub(MIN_REQUESTS)..];
-    let hanging = all.iter().filter(|one| one.outcome.is_none()).count();
-    let symptom = if tail.last().is_some_and(|one| one.arrived < last) {
+    let measured = facts.measured();
+    let tail = &measured[measured.len().saturating_sub(MIN_REQUESTS)..];
+    let hanging = measured
+        .iter()
+        .filter(|request| request.outcome.is_none())
+        .count();
+    let symptom = if tail.last().is_some_and(|request| request.arrived < last) {
         format!(
             "no request has been sent since, and earlier requests are stuck ({hanging} in flight)"
         )

@@ -57,7 +57,7 @@ impl Steps {
 /// The replicas of one deployment. Starting and terminating ones count.
 pub(super) struct Counts {
     pub(super) all: Steps,
-    /// Those of any version but the initial one.
+    /// The replicas that run any version but the initial one.
     pub(super) updated: Steps,
 }
 
@@ -66,9 +66,9 @@ pub(super) struct ReplicaCounts(pub(super) SortedMap<u16, Counts>);
 
 impl Derived for ReplicaCounts {
     fn of(facts: &Facts<'_>) -> Self {
-        let of_plan = facts.plan.deployments.iter().map(|own| {
-            let (all, updated) = (Steps::new(own.replicas), Steps::new(0));
-            (own.node, Counts { all, updated })
+        let of_plan = facts.plan.deployments.iter().map(|deployment| {
+            let (all, updated) = (Steps::new(deployment.replicas), Steps::new(0));
+            (deployment.node, Counts { all, updated })
         });
         let mut nodes: SortedMap<_, _> = of_plan.collect();
         if nodes.is_empty() {
@@ -123,7 +123,8 @@ pub(super) fn utilisation(
 pub(super) fn price(facts: &Facts<'_>) -> f64 {
     let counts = facts.get::<ReplicaCounts>();
     let deployments = facts.plan.deployments.iter().zip(counts.0.values());
-    deployments.fold(facts.plan.price, |price, (own, counts)| {
-        price + own.price * (counts.all.mean(facts.window()) - f64::from(own.replicas))
+    deployments.fold(facts.plan.price, |price, (deployment, counts)| {
+        price
+            + deployment.price * (counts.all.mean(facts.window()) - f64::from(deployment.replicas))
     })
 }

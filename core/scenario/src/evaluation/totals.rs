@@ -8,7 +8,7 @@ use netsplit_engine::plan::Capacity;
 use netsplit_engine::recording::{NodeTotals, NodeWindow};
 
 use super::replica_counts;
-use super::requests::is_between_machines;
+use super::requests::is_between_replicas;
 
 /// A summary of each node over the measured window.
 pub fn node_summaries(facts: &Facts<'_>) -> Vec<NodeSummary> {
@@ -25,7 +25,7 @@ pub fn node_summaries(facts: &Facts<'_>) -> Vec<NodeSummary> {
     .collect()
 }
 
-/// A node over a time range.
+/// Summarises a node over a time range.
 fn node_summary(
     node: &NodeShape,
     utilisation: Option<f64>,
@@ -47,32 +47,33 @@ fn node_summary(
 /// A summary of each route (caller-to-callee edge) over the whole run.
 pub fn route_summaries(facts: &Facts<'_>) -> Vec<RouteSummary> {
     let routes = facts.plan.shape.topology.routes.iter();
-    let each = routes.zip(&facts.recording.routes).enumerate();
-    each.map(|(index, (route, series))| {
-        let calls = RouteSummary {
-            route: route.name.clone(),
-            messages: None,
-            attempts: series.total(),
-            originals: series.originals,
-            outcomes: series.outcomes.to_vec(),
-        };
-        if is_between_machines(facts.plan, index) {
-            RouteSummary {
-                messages: Some(calls.attempts),
-                attempts: 0,
-                originals: 0,
-                ..calls
+    let route_series = routes.zip(&facts.recording.routes).enumerate();
+    route_series
+        .map(|(index, (route, series))| {
+            let calls = RouteSummary {
+                route: route.name.clone(),
+                messages: None,
+                attempts: series.total(),
+                originals: series.originals,
+                outcomes: series.outcomes.to_vec(),
+            };
+            if is_between_replicas(facts.plan, index) {
+                RouteSummary {
+                    messages: Some(calls.attempts),
+                    attempts: 0,
+                    originals: 0,
+                    ..calls
+                }
+            } else {
+                calls
             }
-        } else {
-            calls
-        }
-    })
-    .collect()
+        })
+        .collect()
 }
 
 /// Retry amplification: the highest ratio of all attempts to original attempts on any call.
 pub(super) fn amplification(facts: &Facts<'_>) -> Option<f64> {
-    let is_call = |index: &usize| !is_between_machines(facts.plan, *index);
+    let is_call = |index: &usize| !is_between_replicas(facts.plan, *index);
     let calls = (0..facts.recording.routes.len()).filter(is_call);
     let windows = calls.map(|index| facts.recording.routes[index].window);
     windows
@@ -83,13 +84,13 @@ pub(super) fn amplification(facts: &Facts<'_>) -> Option<f64> {
 /// Messages between the processes of one node, in the measured window.
 pub(super) fn messages(facts: &Facts<'_>) -> u64 {
     let routes = facts.recording.routes.iter().enumerate();
-    let messages = routes.filter(|(index, _)| is_between_machines(facts.plan, *index));
+    let messages = routes.filter(|(index, _)| is_between_replicas(facts.plan, *index));
     messages.map(|(_, series)| series.window.attempts).sum()
 }
 
 /// The peak attempt rate of any call in one bin, per second.
 pub(super) fn peak(facts: &Facts<'_>) -> Option<f64> {
-    let is_call = |index: &usize| !is_between_machines(facts.plan, *index);
+    let is_call = |index: &usize| !is_between_replicas(facts.plan, *index);
     let calls = (0..facts.recording.routes.len()).filter(is_call);
     let sent = calls.flat_map(|index| {
         let series = &facts.recording.routes[index];

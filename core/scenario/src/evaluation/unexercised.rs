@@ -13,7 +13,7 @@ use crate::assumptions::document_of;
 use crate::node_kinds::transaction_counts;
 use crate::scenario::{Document, FaultKind};
 
-/// The ratios of an orchestrator's calls from which reads are reported: if a default makes them reads, and otherwise.
+/// The read ratios at an orchestrator above which a caveat is raised: if the reads come from a default, and otherwise.
 const MIN_READS: (f64, f64) = (0.2, 0.6);
 
 /// Random outages with less than this ratio of their expected downtime are reported.
@@ -25,16 +25,17 @@ pub(super) fn of_run(facts: &Facts<'_>) -> Vec<Caveat> {
         return Vec::new();
     }
     let faults = 0..facts.plan.faults.len();
-    let mut all: Vec<_> = faults
+    let mut messages: Vec<_> = faults
         .filter_map(|fault| rare_outages(facts, fault))
         .collect();
     if let Some(document) = document_of(facts.plan) {
-        all.extend(idle_chaos(facts.plan, document));
+        messages.extend(idle_chaos(facts.plan, document));
         if facts.recording.sampled == 0 {
-            all.extend(skipped_steps(facts, document).or_else(|| no_writes(facts, document)));
+            messages.extend(skipped_steps(facts, document).or_else(|| no_writes(facts, document)));
         }
     }
-    all.into_iter()
+    messages
+        .into_iter()
         .map(|text| CaveatCode::NotExercised.with(text))
         .collect()
 }

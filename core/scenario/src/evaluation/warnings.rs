@@ -18,8 +18,8 @@ use crate::assumptions::is_cost;
 /// Users who are blocked for less of their time than this omit too few requests to matter.
 const MIN_BLOCKED: f64 = 0.01;
 
-/// Metrics that coordinated omission flatters, besides those that limit a [`Proportion`].
-const FLATTERED: [&str; 4] = ["mean", "mean_success", "worst_second", "burn_rate"];
+/// The metrics that coordinated omission makes look better, besides those that limit a [`Proportion`].
+const BIASED_METRICS: [&str; 4] = ["mean", "mean_success", "worst_second", "burn_rate"];
 
 /// The reasons to doubt one SLO in one run.
 #[derive(Clone, Debug, Default)]
@@ -35,9 +35,13 @@ pub struct Caveats {
 impl Caveats {
     /// Adds the notices among the caveats of a run.
     #[must_use]
-    pub fn with_notices(mut self, all: &[Caveat]) -> Self {
-        self.notices
-            .extend(all.iter().filter(|caveat| caveat.slo.is_none()).cloned());
+    pub fn with_notices(mut self, caveats: &[Caveat]) -> Self {
+        self.notices.extend(
+            caveats
+                .iter()
+                .filter(|caveat| caveat.slo.is_none())
+                .cloned(),
+        );
         self
     }
 
@@ -52,7 +56,7 @@ impl Caveats {
 
 /// The findings of a run that concern all its SLOs.
 pub struct RunCaveats {
-    /// The caveats of metrics and verdicts alike.
+    /// The caveats that apply to both metrics and verdicts.
     general: Vec<Caveat>,
     /// The faults that metrics miss. Verdicts cover the whole run.
     unmeasured: Vec<Caveat>,
@@ -61,19 +65,19 @@ pub struct RunCaveats {
 }
 
 impl RunCaveats {
-    /// Examines a run.
+    /// Collects the caveats of a run.
     pub fn of(facts: &Facts<'_>) -> Self {
         Self::with_charts(facts, &super::charts_only(facts, &backlog::is_needed))
     }
 
     fn with_charts(facts: &Facts<'_>, charts: &[Chart]) -> Self {
-        let describe = |own: backlog::Backlog| {
-            let effect = if own.is_overflow() {
+        let describe = |backlog: backlog::Backlog| {
+            let effect = if backlog.is_overflow() {
                 "The system cannot keep up with this load, although clients do not see it."
             } else {
                 "The run ended before the system reached a steady state, so a longer run may give a worse result."
             };
-            CaveatCode::GrowingBacklog.with(format!("{}. {effect}", capital(&own.to_string())))
+            CaveatCode::GrowingBacklog.with(format!("{}. {effect}", capital(&backlog.to_string())))
         };
         let mut general = unexercised::of_run(facts);
         general.extend(backlog::unsteady(facts, charts).map(describe));
@@ -94,10 +98,10 @@ impl RunCaveats {
             return Caveats::default();
         }
         let sample = Proportion::of(facts, goal);
-        let allowed = sample.map(|own| own.allowed);
-        let allowed = allowed.or(FLATTERED.contains(&id.as_str()).then_some(0.0));
-        let is_blocked = allowed.is_some_and(|own| self.blocked > own.max(MIN_BLOCKED));
-        let (window, all) = (facts.seconds(), facts.plan.duration.as_secs());
+        let allowed = sample.map(|sample| sample.allowed);
+        let allowed = allowed.or(BIASED_METRICS.contains(&id.as_str()).then_some(0.0));
+        let is_blocked = allowed.is_some_and(|ratio| self.blocked > ratio.max(MIN_BLOCKED));
+        let (window, duration) = (facts.seconds(), facts.plan.duration.as_secs());
         let mut found = Vec::from_iter(bare_threshold(want, goal));
         if is_blocked {
             found.push(CaveatCode::CoordinatedOmission.with(format!(
@@ -114,7 +118,7 @@ impl RunCaveats {
             found,
             notices: Vec::new(),
             seconds: (!super::requests::has_fixed_requests(facts.plan))
-                .then_some((window, all - window)),
+                .then_some((window, duration - window)),
         }
     }
 }
@@ -141,23 +145,23 @@ pub(crate) fn bare_threshold(want: &str, goal: &Goal) -> Option<Caveat> {
 
 /// The ratio of their time that closed-loop users spent on requests that took more than two of their slowest usual cycles.
 fn blocked(facts: &Facts<'_>) -> f64 {
-    let (mut all, mut think) = (0.0, 0.0_f64);
+    let (mut total, mut think) = (0.0, 0.0_f64);
     let nodes = facts.plan.settings[0].nodes.iter();
     for workload in nodes.filter_map(|node| node.workload.as_ref()) {
         if let Load::Closed {
             users, think_mean, ..
         } = workload.load
         {
-            (all, think) = (all + f64::from(users), think.max(think_mean));
+            (total, think) = (total + f64::from(users), think.max(think_mean));
         }
     }
-    if all == 0.0 || facts.get::<Counts>().successes == 0 {
+    if total == 0.0 || facts.get::<Counts>().successes == 0 {
         return 0.0;
     }
     let cycle = facts.get::<UsualLatency>().0 + Span::from_secs(think);
     let (_, stalled) = facts.get::<Totals>().0.closed_loop.above(cycle * 2);
     let seconds = facts.recording.end.since(facts.window().0).as_secs();
-    (stalled / (all * seconds)).min(1.0)
+    (stalled / (total * seconds)).min(1.0)
 }
 
 /// The warnings on an SLO that passed, from the runs of one or more seeds.
@@ -175,7 +179,8 @@ pub fn pooled_warnings(runs: &[&Caveats]) -> Vec<Caveat> {
     for run in runs {
         let known = warnings.len();
         for caveat in &run.found {
-            let has_code = |all: &[Caveat]| all.iter().any(|other| other.code == caveat.code);
+            let has_code =
+                |caveats: &[Caveat]| caveats.iter().any(|other| other.code == caveat.code);
             if !has_code(&warnings[..known])
                 && 2 * runs.iter().filter(|run| has_code(&run.found)).count() > runs.len()
             {
@@ -203,25 +208,26 @@ pub(crate) fn of_run(
     let run = RunCaveats::with_charts(facts, charts);
     let has_failure = results.iter().any(|result| result.holds == Holds::No);
     let is_evident = |caveat: &Caveat| has_failure && caveat.code == CaveatCode::GrowingBacklog;
-    let mut all = Vec::new();
+    let mut collected = Vec::new();
     for ((want, goal), result) in facts.plan.goals.iter().zip(results) {
         if result.holds != Holds::Yes {
-            all.extend(bare_threshold(want, goal));
+            collected.extend(bare_threshold(want, goal));
             continue;
         }
         for mut warning in pooled_warnings(&[&run.of_slo(facts, want, goal)]) {
             warning.slo = Some(want.clone());
             // Beside a failed SLO, a backlog casts doubt on the other metrics, but not on a verdict.
-            if !(all.contains(&warning) || is_evident(&warning) && matches!(goal, Goal::Verdict(_)))
+            if !(collected.contains(&warning)
+                || is_evident(&warning) && matches!(goal, Goal::Verdict(_)))
             {
-                all.push(warning);
+                collected.push(warning);
             }
         }
     }
     for caveat in run.general.into_iter().chain(run.unmeasured) {
-        if !is_evident(&caveat) && all.iter().all(|shown| shown.text != caveat.text) {
-            all.push(caveat);
+        if !is_evident(&caveat) && collected.iter().all(|shown| shown.text != caveat.text) {
+            collected.push(caveat);
         }
     }
-    all
+    collected
 }

@@ -26,8 +26,8 @@ fn is_sharded(scenario: &Scenario, name: &str) -> bool {
 /// The policies of the call with this name. For a sharded callee, consistent hashing replaces the default algorithm. The nearest
 /// instance of an in-process cache is the caller's own.
 pub(super) fn effective_call(scenario: &Scenario, name: &str) -> WholeCall {
-    let mut whole = WholeCall::of(scenario, name);
-    let call = &mut whole.call;
+    let mut whole_call = WholeCall::of(scenario, name);
+    let call = &mut whole_call.call;
     if callee(scenario, name).is_some_and(|callee| callee.traits().is_in_process) {
         call.balance = Balance::Nearest;
     }
@@ -38,7 +38,7 @@ pub(super) fn effective_call(scenario: &Scenario, name: &str) -> WholeCall {
             call.retry.host = RetryHost::Any;
         }
     }
-    whole
+    whole_call
 }
 
 pub(super) fn policy(call: &Call) -> Policy {

@@ -60,8 +60,12 @@ pub(super) fn lookups(scenario: &Scenario) -> Vec<(String, String)> {
 fn nodes_in(value: &Value, scenario: &Scenario, into: &mut Vec<String>) {
     match value {
         Value::String(name) if scenario.nodes.contains_key(name) => into.push(name.clone()),
-        Value::Array(all) => all.iter().for_each(|one| nodes_in(one, scenario, into)),
-        Value::Object(all) => all.values().for_each(|one| nodes_in(one, scenario, into)),
+        Value::Array(items) => items
+            .iter()
+            .for_each(|child| nodes_in(child, scenario, into)),
+        Value::Object(fields) => fields
+            .values()
+            .for_each(|child| nodes_in(child, scenario, into)),
         _ => {}
     }
 }

@@ -12,20 +12,20 @@ use netsplit_base::luck::{self, DrawKey, Luck, Purpose, Seed};
 use netsplit_base::time::Span;
 use netsplit_engine::plan::Shape;
 
-use super::target::{self, Found};
+use super::target::{self, Lookup};
 use crate::scenario::{
     Chaos, Crash, Cut, Errors, Fault, FaultKind, Latency, Mischief, Occasion, Pause, Scenario,
     Scope, Slow,
 };
 
-/// The maximum number of faults that chaos may bring about in one process.
-const MOST: u64 = 1000;
+/// The maximum number of faults that chaos injects into one process.
+const MAX_FAULTS_PER_PROCESS: u64 = 1000;
 
 /// Every fault with its index in the scenario. Generated faults follow their `chaos` fault, so appending a fault renumbers no other.
 pub(super) fn all(scenario: &Scenario, shape: &Shape) -> Vec<(usize, Fault)> {
-    let mut all = Vec::new();
+    let mut faults = Vec::new();
     for (index, fault) in scenario.faults.iter().enumerate() {
-        all.push((index, fault.clone()));
+        faults.push((index, fault.clone()));
         if let FaultKind::Chaos(chaos) = &fault.kind
             && fault.is_enabled()
         {
@@ -33,45 +33,50 @@ pub(super) fn all(scenario: &Scenario, shape: &Shape) -> Vec<(usize, Fault)> {
             let end = chaos
                 .lasts
                 .map_or(until, |lasts| until.min(fault.at() + lasts));
-            let drawn = drawn(chaos, (fault.at(), end), shape);
-            all.extend(drawn.into_iter().map(|fault| (index, fault)));
+            let drawn = draw_faults(chaos, (fault.at(), end), shape);
+            faults.extend(drawn.into_iter().map(|fault| (index, fault)));
         }
     }
-    all
+    faults
 }
 
-fn drawn(chaos: &Chaos, (from, to): (Span, Span), shape: &Shape) -> Vec<Fault> {
-    let found = |target: &String| match target::find(shape, target) {
-        Found::Processes(processes) => processes,
-        Found::Leader { .. } | Found::Vanished | Found::Unknown => Vec::new(),
+fn draw_faults(chaos: &Chaos, (from, to): (Span, Span), shape: &Shape) -> Vec<Fault> {
+    let processes_of = |target: &String| match target::find(shape, target) {
+        Lookup::Processes(processes) => processes,
+        Lookup::Leader { .. } | Lookup::MissingInstance | Lookup::Unknown => Vec::new(),
     };
-    // Whoever is named twice is hit once.
-    let all: SortedSet<u32> = chaos.targets.iter().flat_map(found).collect();
-    let servers = all
+    // A process that several targets match gets only one sequence of faults.
+    let targeted: SortedSet<u32> = chaos.targets.iter().flat_map(processes_of).collect();
+    let servers = targeted
         .into_iter()
         .filter(|process| !target::is_client(shape, *process));
-    let each = servers.flat_map(|process| of_process(chaos, (from, to), shape, process));
-    each.collect()
+    let faults = servers.flat_map(|process| draw_for_process(chaos, (from, to), shape, process));
+    faults.collect()
 }
 
 /// Draws the sequence of chaos faults for one process.
-fn of_process(chaos: &Chaos, (from, to): (Span, Span), shape: &Shape, process: u32) -> Vec<Fault> {
-    let luck = Luck::new(Seed(u64::from(chaos.seed)));
+fn draw_for_process(
+    chaos: &Chaos,
+    (from, to): (Span, Span),
+    shape: &Shape,
+    process: u32,
+) -> Vec<Fault> {
+    let rng = Luck::new(Seed(u64::from(chaos.seed)));
     let entity = shape.processes[process as usize].entity;
     let name = &shape.topology.processes[process as usize].name;
     let mut number = 0;
     let mut draw = || {
         number += 1;
-        luck.draw(entity, Purpose::Chaos, DrawKey::ordinal(number))
+        rng.draw(entity, Purpose::Chaos, DrawKey::ordinal(number))
             .uniform()
     };
     let mut faults = Vec::new();
     let mut now = from;
-    while (faults.len() as u64) < MOST && !chaos.kinds.is_empty() {
+    while (faults.len() as u64) < MAX_FAULTS_PER_PROCESS && !chaos.kinds.is_empty() {
         now = now + chaos.every.scaled(-luck::ln(draw()));
         let lasts = chaos.each.scaled(-luck::ln(draw())) + Span(1);
         let kind = chaos.kinds[(draw() * chaos.kinds.len() as f64) as usize % chaos.kinds.len()];
-        // All is over when the chaos is.
+        // Every generated fault ends by the end of the chaos period.
         let lasts = lasts.min(to - now);
         if now >= to || lasts == Span::ZERO {
             break;
@@ -82,14 +87,14 @@ fn of_process(chaos: &Chaos, (from, to): (Span, Span), shape: &Shape, process: u
                 at: now,
                 enabled: true,
             },
-            kind: mischief(kind, name.clone(), lasts),
+            kind: fault_kind(kind, name.clone(), lasts),
         });
         now = now + lasts;
     }
     faults
 }
 
-fn mischief(kind: Mischief, target: String, lasts: Span) -> FaultKind {
+fn fault_kind(kind: Mischief, target: String, lasts: Span) -> FaultKind {
     let lasts = Some(lasts);
     match kind {
         Mischief::Crash => FaultKind::Crash(Crash {

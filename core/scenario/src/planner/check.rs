@@ -12,13 +12,13 @@ use crate::scenario::reserved::is_reserved;
 use crate::scenario::{Control, Scenario, kind_of, may_set, unmet_condition};
 
 /// The maximum number of nodes that a scenario may have.
-const NODES: usize = 200;
+const MAX_NODES: usize = 200;
 /// The maximum number of processes.
-const PROCESSES: u32 = 2000;
+const MAX_PROCESSES: u32 = 2000;
 /// The maximum number of request types. Their numbers fit in a byte, beside those of topics.
-const REQUEST_TYPES: usize = 200;
+const MAX_REQUEST_TYPES: usize = 200;
 /// The maximum number of faults.
-const FAULTS: usize = 1000;
+const MAX_FAULTS: usize = 1000;
 
 /// Reports everything that is wrong with a scenario whose values are each in range.
 pub(super) fn check(scenario: &Scenario, issues: &mut Issues) {
@@ -36,11 +36,11 @@ pub(super) fn check(scenario: &Scenario, issues: &mut Issues) {
 
 fn check_sizes(scenario: &Scenario, issues: &mut Issues) {
     let nodes = Path::root().child("nodes");
-    if scenario.nodes.is_empty() || scenario.nodes.len() > NODES {
+    if scenario.nodes.is_empty() || scenario.nodes.len() > MAX_NODES {
         issues.add(
             &nodes,
             format!(
-                "expected 1 to {NODES} nodes, found {}",
+                "expected 1 to {MAX_NODES} nodes, found {}",
                 scenario.nodes.len()
             ),
         );
@@ -49,24 +49,24 @@ fn check_sizes(scenario: &Scenario, issues: &mut Issues) {
     let processes: u32 = processes
         .map(|(name, node)| super::deployments::hosting(scenario, name, node).processes())
         .sum();
-    if processes > PROCESSES {
+    if processes > MAX_PROCESSES {
         issues.add(
             &nodes,
-            format!("expected at most {PROCESSES} instances in total, found {processes}"),
+            format!("expected at most {MAX_PROCESSES} instances in total, found {processes}"),
         );
     }
-    if scenario.requests.len() > REQUEST_TYPES {
+    if scenario.requests.len() > MAX_REQUEST_TYPES {
         let found = scenario.requests.len();
         let problem = format!(
-            "expected at most {REQUEST_TYPES} request types, found {found}; merge similar request types into one, and use a weighted `branch` step in its handler"
+            "expected at most {MAX_REQUEST_TYPES} request types, found {found}; merge similar request types into one, and use a weighted `branch` step in its handler"
         );
         issues.add(&Path::root().child("requests"), problem);
     }
-    if scenario.faults.len() > FAULTS {
+    if scenario.faults.len() > MAX_FAULTS {
         let found = scenario.faults.len();
         issues.add(
             &Path::root().child("faults"),
-            format!("expected at most {FAULTS} faults, found {found}"),
+            format!("expected at most {MAX_FAULTS} faults, found {found}"),
         );
     }
 }
@@ -270,7 +270,7 @@ fn check_control(
     path: &Path,
     issues: &mut Issues,
 ) {
-    let leads = |target: &str| {
+    let exists = |target: &str| {
         scenario
             .find(&target.split('.').collect::<Vec<_>>())
             .is_some()
@@ -292,17 +292,17 @@ fn check_control(
             "expected a default value for a control with a `template`, found none; add `default`",
         );
     }
-    let own = control.path.iter().chain(&control.also);
+    let paths = control.path.iter().chain(&control.also);
     let patched = control.options.iter().flat_map(|option| option.set.keys());
-    let lost = own
-        .filter(|target| !leads(target))
+    let invalid = paths
+        .filter(|target| !exists(target))
         .chain(patched.filter(|target| !may_set(scenario, json, target)));
     // The parameters of a hidden control need not exist.
     let is_active = control.when.is_empty() || unmet_condition(control, json).is_none();
     let conditions = control.when.keys();
     let missing = conditions.filter(|target| !may_set(scenario, json, target));
     // A suggestion lists the whole scenario, so it is made only for issues that will be shown.
-    for target in lost
+    for target in invalid
         .filter(|_| is_active)
         .chain(missing)
         .take(issues.room())
@@ -315,19 +315,13 @@ fn check_control(
         issues.add(&path.child("path"), problem);
     }
     check_range(scenario, control, path, issues);
-    if let Some(other) = &control.at_most
-        && !scenario
-            .controls
-            .iter()
-            .any(|control| control.name == *other)
+    let names = scenario
+        .controls
+        .iter()
+        .map(|control| control.name.as_str());
+    if let Some(bounding) = &control.at_most
+        && !names.clone().any(|name| name == bounding)
     {
-        issues.add(
-            &path.child("at_most"),
-            unknown(
-                "control",
-                other,
-                scenario.controls.iter().map(|own| own.name.as_str()),
-            ),
-        );
+        issues.add(&path.child("at_most"), unknown("control", bounding, names));
     }
 }

@@ -25,13 +25,13 @@ fn service<'a>(scenario: &'a Scenario, name: &str) -> Option<&'a Service> {
 
 /// True if a strategy governs a `rollout` fault, in place of its `min_available`.
 pub(super) fn has_strategy(scenario: &Scenario, rollout: &Rollout) -> bool {
-    service(scenario, &rollout.target).is_some_and(|own| own.rollout.is_some())
+    service(scenario, &rollout.target).is_some_and(|service| service.rollout.is_some())
 }
 
 /// The name of the strategy by which a `rollout` fault replaces its target.
 pub(super) fn strategy_name(scenario: &Scenario, rollout: &Rollout) -> &'static str {
-    let policy = service(scenario, &rollout.target).and_then(|own| own.rollout.as_ref());
-    match policy.map(|own| own.strategy) {
+    let policy = service(scenario, &rollout.target).and_then(|service| service.rollout.as_ref());
+    match policy.map(|policy| policy.strategy) {
         None if rollout.serve == 0 => "recreate deployment",
         None | Some(RolloutStrategy::Rolling) => "rolling update",
         Some(RolloutStrategy::Recreate) => "recreate deployment",
@@ -46,7 +46,7 @@ pub(super) fn scaled_by<'a>(scenario: &Scenario, set: &'a Set) -> Option<&'a str
     service(scenario, name).map(|_| name)
 }
 
-/// The value of such a `set`, if it is valid.
+/// The replica count that a `set` fault assigns, if it is valid.
 fn count(set: &Set) -> Option<u32> {
     let count = netsplit_base::params::read(&set.value).ok();
     count.filter(|count| REPLICAS.contains(count))
@@ -72,7 +72,7 @@ pub fn hosting<'a>(scenario: &'a Scenario, name: &str, node: &'a Node) -> Hostin
     if let Kind::Service(service) = &node.kind {
         let faults = scenario.faults.iter().filter(|fault| fault.is_enabled());
         let counts = faults.filter_map(|fault| scale_of(scenario, &fault.kind, name));
-        let counts = counts.chain(service.autoscale.as_ref().map(|own| own.max));
+        let counts = counts.chain(service.autoscale.as_ref().map(|autoscale| autoscale.max));
         let max = counts.fold(service.replicas, u32::max);
         hosting.replicas = max + spare_instances(scenario, name, service, max);
     }
@@ -84,7 +84,7 @@ fn spare_instances(scenario: &Scenario, name: &str, service: &Service, max: u32)
     let Some(settings) = service
         .rollout
         .as_ref()
-        .map(|own| own.settings(scenario, name))
+        .map(|policy| policy.settings(scenario, name))
     else {
         return 0;
     };
@@ -93,13 +93,14 @@ fn spare_instances(scenario: &Scenario, name: &str, service: &Service, max: u32)
         return surge;
     }
     // Even a replica that is killed at once keeps its name until its endpoint has been removed.
-    let delay = service.shutdown.as_ref().map(|own| own.delay);
+    let delay = service.shutdown.as_ref().map(|shutdown| shutdown.delay);
     let faults = scenario.faults.iter().filter(|fault| fault.is_enabled());
-    let releases =
-        faults.filter(|fault| matches!(&fault.kind, FaultKind::Rollout(own) if own.target == name));
+    let releases = faults.filter(
+        |fault| matches!(&fault.kind, FaultKind::Rollout(rollout) if rollout.target == name),
+    );
     let outlasts_analysis = settings
         .analysis
-        .is_some_and(|own| delay > Some(own.interval));
+        .is_some_and(|analysis| delay > Some(analysis.interval));
     let versions = (releases.count() as u32 * (1 + u32::from(outlasts_analysis))).min(2);
     (versions * max).clamp(surge, surge + MAX_TERMINATING)
 }
@@ -183,7 +184,10 @@ pub(super) fn resolve(scenario: &Scenario, faults: &[PlannedFault]) -> Vec<Deplo
         let mut plan = DeploymentPlan::default();
         (plan.node, plan.replicas, plan.price) = (node, service.replicas, service.price.0);
         plan.autoscale = service.autoscale.as_ref().map(Autoscale::settings);
-        plan.shutdown = service.shutdown.as_ref().map(|own| (own.delay, own.grace));
+        plan.shutdown = service
+            .shutdown
+            .as_ref()
+            .map(|shutdown| (shutdown.delay, shutdown.grace));
         if let Some(settings) = &mut plan.autoscale {
             plan.target_lag = NodeKeys::of(scenario, name).autoscale.lag;
             if plan.target_lag.is_some() {
@@ -191,18 +195,18 @@ pub(super) fn resolve(scenario: &Scenario, faults: &[PlannedFault]) -> Vec<Deplo
                 settings.target = 1.0;
             }
         }
-        for (place, planned) in (0..).zip(faults) {
+        for (fault_index, planned) in (0..).zip(faults) {
             let fault = &scenario.faults[planned.origin as usize];
             if !fault.is_enabled() {
                 continue;
             }
             if let Some(count) = scale_of(scenario, &fault.kind, name) {
-                plan.scales.push((place, count));
+                plan.scales.push((fault_index, count));
             } else if let FaultKind::Rollout(rollout) = &fault.kind
                 && rollout.target == *name
             {
                 plan.releases
-                    .push(release(scenario, place, rollout, service));
+                    .push(release(scenario, fault_index, rollout, service));
             }
         }
         let is_configured =
@@ -219,7 +223,9 @@ pub(super) fn resolve(scenario: &Scenario, faults: &[PlannedFault]) -> Vec<Deplo
 fn release(scenario: &Scenario, fault: u32, rollout: &Rollout, service: &Service) -> Release {
     let in_place = RolloutSettings::in_place(rollout.serve);
     let settings = service.rollout.as_ref();
-    let settings = settings.map_or(in_place, |own| own.settings(scenario, &rollout.target));
+    let settings = settings.map_or(in_place, |policy| {
+        policy.settings(scenario, &rollout.target)
+    });
     let mut release = Release::new(fault, settings, rollout.boot);
     (release.errors, release.slowdown) = (rollout.errors.0, rollout.slowdown);
     release

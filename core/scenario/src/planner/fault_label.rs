@@ -12,45 +12,55 @@ pub const NOT_STARTED: &str = "not started";
 
 /// A fault in a few words.
 pub(super) fn label(fault: &Fault, scenario: &Scenario, shape: &Shape) -> String {
-    let spoken = |target: &str| spoken(target, shape);
-    let all = |targets: &[String]| {
-        let spoken = targets.iter().map(|target| spoken(target));
-        spoken.collect::<Vec<_>>().join(", ")
+    let display_name = |target: &str| display_name(target, shape);
+    let label_list = |targets: &[String]| {
+        let display_name = targets.iter().map(|target| display_name(target));
+        display_name.collect::<Vec<_>>().join(", ")
     };
     match &fault.kind {
         FaultKind::Crash(crash) if crash.scope == Scope::Process && fault.at() == Span::ZERO => {
             let name = fault
                 .name()
                 .map_or(String::new(), |name| format!(" ({name})"));
-            format!("{} {NOT_STARTED}{name}", spoken(&crash.target))
+            format!("{} {NOT_STARTED}{name}", display_name(&crash.target))
         }
         FaultKind::Crash(fault) => match fault.scope {
-            Scope::Process => format!("{} crashes", spoken(&fault.target)),
-            Scope::Host if fault.target.contains(':') => format!("{} down", spoken(&fault.target)),
-            Scope::Host => format!("host of {} down", spoken(&fault.target)),
+            Scope::Process => format!("{} crashes", display_name(&fault.target)),
+            Scope::Host if fault.target.contains(':') => {
+                format!("{} down", display_name(&fault.target))
+            }
+            Scope::Host => format!("host of {} down", display_name(&fault.target)),
         },
-        FaultKind::Restart(fault) => format!("{} restarts", spoken(&fault.target)),
+        FaultKind::Restart(fault) => format!("{} restarts", display_name(&fault.target)),
         FaultKind::Rollout(fault) => {
             let strategy = strategy_name(scenario, fault);
-            format!("{strategy} of {}", spoken(&fault.target))
+            format!("{strategy} of {}", display_name(&fault.target))
         }
-        FaultKind::Flush(fault) => format!("{} flushed", spoken(&fault.target)),
-        FaultKind::Outages(fault) => format!("{} fails at random", spoken(&fault.target)),
-        FaultKind::Chaos(fault) => format!("chaos in {}", all(&fault.targets)),
-        FaultKind::Pause(fault) => format!("{} paused", spoken(&fault.target)),
-        FaultKind::Slow(fault) => format!("{} slowed {}x", spoken(&fault.target), fault.factor),
+        FaultKind::Flush(fault) => format!("{} flushed", display_name(&fault.target)),
+        FaultKind::Outages(fault) => format!("{} fails at random", display_name(&fault.target)),
+        FaultKind::Chaos(fault) => format!("chaos in {}", label_list(&fault.targets)),
+        FaultKind::Pause(fault) => format!("{} paused", display_name(&fault.target)),
+        FaultKind::Slow(fault) => {
+            format!("{} slowed {}x", display_name(&fault.target), fault.factor)
+        }
         FaultKind::Cut(fault) => match &fault.to {
-            Some(to) => format!("{} partitioned from {}", all(&fault.from), all(to)),
-            None => format!("{} partitioned", all(&fault.from)),
+            Some(to) => format!(
+                "{} partitioned from {}",
+                label_list(&fault.from),
+                label_list(to)
+            ),
+            None => format!("{} partitioned", label_list(&fault.from)),
         },
         FaultKind::Latency(fault) => format!("latency +{}", fault.add),
         FaultKind::Loss(fault) => format!("packet loss {}", fault.share),
-        FaultKind::Errors(fault) => format!("{} error rate {}", spoken(&fault.target), fault.share),
-        FaultKind::Clock(fault) if fault.offset == Span::ZERO && fault.rate == 1.0 => {
-            format!("no clock skew on {}", spoken(&fault.target))
+        FaultKind::Errors(fault) => {
+            format!("{} error rate {}", display_name(&fault.target), fault.share)
         }
-        FaultKind::Clock(fault) => format!("clock skew on {}", spoken(&fault.target)),
-        // Whoever gives it a name says what it is.
+        FaultKind::Clock(fault) if fault.offset == Span::ZERO && fault.rate == 1.0 => {
+            format!("no clock skew on {}", display_name(&fault.target))
+        }
+        FaultKind::Clock(fault) => format!("clock skew on {}", display_name(&fault.target)),
+        // A named fault is labelled with its name.
         FaultKind::Set(set) => fault
             .name()
             .map_or_else(|| format!("{} changed", set.path), str::to_owned),
@@ -58,7 +68,7 @@ pub(super) fn label(fault: &Fault, scenario: &Scenario, shape: &Shape) -> String
 }
 
 /// The display name of a fault target.
-fn spoken(target: &str, shape: &Shape) -> String {
+fn display_name(target: &str, shape: &Shape) -> String {
     if let Some((kind @ ("zone" | "region"), name)) = target.split_once(':') {
         return format!("{kind} {name}");
     }
@@ -69,7 +79,7 @@ fn spoken(target: &str, shape: &Shape) -> String {
         let processes = processes.map(|process| (&process.name, &process.label));
         nodes.chain(processes).find(|(name, _)| *name == wanted)
     };
-    // A process that is alone has the name of its node.
+    // The only process of a node has the node's name.
     let known = find(target).or_else(|| find(target.strip_suffix("/1")?));
     known.map_or(target, |(_, label)| label).to_owned()
 }

@@ -16,15 +16,15 @@ use netsplit_engine::plan::{
 
 use super::fault_label::label;
 use super::sets::{add_sets, check_path};
-use super::target::{self, Found};
+use super::target::{self, Lookup};
 use super::{chaos, deployments, set_ranges};
 use crate::node_kinds::contract::Tables;
 use crate::scenario::{self, Fault, FaultKind, Scenario, Scope};
 
-/// Maximum number of processes and links that all faults together hit: each is looked at when its fault begins and ends.
-const HITS: usize = 500_000;
+/// The maximum number of processes and links that all faults affect in total. Each is visited when its fault begins and ends.
+const MAX_AFFECTED: usize = 500_000;
 
-/// Faults, resolved.
+/// The planned faults and their schedule.
 #[derive(Default)]
 pub(super) struct Resolved {
     pub faults: Vec<PlannedFault>,
@@ -41,10 +41,10 @@ impl Resolved {
     }
 
     /// Adds the start of a fault, and its end if it has one.
-    fn schedule(&mut self, place: u32, from: Instant, to: Instant) {
-        self.changes.push((from, Change::Begin(place)));
+    fn schedule(&mut self, position: u32, from: Instant, to: Instant) {
+        self.changes.push((from, Change::Begin(position)));
         if to != Instant::NEVER {
-            self.changes.push((to, Change::End(place)));
+            self.changes.push((to, Change::End(position)));
         }
     }
 }
@@ -52,7 +52,7 @@ impl Resolved {
 /// Resolves every fault and adds the settings that `set` interventions bring.
 ///
 /// # Errors
-/// If a target or path leads nowhere, or a value is not allowed.
+/// If a target or path does not exist, or a value is invalid.
 pub(super) fn resolve(
     scenario: &Scenario,
     shape: &Shape,
@@ -62,12 +62,12 @@ pub(super) fn resolve(
     let (mut hits, mut issues) = (0, Issues::default());
     check_names(scenario, &mut issues);
     let mut resolved = Resolved::default();
-    for (place, (index, fault)) in chaos::all(scenario, shape).iter().enumerate() {
+    for (position, (index, fault)) in chaos::all(scenario, shape).iter().enumerate() {
         let path = scenario.faults[*index].path(*index);
         let from = Instant::ZERO + fault.at();
         let to = fault.lasts().map_or(Instant::NEVER, |lasts| from + lasts);
         let known_notices = resolved.notices.len();
-        let mut finder = Finder {
+        let mut resolver = TargetResolver {
             scenario,
             shape,
             settings: &settings[0],
@@ -78,10 +78,10 @@ pub(super) fn resolve(
             missing: None,
             leaders: Vec::new(),
         };
-        let (hit, label) = (finder.resolve(&fault.kind), label(fault, scenario, shape));
-        if let Some(notice) = finder.missing.filter(|_| fault.is_enabled()) {
-            PlanOptions::edit(Arc::make_mut(&mut settings[0]), |own| {
-                own.missing_target.get_or_insert(notice);
+        let (hit, label) = (resolver.resolve(&fault.kind), label(fault, scenario, shape));
+        if let Some(notice) = resolver.missing.filter(|_| fault.is_enabled()) {
+            PlanOptions::edit(Arc::make_mut(&mut settings[0]), |options| {
+                options.missing_target.get_or_insert(notice);
             });
         }
         if !fault.is_enabled() {
@@ -90,8 +90,8 @@ pub(super) fn resolve(
             resolved.faults.push(disabled(*index, path, label));
             continue;
         }
-        hits += hit.most(shape);
-        if hits > HITS {
+        hits += hit.max_affected(shape);
+        if hits > MAX_AFFECTED {
             issues.add(&path, too_many_hits());
             break;
         }
@@ -100,7 +100,7 @@ pub(super) fn resolve(
         resolved.notices.extend(late);
         resolved.notices.extend(idle_slowdown(scenario, *index));
         if hit.effect.is_some() || scales(scenario, fault) {
-            resolved.schedule(place as u32, from, to);
+            resolved.schedule(position as u32, from, to);
         }
         resolved.faults.push(PlannedFault {
             origin: *index as u32,
@@ -152,7 +152,7 @@ pub(super) fn scales(scenario: &Scenario, fault: &Fault) -> bool {
 
 fn too_many_hits() -> String {
     format!(
-        "expected faults that affect at most {HITS} instances and links in total, found more; use fewer faults or replicas"
+        "expected faults that affect at most {MAX_AFFECTED} instances and links in total, found more; use fewer faults or replicas"
     )
 }
 
@@ -166,7 +166,7 @@ fn check_disabled(scenario: &Scenario, fault: &Fault, path: &Path, issues: &mut 
     }
 }
 
-/// A fault that never starts. It keeps its place, so that the others keep theirs.
+/// A fault that never starts. It keeps its index, so that other faults are not renumbered.
 pub(crate) fn disabled(index: usize, path: Path, label: String) -> PlannedFault {
     PlannedFault {
         origin: index as u32,
@@ -218,7 +218,7 @@ pub fn missing_target(plan: &Plan) -> Option<&Notice> {
 }
 
 /// Effect of a crash on a process.
-fn gone(scope: Scope) -> Effect {
+fn crash_effect(scope: Scope) -> Effect {
     match scope {
         Scope::Process => Effect::Crash,
         Scope::Host => Effect::HostDown,
@@ -226,7 +226,7 @@ fn gone(scope: Scope) -> Effect {
 }
 
 /// Resolves fault targets and reports unknown ones.
-struct Finder<'a> {
+struct TargetResolver<'a> {
     /// End of the fault.
     until: Instant,
     scenario: &'a Scenario,
@@ -237,22 +237,22 @@ struct Finder<'a> {
     notices: &'a mut Vec<Notice>,
     /// The notice of the first target that has no instance.
     missing: Option<Notice>,
-    /// Leaders among the targets so far.
+    /// The `leader:` targets resolved so far.
     leaders: Vec<LeaderTarget>,
 }
 
 /// Effect of a fault, with its targets.
 #[derive(Default)]
-struct Hit {
+struct Impact {
     effect: Option<Effect>,
     processes: Vec<u32>,
     links: Vec<u32>,
     dynamic_target: Option<DynamicTarget>,
 }
 
-impl Hit {
+impl Impact {
     /// An upper bound on the affected processes and links, for any leader.
-    fn most(&self, shape: &Shape) -> usize {
+    fn max_affected(&self, shape: &Shape) -> usize {
         if self.dynamic_target.is_some() {
             shape.processes.len() + shape.topology.links.len()
         } else {
@@ -261,11 +261,13 @@ impl Hit {
     }
 }
 
-impl Finder<'_> {
-    fn resolve(&mut self, fault: &FaultKind) -> Hit {
+impl TargetResolver<'_> {
+    fn resolve(&mut self, fault: &FaultKind) -> Impact {
         match fault {
-            FaultKind::Crash(crash) => self.hit_servers(gone(crash.scope), &crash.target),
-            FaultKind::Outages(outages) => self.hit_servers(gone(outages.scope), &outages.target),
+            FaultKind::Crash(crash) => self.hit_servers(crash_effect(crash.scope), &crash.target),
+            FaultKind::Outages(outages) => {
+                self.hit_servers(crash_effect(outages.scope), &outages.target)
+            }
             FaultKind::Restart(restart) => self.hit_servers(Effect::Crash, &restart.target),
             FaultKind::Rollout(rollout) => self.replace(rollout),
             FaultKind::Flush(flush) => self.hit_caches(&flush.target),
@@ -315,14 +317,14 @@ impl Finder<'_> {
                     let problem = "expected a node, an instance, a zone or a region, found a leader; a chaos fault picks its targets before any leader is elected";
                     self.issues.add(&self.path.child("targets"), problem);
                 }
-                Hit::default()
+                Impact::default()
             }
-            FaultKind::Set(_) => Hit::default(),
+            FaultKind::Set(_) => Impact::default(),
         }
     }
 
-    /// Hits processes of a target, which must not be a client: users do not crash.
-    fn hit_servers(&mut self, effect: Effect, target: &str) -> Hit {
+    /// Applies an effect to a target's processes. Clients are not valid targets.
+    fn hit_servers(&mut self, effect: Effect, target: &str) -> Impact {
         let processes = self.processes(target, "target", false);
         let (clients, servers): (Vec<_>, Vec<_>) = processes
             .into_iter()
@@ -343,7 +345,7 @@ impl Finder<'_> {
     }
 
     /// Resolves the target of a rolling update, which must be able to take at least one process down.
-    fn replace(&mut self, rollout: &scenario::Rollout) -> Hit {
+    fn replace(&mut self, rollout: &scenario::Rollout) -> Impact {
         let hit = self.hit_servers(Effect::Crash, &rollout.target);
         let replicas = self.settings.without_monitors(self.shape, &hit.processes);
         let found = replicas.len();
@@ -356,7 +358,7 @@ impl Finder<'_> {
     }
 
     /// Resolves the target of a flush, which must be a cache.
-    fn hit_caches(&mut self, target: &str) -> Hit {
+    fn hit_caches(&mut self, target: &str) -> Impact {
         let hit = self.hit_servers(Effect::Flush, target);
         let shape = self.shape;
         let keeps = |process: &u32| {
@@ -370,12 +372,12 @@ impl Finder<'_> {
         hit
     }
 
-    fn hit_processes(&mut self, effect: Effect, processes: Vec<u32>) -> Hit {
-        Hit {
+    fn hit_processes(&mut self, effect: Effect, processes: Vec<u32>) -> Impact {
+        Impact {
             effect: Some(effect),
             processes,
             dynamic_target: self.dynamic_target(Hits::Processes),
-            ..Hit::default()
+            ..Impact::default()
         }
     }
 
@@ -385,7 +387,7 @@ impl Finder<'_> {
         from: Option<&[String]>,
         to: Option<&[String]>,
         one_way: bool,
-    ) -> Hit {
+    ) -> Impact {
         let sides = Sides {
             from: from.map(|targets| self.group(targets, "from")),
             to: to.map(|targets| self.group(targets, "to")),
@@ -400,35 +402,35 @@ impl Finder<'_> {
         if links.is_empty() && !is_dynamic {
             self.notices.push(Notice::between_nobody(self.path));
         }
-        Hit {
+        Impact {
             effect: Some(effect),
             links,
             dynamic_target: self.dynamic_target(Hits::Links(sides)),
-            ..Hit::default()
+            ..Impact::default()
         }
     }
 
-    /// Target that depends on who leads when the fault begins, if there is one.
+    /// The target that depends on the leader at the start of the fault, if any.
     fn dynamic_target(&mut self, hits: Hits) -> Option<DynamicTarget> {
         let leaders = std::mem::take(&mut self.leaders);
         (!leaders.is_empty()).then_some(DynamicTarget { leaders, hits })
     }
 
-    /// The processes of a target; those that depend on who leads are kept for later.
+    /// The processes of a target. `leader:` targets are recorded, and resolved during the run.
     fn processes(&mut self, target: &str, field: &str, second: bool) -> Vec<u32> {
         match target::find(self.shape, target) {
-            Found::Processes(processes) => return processes,
-            Found::Leader { store, beside } => self.leaders.push(LeaderTarget {
+            Lookup::Processes(processes) => return processes,
+            Lookup::Leader { store, beside } => self.leaders.push(LeaderTarget {
                 text: target.to_owned(),
                 store,
                 beside,
                 second,
             }),
-            Found::Vanished => self.miss(Notice::vanished(self.path, target)),
-            Found::Unknown if target::is_declared_area(self.scenario, target) => {
-                self.miss(Notice::empty_area(self.path, target));
+            Lookup::MissingInstance => self.note_missing(Notice::vanished(self.path, target)),
+            Lookup::Unknown if target::is_declared_area(self.scenario, target) => {
+                self.note_missing(Notice::empty_area(self.path, target));
             }
-            Found::Unknown => {
+            Lookup::Unknown => {
                 let problem = target::unknown(self.shape, target);
                 self.issues.add(&self.path.child(field), problem);
             }
@@ -436,7 +438,7 @@ impl Finder<'_> {
         Vec::new()
     }
 
-    fn miss(&mut self, notice: Notice) {
+    fn note_missing(&mut self, notice: Notice) {
         self.missing.get_or_insert_with(|| notice.clone());
         self.notices.push(notice);
     }

@@ -1,4 +1,4 @@
-//! The rules by which a caller rules out instances of its callee: outlier detection, `retry.host` and backups.
+//! The rules by which a caller excludes instances of its callee: outlier detection, `retry.host` and backups.
 
 use netsplit_base::params::{Issues, Path, Share, shorten};
 use netsplit_engine::plan::{HostRules, Outcomes, RetryHost};
@@ -10,7 +10,7 @@ use crate::scenario::extension::WholeCall;
 use crate::scenario::{self, Call, Eject, Failed, Scenario};
 
 /// Failures of the caller's own policies, in which no instance is involved.
-const LOCAL: [Failed; 3] = [
+const LOCAL_FAILURES: [Failed; 3] = [
     Failed::BreakerOpen,
     Failed::BulkheadFull,
     Failed::NoConnection,
@@ -40,7 +40,9 @@ pub(super) fn eject_rules(call: &Call) -> EjectionRules {
 /// The outcomes that count against an instance. If a callee passes on a failure of its own policies, that is an error.
 pub(super) fn eject_on(call: &Call) -> Outcomes {
     let on = call.eject.as_ref().map_or(&[][..], |eject| &eject.on);
-    let passed_on = LOCAL.iter().filter(|_| on.contains(&Failed::Error));
+    let passed_on = LOCAL_FAILURES
+        .iter()
+        .filter(|_| on.contains(&Failed::Error));
     on.iter().chain(passed_on).copied().map(outcome).collect()
 }
 
@@ -73,7 +75,7 @@ pub(super) fn check(
     issues: &mut Issues,
 ) {
     let mut counted = call.eject.iter().flat_map(|eject| &eject.on);
-    if let Some(failed) = counted.find(|failed| LOCAL.contains(failed)) {
+    if let Some(failed) = counted.find(|failed| LOCAL_FAILURES.contains(failed)) {
         let found = failed.word();
         let problem = format!(
             "expected a failure type that outlier detection can attribute to an instance, found \"{found}\", which occurs before an instance is picked; remove that type from `on`"
@@ -83,7 +85,7 @@ pub(super) fn check(
     let node = scenario.nodes.get(callee);
     let instances =
         node.map(|node| node_kinds::initial_hosting(scenario, callee, node).processes());
-    if let Some(instances) = instances.filter(|all| call.backups > 0 && call.backups >= *all) {
+    if let Some(instances) = instances.filter(|count| call.backups > 0 && call.backups >= *count) {
         let (callee, found) = (shorten(callee), call.backups);
         let problem = format!(
             "expected fewer backups than the number of instances of {callee} ({instances}), found {found}"

@@ -14,7 +14,7 @@ use crate::node_kinds::contract::{Hosting, Site};
 use crate::scenario::{Node, Scenario};
 
 /// The maximum number of links between processes.
-const LINKS: usize = 100_000;
+const MAX_LINKS: usize = 100_000;
 
 /// Resolves names and lays out processes and links.
 ///
@@ -34,7 +34,7 @@ fn nodes(scenario: &Scenario) -> Shape {
         let hosting = deployments::hosting(scenario, name, node);
         for replica in 0..hosting.processes() {
             let zone = hosting.zones[replica as usize % hosting.zones.len()].clone();
-            // Named with its number even where it is alone, so that a second one does not change its luck.
+            // Even a single replica is numbered, so that adding a second does not change its random stream.
             let numbered = numbered_name(name, replica, &hosting);
             let entity = Entity::named(&numbered);
             let label = node.common.label.as_deref();
@@ -94,15 +94,15 @@ fn nodes(scenario: &Scenario) -> Shape {
 }
 
 fn add_routes(shape: &mut Shape, scenario: &Scenario) -> Result<(), Issues> {
-    // A check before this has found every name that is called.
-    let place = |name: &str| {
+    // Validation has already checked that every callee exists.
+    let node_index = |name: &str| {
         scenario
             .nodes
             .keys()
             .take_while(|other| *other != name)
             .count()
     };
-    let index = |name: &str| place(name) as u16;
+    let index = |name: &str| node_index(name) as u16;
     for (caller, callee) in calls::all(scenario) {
         let (from, to) = (index(&caller), index(&callee));
         let route = add_route(shape, format!("{caller}->{callee}"), from, to)?;
@@ -125,9 +125,9 @@ fn add_routes(shape: &mut Shape, scenario: &Scenario) -> Result<(), Issues> {
 fn add_route(shape: &mut Shape, name: String, from: u16, to: u16) -> Result<u16, Issues> {
     let (callers, callees) = (shape.replicas(from), shape.replicas(to));
     let total = shape.link_profiles.len() + (callers * callees * 2) as usize;
-    if total > LINKS {
+    if total > MAX_LINKS {
         let problem = format!(
-            "expected at most {LINKS} links between instances, found {total}; use fewer replicas"
+            "expected at most {MAX_LINKS} links between instances, found {total}; use fewer replicas"
         );
         return Err(Issue {
             path: format!("calls.{name}"),
@@ -193,16 +193,16 @@ fn add_links(shape: &mut Shape, route: u16, from: u16, to: u16) {
     }
 }
 
-/// Index of the distance between two processes; `known` are those of the route so far.
+/// The index of the link profile for two processes. `known` caches the route's profiles by distance.
 fn profile(
     shape: &mut Shape,
     route: u16,
-    one: u32,
-    other: u32,
+    sender: u32,
+    receiver: u32,
     known: &mut SortedMap<Distance, u16>,
 ) -> u16 {
     let zone = |process: u32| shape.topology.processes[process as usize].zone.as_str();
-    let distance = distance(zone(one), zone(other));
+    let distance = distance(zone(sender), zone(receiver));
     *known.entry(distance).or_insert_with_key(|distance| {
         shape.distances.push((route, distance.clone()));
         (shape.distances.len() - 1) as u16
@@ -215,23 +215,23 @@ fn monitor_spans_zones(hosting: &Hosting<'_>) -> bool {
     zones.len() <= hosting.replicas as usize && zones.iter().any(|zone| *zone != zones[0])
 }
 
-/// Topics of events, in the order of their numbers.
+/// The event topics, in index order.
 fn topics(scenario: &Scenario) -> Vec<String> {
     let nodes = scenario.nodes.values();
     let topics = nodes.flat_map(|node| node_kinds::of(node).topics());
     topics.map(str::to_owned).collect()
 }
 
-fn distance(one: &str, other: &str) -> Distance {
-    if one == other {
+fn distance(from_zone: &str, to_zone: &str) -> Distance {
+    if from_zone == to_zone {
         return Distance::Zone;
     }
     let region = |zone: &str| zone.split('/').next().unwrap_or_default().to_owned();
-    let (one, other) = (region(one), region(other));
-    match one.cmp(&other) {
+    let (from_region, to_region) = (region(from_zone), region(to_zone));
+    match from_region.cmp(&to_region) {
         std::cmp::Ordering::Equal => Distance::Region,
-        std::cmp::Ordering::Less => Distance::Wide(one, other),
-        std::cmp::Ordering::Greater => Distance::Wide(other, one),
+        std::cmp::Ordering::Less => Distance::Wide(from_region, to_region),
+        std::cmp::Ordering::Greater => Distance::Wide(to_region, from_region),
     }
 }
 
@@ -239,7 +239,7 @@ fn distance(one: &str, other: &str) -> Distance {
 fn numbered_name(name: &str, replica: u32, hosting: &Hosting<'_>) -> String {
     match replica.checked_sub(hosting.replicas) {
         None => format!("{name}/{}", replica + 1),
-        Some(place) => format!("{name}/{}{}", hosting.auxiliaries.letter(), place + 1),
+        Some(index) => format!("{name}/{}{}", hosting.auxiliaries.letter(), index + 1),
     }
 }
 
@@ -248,11 +248,16 @@ fn process_label(label: &str, replica: u32, hosting: &Hosting<'_>) -> String {
     match replica.checked_sub(hosting.replicas) {
         _ if hosting.processes() == 1 => label.to_owned(),
         None => format!("{label} {}", replica + 1),
-        Some(place) => format!("{label} {} {}", hosting.auxiliaries.role, place + 1),
+        Some(index) => format!("{label} {} {}", hosting.auxiliaries.role, index + 1),
     }
 }
 
-fn node_shape(scenario: &Scenario, name: &str, node: &Node, own: Range<u32>) -> NodeShape {
+fn node_shape(
+    scenario: &Scenario,
+    name: &str,
+    node: &Node,
+    process_range: Range<u32>,
+) -> NodeShape {
     let kind = node_kinds::of(node);
     let hosting = node_kinds::initial_hosting(scenario, name, node);
     let is_ring = hosting.replicas > kind.hosting().replicas;
@@ -262,8 +267,8 @@ fn node_shape(scenario: &Scenario, name: &str, node: &Node, own: Range<u32>) -> 
         label: node.common.label.as_deref().unwrap_or(name).to_owned(),
         kind: node.kind.word().to_owned(),
         detail: kind.detail(&processes(&hosting, noun)),
-        first: own.start,
-        replicas: own.end - own.start,
+        first: process_range.start,
+        replicas: process_range.end - process_range.start,
         auxiliaries: hosting.auxiliaries,
         concurrency: kind.concurrency(),
         place: node.common.place.as_ref().map(|place| (place.x, place.y)),

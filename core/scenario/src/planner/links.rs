@@ -1,4 +1,4 @@
-//! Links: which latency, loss and bandwidth each has.
+//! Resolves the latency, loss and bandwidth of each link.
 
 use netsplit_base::internal::SortedSet;
 use netsplit_base::luck::Distribution;
@@ -34,14 +34,14 @@ pub(super) fn empty_regions(scenario: &Scenario, shape: &Shape) -> Vec<Notice> {
 /// Notices of a latency between zones or regions that no link crosses.
 pub(super) fn unused_distances(scenario: &Scenario, shape: &Shape) -> Vec<Notice> {
     let (network, usual) = (&scenario.network, Network::default());
-    let uses = |own: &Distribution| {
+    let uses = |distribution: &Distribution| {
         shape
             .distances
             .iter()
-            .any(|(_, distance)| std::ptr::eq(latency(network, distance), own))
+            .any(|(_, distance)| std::ptr::eq(latency(network, distance), distribution))
     };
     let mut notices = Vec::new();
-    for (key, own, usual, ends) in [
+    for (key, configured, usual, ends) in [
         (
             "zones",
             &network.zones,
@@ -55,8 +55,8 @@ pub(super) fn unused_distances(scenario: &Scenario, shape: &Shape) -> Vec<Notice
             "two regions without an entry in `regions`",
         ),
     ] {
-        if own != usual
-            && !uses(own)
+        if configured != usual
+            && !uses(configured)
             && !is_variable(
                 scenario,
                 &[
@@ -101,7 +101,7 @@ pub(super) fn unused_datagram_settings(network: &Network, profiles: &[LinkProfil
 
 /// The profile of every combination of route and distance.
 pub(super) fn profiles(scenario: &Scenario, shape: &Shape) -> Vec<LinkProfile> {
-    let of = |(route, distance): &(u16, Distance)| {
+    let profile_of = |(route, distance): &(u16, Distance)| {
         let name = &shape.topology.routes[*route as usize].name;
         let caller = &shape.topology.nodes[shape.routes[*route as usize].from as usize];
         let kind = scenario.nodes.get(&caller.name).map(node_kinds::of);
@@ -111,7 +111,7 @@ pub(super) fn profiles(scenario: &Scenario, shape: &Shape) -> Vec<LinkProfile> {
         }
         profile(scenario, name, distance, is_gossip)
     };
-    shape.distances.iter().map(of).collect()
+    shape.distances.iter().map(profile_of).collect()
 }
 
 /// A link within a process delivers everything at once.
@@ -153,10 +153,10 @@ fn latency<'a>(network: &'a Network, distance: &Distance) -> &'a Distribution {
     match distance {
         Distance::Zone => &network.latency,
         Distance::Region => &network.zones,
-        Distance::Wide(one, other) => {
-            let named = |one: &str, other: &str| network.regions.get(&format!("{one}~{other}"));
-            named(one, other)
-                .or_else(|| named(other, one))
+        Distance::Wide(from, to) => {
+            let named = |from: &str, to: &str| network.regions.get(&format!("{from}~{to}"));
+            named(from, to)
+                .or_else(|| named(to, from))
                 .unwrap_or(&network.wide)
         }
     }

@@ -12,16 +12,20 @@ pub(super) fn resolve(scenario: &Scenario, route: &str) -> MessageTimes {
     let Some(link) = scenario.network.links.get(route) else {
         return MessageTimes::default();
     };
-    let kinds = travelling(scenario, route).iter();
-    let said = kinds.filter_map(|kind| Some((*kind, link.kinds.get(kind.word())?.sampler())));
-    MessageTimes::of_kinds(said.collect())
+    let kinds = message_kinds(scenario, route).iter();
+    let delays = kinds.filter_map(|kind| Some((*kind, link.kinds.get(kind.word())?.sampler())));
+    MessageTimes::of_kinds(delays.collect())
 }
 
 /// Reports kinds of messages that never travel on a link. Links of unknown name are reported elsewhere.
 pub(super) fn check(scenario: &Scenario, known: &[String], issues: &mut Issues) {
     let links = scenario.network.links.iter();
     for (route, link) in links.filter(|(route, _)| known.contains(route)) {
-        let words = || travelling(scenario, route).iter().map(|kind| kind.word());
+        let words = || {
+            message_kinds(scenario, route)
+                .iter()
+                .map(|kind| kind.word())
+        };
         let path = Path::root().child("network").child("links").child(route);
         for word in link
             .kinds
@@ -35,7 +39,7 @@ pub(super) fn check(scenario: &Scenario, known: &[String], issues: &mut Issues) 
 }
 
 /// The kinds of messages that travel on the route of that name.
-fn travelling(scenario: &Scenario, route: &str) -> &'static [MessageKind] {
+fn message_kinds(scenario: &Scenario, route: &str) -> &'static [MessageKind] {
     let (caller, callee) = route.split_once("->").unwrap_or((route, route));
     let kind = scenario.nodes.get(callee).map(node_kinds::of);
     kind.map_or(&[], |kind| {

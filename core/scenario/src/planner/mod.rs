@@ -44,7 +44,7 @@ use crate::scenario::{RunLimits, Scenario, extension};
 const FULL_TRACE_EVENTS: f64 = 400_000.0;
 
 /// The maximum number of time bins in a run.
-const BINS: u64 = 150;
+const MAX_BINS: u64 = 150;
 
 /// Validates a scenario and compiles it to an executable plan. `catalogue` lists the metrics and built-in checks that SLOs may refer to.
 ///
@@ -100,7 +100,7 @@ pub fn plan(scenario: &Scenario, catalogue: &Catalogue) -> Result<Plan, Issues> 
         stale_costs: scenario
             .requests
             .values()
-            .map(|one| one.stale_cost.0)
+            .map(|request_type| request_type.stale_cost.0)
             .collect(),
         price: scenario
             .nodes
@@ -116,7 +116,7 @@ fn bin(duration: Span) -> Span {
     let mut decade = 1;
     loop {
         for step in [1, 2, 5] {
-            if duration.0.div_ceil(decade * step) <= BINS {
+            if duration.0.div_ceil(decade * step) <= MAX_BINS {
                 return Span(decade * step);
             }
         }

@@ -36,7 +36,7 @@ pub(super) fn resolve(
         && call
             .connections
             .as_ref()
-            .is_some_and(|own| !own.per_instance);
+            .is_some_and(|pool| !pool.per_instance);
     policies::connections::imply(&mut call.call, has_leader || shares_out || limits_instances);
     let connect_timeout = policies::connections::connect_timeout(&call, instances);
     let mut route = RouteSettings {
@@ -60,14 +60,14 @@ pub(super) fn resolve(
         pools_per_instance: call
             .connections
             .as_ref()
-            .is_some_and(|own| own.per_instance),
-        dns_ttl: call.dns.as_ref().map(|own| own.ttl),
+            .is_some_and(|pool| pool.per_instance),
+        dns_ttl: call.dns.as_ref().map(|dns| dns.ttl),
         connect_timeout: call.keys.connections.connect_timeout.or(connect_timeout),
         binds: call.connections.is_some() || shares_out || limits_instances,
         health_check: call
             .health_check
             .as_ref()
-            .map(|own| health::health_check(own, shape)),
+            .map(|check| health::health_check(check, shape)),
         discovery: discovery(scenario, shape, name, &call),
         gates: policies::all_gates(&call),
         breaker_counts_calls: policies::breaker::counts_calls(&call),
@@ -124,8 +124,8 @@ pub(super) fn check(scenario: &Scenario, issues: &mut Issues) {
             );
         }
         check_discovery(scenario, name, &path, issues);
-        if let Some(own) = &call.health_check {
-            let check = (own.check, own.endpoint.as_deref());
+        if let Some(health_check) = &call.health_check {
+            let check = (health_check.check, health_check.endpoint.as_deref());
             health::check_endpoint(scenario, callee, check, &path.child("health_check"), issues);
         }
         policies::check(call, &path, issues);
@@ -139,7 +139,7 @@ pub(super) fn check(scenario: &Scenario, issues: &mut Issues) {
 fn check_transport(scenario: &Scenario, name: &str, call: &Call, path: &Path, issues: &mut Issues) {
     let link = scenario.network.links.get(name);
     let is_datagram = link.is_some_and(|link| link.transport == Transport::Datagram);
-    for (key, is_set, what) in [
+    for (key, is_set, feature) in [
         (
             "connections",
             call.connections.is_some(),
@@ -149,26 +149,26 @@ fn check_transport(scenario: &Scenario, name: &str, call: &Call, path: &Path, is
     ] {
         if is_set && is_datagram {
             let problem = format!(
-                "expected a stream (TCP-like) link for {what}, found a datagram (UDP-like) link"
+                "expected a stream (TCP-like) link for {feature}, found a datagram (UDP-like) link"
             );
             issues.add(&path.child(key), problem);
         }
     }
 }
 
-/// Resolves the registry that a caller asks for the processes of its callee, if it does.
+/// Resolves the service discovery settings of a call, if it has any.
 fn discovery(
     scenario: &Scenario,
     shape: &Shape,
     name: &str,
     call: &Call,
 ) -> Option<DiscoverySettings> {
-    let own = call.discovery.as_ref()?;
+    let discovery = call.discovery.as_ref()?;
     let (caller, _) = name.split_once("->")?;
     let caller = scenario.nodes.keys().position(|node| node == caller)?;
     Some(DiscoverySettings {
-        registry: shape.route(caller as u16, &own.registry)?,
-        refresh: own.refresh,
+        registry: shape.route(caller as u16, &discovery.registry)?,
+        refresh: discovery.refresh,
     })
 }
 
@@ -178,11 +178,11 @@ fn check_discovery(scenario: &Scenario, name: &str, path: &Path, issues: &mut Is
     else {
         return;
     };
-    let (Some(own), Some(node)) = (&call.discovery, scenario.nodes.get(callee)) else {
+    let (Some(discovery), Some(node)) = (&call.discovery, scenario.nodes.get(callee)) else {
         return;
     };
     let path = path.child("discovery").child("registry");
-    let registry = shorten(&own.registry);
+    let registry = shorten(&discovery.registry);
     let site = node_kinds::site(scenario, caller);
     let is_registry = |traits: Traits| traits.is_registry;
     if !matches!(node.kind, scenario::Kind::Service(_)) {
@@ -191,8 +191,8 @@ fn check_discovery(scenario: &Scenario, name: &str, path: &Path, issues: &mut Is
             node.kind.word()
         );
         issues.add(&path, problem);
-    } else if !site.registers(callee, &own.registry)
-        || !site.traits_of(&own.registry).is_some_and(is_registry)
+    } else if !site.registers(callee, &discovery.registry)
+        || !site.traits_of(&discovery.registry).is_some_and(is_registry)
     {
         let problem = format!(
             "expected the service registry that {callee} registers with, found \"{registry}\""
@@ -201,7 +201,7 @@ fn check_discovery(scenario: &Scenario, name: &str, path: &Path, issues: &mut Is
     }
 }
 
-/// True if a caller may write to a callee that keeps what is written: a store, or the log of an orchestrator.
+/// True if a caller may write to a stateful callee: a store, or the log of an orchestrator.
 fn writes_to_store(scenario: &Scenario, caller: &str, callee: &str) -> bool {
     let kind = |name: &str| scenario.nodes.get(name).map(node_kinds::of);
     let keeps = kind(callee).is_some_and(|callee| callee.traits().keeps_writes);
@@ -237,7 +237,7 @@ fn retry(retry: &scenario::Retry) -> Retry {
     Retry {
         attempts: retry.attempts,
         rules: RetryRules {
-            // Which failures are worth it is said one by one.
+            // `retry.on` lists the retryable failures explicitly.
             transient_only: false,
             idempotent_only: retry.idempotent_only,
         },
@@ -267,18 +267,18 @@ fn backoff(retry: &scenario::Retry) -> Backoff {
 
 fn retry_limits(retry: &scenario::Retry) -> Option<RetryLimitSettings> {
     let limits = RetryLimitSettings {
-        budget: retry.budget.as_ref().map(|own| BudgetSettings {
-            ratio: own.ratio.thousandths(),
-            minimum: own.minimum,
-            ttl: own.window,
+        budget: retry.budget.as_ref().map(|budget| BudgetSettings {
+            ratio: budget.ratio.thousandths(),
+            minimum: budget.minimum,
+            ttl: budget.window,
         }),
-        tokens: retry.tokens.as_ref().map(|own| TokenSettings {
-            most: own.most,
-            ratio: (own.ratio * 1000.0) as u32,
+        tokens: retry.tokens.as_ref().map(|tokens| TokenSettings {
+            most: tokens.most,
+            ratio: (tokens.ratio * 1000.0) as u32,
         }),
-        active: retry.active.as_ref().map(|own| ActiveSettings {
-            share: own.share.thousandths(),
-            minimum: own.minimum,
+        active: retry.active.as_ref().map(|active| ActiveSettings {
+            share: active.share.thousandths(),
+            minimum: active.minimum,
         }),
     };
     (limits != RetryLimitSettings::default()).then_some(limits)

@@ -11,24 +11,24 @@ use crate::scenario::{Document, FaultKind, Scenario, Set};
 
 /// Ends each `set` at the next one of the same parameter. A later one that restores the initial value gets an empty range.
 pub(super) fn end_replaced(scenario: &Scenario, faults: &mut [PlannedFault]) {
-    let sets = faults.iter().enumerate().filter_map(|(place, fault)| {
+    let sets = faults.iter().enumerate().filter_map(|(index, fault)| {
         match &scenario.faults[fault.origin as usize].kind {
-            FaultKind::Set(set) if fault.from != Instant::NEVER => Some((fault.from, place, set)),
+            FaultKind::Set(set) if fault.from != Instant::NEVER => Some((fault.from, index, set)),
             _ => None,
         }
     });
     let mut sets: Vec<_> = sets.collect();
-    sort::by_key(&mut sets, |(from, place, _)| (*from, *place));
+    sort::by_key(&mut sets, |(from, index, _)| (*from, *index));
     let (mut latest, mut initial) = (SortedMap::new(), None);
-    for (from, place, set) in sets {
-        if let Some(earlier) = latest.insert(&set.path, place) {
+    for (from, index, set) in sets {
+        if let Some(earlier) = latest.insert(&set.path, index) {
             faults[earlier].replaced = faults[earlier].replaced.min(from);
             if restores(
                 initial.get_or_insert_with(|| Document::of(scenario.clone())),
                 scenario,
                 set,
             ) {
-                faults[place].replaced = from;
+                faults[index].replaced = from;
             }
         }
     }
@@ -42,5 +42,6 @@ fn restores(initial: &Document, scenario: &Scenario, set: &Set) -> bool {
         let parsed = || param.as_ref()?.kind.parse(value.as_str()?).ok();
         value.as_f64().or_else(parsed)
     };
-    *before == set.value || magnitude(before).is_some_and(|own| Some(own) == magnitude(&set.value))
+    *before == set.value
+        || magnitude(before).is_some_and(|initial| Some(initial) == magnitude(&set.value))
 }

@@ -12,15 +12,15 @@ use crate::node_kinds::contract::Tables;
 use crate::scenario::{self, Document, Fault, FaultKind, Scenario, Set};
 
 /// The maximum bytes that all `set` faults may parse in total. Each one resolves the whole scenario again.
-const READ_ANEW: usize = 20_000_000;
+const MAX_REPARSED_BYTES: usize = 20_000_000;
 
-/// Weight of a combination of route and distance among these bytes.
-const DISTANCE: usize = 100;
+/// The bytes that each link profile counts towards that limit.
+const BYTES_PER_PROFILE: usize = 100;
 
-/// The `set` interventions in the order of their moments, each with its index.
+/// The `set` faults in time order, each with its index.
 fn sets(scenario: &Scenario) -> Vec<(usize, &Fault, &Set)> {
-    let all = scenario.faults.iter().enumerate();
-    let sets = all.filter_map(|(index, fault)| match &fault.kind {
+    let faults = scenario.faults.iter().enumerate();
+    let sets = faults.filter_map(|(index, fault)| match &fault.kind {
         FaultKind::Set(set) if fault.is_enabled() && !scales(scenario, fault) => {
             Some((index, fault, set))
         }
@@ -54,8 +54,8 @@ fn add_settings(
     changes: &mut Vec<(Instant, Change)>,
     issues: &mut Issues,
 ) {
-    let mut base = Base::new(scenario);
-    if let Err(problem) = base.allows(sets.len(), shape) {
+    let mut base = LiveScenario::new(scenario);
+    if let Err(problem) = base.check_budget(sets.len(), shape) {
         return issues.add(&Path::root().child("faults"), problem);
     }
     for (index, fault, set) in sets {
@@ -75,10 +75,10 @@ fn add_settings(
     }
 }
 
-/// The part of a scenario that settings are made from, as it is after some of the `set` interventions.
-struct Base(Document);
+/// The parts of a scenario that determine its settings, with the `set` faults so far applied.
+struct LiveScenario(Document);
 
-impl Base {
+impl LiveScenario {
     /// Copies the parts of a scenario that a `set` can change.
     fn new(scenario: &Scenario) -> Self {
         Self(Document::of(Scenario {
@@ -92,18 +92,18 @@ impl Base {
     }
 
     /// Rejects a number of `set` faults that would exceed the parsing limit.
-    fn allows(&self, sets: usize, shape: &Shape) -> Result<(), String> {
-        let each = self.0.text().len() + shape.distances.len() * DISTANCE;
-        if sets * each <= READ_ANEW {
+    fn check_budget(&self, sets: usize, shape: &Shape) -> Result<(), String> {
+        let bytes_per_set = self.0.text().len() + shape.distances.len() * BYTES_PER_PROFILE;
+        if sets * bytes_per_set <= MAX_REPARSED_BYTES {
             return Ok(());
         }
-        let allowed = READ_ANEW / each;
+        let allowed = MAX_REPARSED_BYTES / bytes_per_set;
         Err(format!(
             "expected at most {allowed} parameter changes (`set` faults) in a scenario of this size, found {sets}"
         ))
     }
 
-    /// Makes one more change. One that is refused leaves everything as it was.
+    /// Applies one `set` fault. A rejected change leaves the scenario unchanged.
     fn change(
         &mut self,
         set: &Set,
@@ -118,14 +118,14 @@ impl Base {
         let mut issues = Issues::default();
         super::check::check(&next, &mut issues);
         issues.or(())?;
-        // A handler that calls somebody else would need other links.
+        // Links are fixed during a run, so a handler cannot change its callees.
         if super::calls::all(&next) != super::calls::all(&now) {
             let problem = "calls between nodes cannot be added or removed during a run";
             return Err(refused(&set.path, problem).into());
         }
         let mut workloads = now.workload.values();
         if next.global.load != now.global.load
-            && workloads.any(|one| matches!(one, scenario::Workload::Closed(_)))
+            && workloads.any(|workload| matches!(workload, scenario::Workload::Closed(_)))
         {
             let problem = "the user count of a closed-loop workload cannot change during a run; change its think time instead";
             return Err(refused(&set.path, problem).into());
@@ -136,7 +136,7 @@ impl Base {
     }
 }
 
-/// Refuses a path without a parameter that may change in the middle of a run.
+/// Rejects a path unless it names a parameter that may change during a run.
 pub(super) fn check_path(scenario: &Scenario, path: &str) -> Result<(), Issue> {
     let param = scenario.find(&path.split('.').collect::<Vec<_>>());
     let part = path.split('.').next().unwrap_or_default();

@@ -21,7 +21,7 @@ pub(super) fn resolve(
     tables: &mut Tables,
 ) -> Result<Settings, Issues> {
     let types = scenario.requests.values();
-    let priorities = types.map(|one| one.priority as u8);
+    let priorities = types.map(|request_type| request_type.priority as u8);
     let topics = shape.topics.iter().map(|_| 0);
     let mut settings = Settings {
         priorities: [0].into_iter().chain(priorities).chain(topics).collect(),
@@ -60,19 +60,19 @@ pub(super) fn resolve(
             balancing::effective_call(scenario, &route.name),
         );
         policies::check_keys(scenario, name, &call, &mut issues);
-        let own = RouteOptions {
+        let route_options = RouteOptions {
             waits_for_deadline: call.keys.retry.wait_for_deadline,
             shuts_down_sessions: call.keys.health_check.shutdown_sessions,
             holds_connection: call.keys.connections.hold,
             reads_from_followers: !leader_reads[usize::from(plan.to)],
         };
         let mut route = policies::resolve(scenario, shape, name, call);
-        route.binds |= own.reads_from_followers;
+        route.binds |= route_options.reads_from_followers;
         settings.routes.push(route);
         settings
             .message_times
             .push(message_times::resolve(scenario, name));
-        options.routes.push(own);
+        options.routes.push(route_options);
     }
     let faults = 0..scenario.faults.len() as u32;
     options.serial_rollouts = faults

@@ -11,8 +11,8 @@ use crate::scenario::{Document, Scenario};
 /// One notice for each such pool that the document declares as shared, or whose layout decides the outcome of a failover.
 pub(crate) fn notices(document: &Document, scenario: &Scenario, plan: &Plan) -> Vec<Notice> {
     let of_route = |index: usize| {
-        let mut all = plan.settings.iter().map(|own| &own.routes[index]);
-        let settings = all.find(|own| own.pools_per_instance)?;
+        let mut route_settings = plan.settings.iter().map(|settings| &settings.routes[index]);
+        let settings = route_settings.find(|settings| settings.pools_per_instance)?;
         let name = &plan.shape.topology.routes[index].name;
         let pool = scenario.calls.get(name)?.connections.as_ref()?;
         let (first, end) = plan.shape.routes[index].endpoints;
@@ -23,7 +23,7 @@ pub(crate) fn notices(document: &Document, scenario: &Scenario, plan: &Plan) -> 
             let mut processes = fault.processes.iter();
             fault.dynamic_target.is_some()
                 || !fault.links.is_empty()
-                || processes.any(|own| replicas.contains(own))
+                || processes.any(|process| replicas.contains(process))
         };
         let hides_failover = callee.traits().is_store
             && callee.has_failover_monitor()

@@ -9,40 +9,40 @@ use crate::node_kinds;
 use crate::scenario::Scenario;
 
 /// Result of looking up a target.
-pub(super) enum Found {
-    /// These processes.
+pub(super) enum Lookup {
+    /// The indices of the target's processes.
     Processes(Vec<u32>),
-    /// The leader of that store when the fault begins, and some replicas beside it.
+    /// A store's leader at the start of the fault, and optionally some of its followers.
     Leader {
         /// Index of the store among the nodes.
         store: u16,
-        /// Replicas beside the leader.
+        /// The number of replicas in addition to the leader.
         beside: u32,
     },
     /// The node exists but the instance does not, which is a notice rather than an error.
-    Vanished,
-    /// There is no such thing.
+    MissingInstance,
+    /// The target does not exist.
     Unknown,
 }
 
 /// The processes that a target names.
-pub(super) fn find(shape: &Shape, target: &str) -> Found {
+pub(super) fn find(shape: &Shape, target: &str) -> Lookup {
     if is_area(target) {
         return in_area(shape, target);
     }
-    if let Some(led) = target.strip_prefix("leader:") {
-        return leader(shape, led);
+    if let Some(store_spec) = target.strip_prefix("leader:") {
+        return leader(shape, store_spec);
     }
     let (name, replica) = match target.split_once('/') {
         Some((name, replica)) => (name, Some(replica)),
         None => (target, None),
     };
     let Some(node) = shape.node(name) else {
-        return Found::Unknown;
+        return Lookup::Unknown;
     };
     let node = &shape.topology.nodes[node as usize];
     let Some(replica) = replica else {
-        return Found::Processes(node.processes().collect());
+        return Lookup::Processes(node.processes().collect());
     };
     // Replicas and auxiliaries each count from 1.
     let number = replica.trim_start_matches(|letter: char| letter.is_ascii_lowercase());
@@ -52,30 +52,30 @@ pub(super) fn find(shape: &Shape, target: &str) -> Found {
         _ if letters == node.auxiliaries.letter() => {
             (node.first + node.members(), node.auxiliaries.count)
         }
-        // One of another mode that the store may have had.
+        // An auxiliary process of another replication mode, which the store may have used before.
         _ if letters.len() == 1 => (node.first, 0),
-        _ => return Found::Unknown,
+        _ => return Lookup::Unknown,
     };
     match number.parse::<u32>() {
-        Ok(number) if (1..=count).contains(&number) => Found::Processes(vec![first + number - 1]),
-        Ok(number) if number > 0 => Found::Vanished,
-        Ok(_) | Err(_) => Found::Unknown,
+        Ok(number) if (1..=count).contains(&number) => Lookup::Processes(vec![first + number - 1]),
+        Ok(number) if number > 0 => Lookup::MissingInstance,
+        Ok(_) | Err(_) => Lookup::Unknown,
     }
 }
 
-/// `db` or `db+1`.
-fn leader(shape: &Shape, led: &str) -> Found {
-    let (name, beside) = match led.split_once('+') {
+/// Resolves the part of a target after `leader:`, such as `db` or `db+1`.
+fn leader(shape: &Shape, store_spec: &str) -> Lookup {
+    let (name, beside) = match store_spec.split_once('+') {
         Some((name, beside)) => (name, beside.parse().ok()),
-        None => (led, Some(0)),
+        None => (store_spec, Some(0)),
     };
     let has_leader = |store: &u16| {
         let traits = &shape.traits[*store as usize];
         traits.is_store || traits.is_led
     };
     match (shape.node(name).filter(has_leader), beside) {
-        (Some(store), Some(beside)) => Found::Leader { store, beside },
-        (Some(_) | None, _) => Found::Unknown,
+        (Some(store), Some(beside)) => Lookup::Leader { store, beside },
+        (Some(_) | None, _) => Lookup::Unknown,
     }
 }
 
@@ -98,17 +98,17 @@ pub(super) fn is_declared_area(scenario: &Scenario, target: &str) -> bool {
 }
 
 /// The processes in a zone or a region.
-fn in_area(shape: &Shape, area: &str) -> Found {
+fn in_area(shape: &Shape, area: &str) -> Lookup {
     let all = (0..).zip(&shape.topology.processes);
     let inside = all.filter(|(_, process)| covers(area, &process.zone));
     let mut processes: Vec<u32> = inside.map(|(index, _)| index).collect();
     if processes.is_empty() {
-        return Found::Unknown;
+        return Lookup::Unknown;
     }
     processes.retain(|process| shape.multi_zone_monitors.binary_search(process).is_err());
     processes.extend(monitors_in(shape, &[area]));
     sort::ascending(&mut processes);
-    Found::Processes(processes)
+    Lookup::Processes(processes)
 }
 
 /// The multi-zone monitors that have a majority of their zones among these targets.
@@ -139,8 +139,8 @@ pub(super) fn unknown(shape: &Shape, target: &str) -> String {
         .map(|form| format!("{form}{}", target.rsplit(':').next().unwrap_or_default()));
     let meant = forms
         .iter()
-        .find(|own| !matches!(find(shape, own), Found::Unknown));
-    // A whole node is no hint for one of its instances, or for an area.
+        .find(|candidate| !matches!(find(shape, candidate), Lookup::Unknown));
+    // Do not suggest a whole node in place of an instance, zone or region.
     let fix = match meant {
         Some(meant) => Some(format!("; did you mean `{}`?", shorten(meant))),
         None => target.contains(['/', ':']).then(String::new),

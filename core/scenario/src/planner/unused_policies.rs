@@ -9,7 +9,7 @@ use crate::scenario::{
     Balance, Call, Eject, Fallback, Kind, Node, Replication, Scenario, Workload,
 };
 
-/// One notice for each such policy.
+/// One notice for each call policy that has no effect.
 pub(super) fn notices(scenario: &Scenario) -> Vec<Notice> {
     let mut notices = Vec::new();
     for (route, call) in &scenario.calls {
@@ -23,7 +23,7 @@ pub(super) fn notices(scenario: &Scenario) -> Vec<Notice> {
             notices.push(Notice::new(&path, problem, "remove it"));
         }
         let path = Path::root().child("calls").child(route).child("eject");
-        notices.extend(call.eject.as_ref().and_then(|own| ejection(own, &path)));
+        notices.extend(call.eject.as_ref().and_then(|eject| ejection(eject, &path)));
         if call.limit.is_some() && CallKeys::of(scenario, route).limit.per_user {
             notices.extend(user_limit(scenario, &format!("calls.{route}.limit")));
         }
@@ -33,7 +33,8 @@ pub(super) fn notices(scenario: &Scenario) -> Vec<Notice> {
 
 /// A notice if a rate limit applies to each user, and no user sends a second request.
 fn user_limit(scenario: &Scenario, owner: &str) -> Option<Notice> {
-    let is_anonymous = |own: &Workload| matches!(own, Workload::Open(open) if open.users.is_none());
+    let is_anonymous =
+        |workload: &Workload| matches!(workload, Workload::Open(open) if open.users.is_none());
     scenario.workload.values().all(is_anonymous).then(|| {
         let problem = "the rate limit rejects nothing, because every request of a workload without `users` comes from a new user";
         Notice::new(&Path::root().child(owner).child("per_user"), problem.to_owned(), "set the workload's `users`")
@@ -79,7 +80,7 @@ fn unused(call: &Call, callee: &Node) -> impl Iterator<Item = (&'static str, &'s
     let has_primary = is_replicated && elects_primary(callee);
     let is_listed = matches!(callee.kind, Kind::Service(_));
     let single = "has a single instance";
-    let all = [
+    let policies = [
         (
             "balance",
             is_single && call.balance != Balance::RoundRobin,
@@ -93,7 +94,7 @@ fn unused(call: &Call, callee: &Node) -> impl Iterator<Item = (&'static str, &'s
         ),
         (
             "eject",
-            is_single && call.eject.as_ref().is_some_and(|own| own.most.0 < 1.0),
+            is_single && call.eject.as_ref().is_some_and(|eject| eject.most.0 < 1.0),
             single,
         ),
         (
@@ -107,7 +108,8 @@ fn unused(call: &Call, callee: &Node) -> impl Iterator<Item = (&'static str, &'s
             "is a registry, whose callers keep their last list of instances anyway",
         ),
     ];
-    all.into_iter()
+    policies
+        .into_iter()
         .filter_map(|(key, applies, reason)| applies.then_some((key, reason)))
 }
 

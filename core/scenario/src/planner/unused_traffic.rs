@@ -8,7 +8,7 @@ use crate::node_kinds::{self, endpoints};
 use crate::scenario::needs::is_variable;
 use crate::scenario::{Deed, Document, Mix, Scenario, Step, Workload, defaults};
 
-/// All three kinds of notice. There are none if a control or a `set` fault changes the way that requests take.
+/// The notices of unused traffic and handlers. There are none if a control or a `set` fault changes the routing of requests.
 pub(super) fn notices(scenario: &Scenario) -> Vec<Notice> {
     let mut walk = Walk {
         scenario,
@@ -27,7 +27,7 @@ pub(super) fn notices(scenario: &Scenario) -> Vec<Notice> {
         if !scenario
             .workload
             .values()
-            .any(|own| own.mix().requests.contains(name))
+            .any(|workload| workload.mix().requests.contains(name))
         {
             let problem =
                 "no client sends this request type, because no workload lists it in `mix.requests`";
@@ -53,7 +53,7 @@ pub(super) fn notices(scenario: &Scenario) -> Vec<Notice> {
     let changes_routes = || {
         let mut lab = scenario.clone();
         lab.controls
-            .retain(|own| !own.path.as_ref().is_some_and(is_step_value));
+            .retain(|control| !control.path.as_ref().is_some_and(is_step_value));
         is_variable(&lab, &routes)
     };
     if !walk.notices.is_empty() && changes_routes() {
@@ -66,16 +66,18 @@ pub(super) fn notices(scenario: &Scenario) -> Vec<Notice> {
 fn traffic<'a>(scenario: &'a Scenario, workload: &'a Workload) -> Vec<(&'a str, &'static str)> {
     let mix = workload.mix();
     let operation = |name: &'a String| (name.as_str(), scenario.requests[name].does.word());
-    let mut all: Vec<_> = mix.requests.iter().map(operation).collect();
-    if all.is_empty() {
+    let mut traffic: Vec<_> = mix.requests.iter().map(operation).collect();
+    if traffic.is_empty() {
         let reads = match workload {
-            Workload::Closed(own) if !own.journey.is_empty() => own.journey.contains(&Deed::Read),
+            Workload::Closed(closed) if !closed.journey.is_empty() => {
+                closed.journey.contains(&Deed::Read)
+            }
             _ => mix.reads.0 > 0.0,
         };
-        all.extend(reads.then_some(("", "read")));
-        all.extend(workload.writes(&scenario.requests).then_some(("", "write")));
+        traffic.extend(reads.then_some(("", "read")));
+        traffic.extend(workload.writes(&scenario.requests).then_some(("", "write")));
     }
-    all
+    traffic
 }
 
 /// Follows requests through the call graph.
@@ -109,20 +111,20 @@ impl<'a> Walk<'a> {
                 let callees = node.callees(node_kinds::site(self.scenario, name));
                 let known = callees
                     .iter()
-                    .filter_map(|own| self.scenario.nodes.get_key_value(own));
+                    .filter_map(|callee| self.scenario.nodes.get_key_value(callee));
                 let known = known.filter(|_| node.topics().is_empty());
                 next.extend(known.map(|(callee, _)| [callee.as_str(), endpoint, kind, operation]));
                 continue;
             };
             let chosen = [endpoint, kind, operation, "any"]
                 .into_iter()
-                .find_map(|own| handlers.get(own));
+                .find_map(|name| handlers.get(name));
             if chosen.is_none() && !operation.is_empty() && !handlers.is_empty() {
-                let what = if kind.is_empty() { operation } else { kind };
-                self.unhandled(name, &format!("{} requests", shorten(what)), what);
+                let subject = if kind.is_empty() { operation } else { kind };
+                self.unhandled(name, &format!("{} requests", shorten(subject)), subject);
             }
-            let lists = handlers.values().filter(|own| {
-                operation.is_empty() || chosen.is_some_and(|chosen| std::ptr::eq(*own, chosen))
+            let lists = handlers.values().filter(|handler| {
+                operation.is_empty() || chosen.is_some_and(|chosen| std::ptr::eq(*handler, chosen))
             });
             for step in lists.flatten().flat_map(Step::flat) {
                 let endpoint = if let Step::Endpoint(call) = step {
@@ -148,12 +150,12 @@ impl<'a> Walk<'a> {
                     let handlers = scenario
                         .nodes
                         .get(name)
-                        .and_then(|own| node_kinds::of(own).handlers());
-                    let has_none = |all: &std::collections::BTreeMap<_, _>| {
-                        !all.is_empty()
+                        .and_then(|node| node_kinds::of(node).handlers());
+                    let has_none = |handlers: &std::collections::BTreeMap<_, _>| {
+                        !handlers.is_empty()
                             && ![topic, "write", "any"]
                                 .iter()
-                                .any(|own| all.contains_key(*own))
+                                .any(|handler| handlers.contains_key(*handler))
                     };
                     if handlers.is_some_and(has_none) {
                         self.unhandled(name, &format!("{} events", shorten(topic)), topic);
@@ -163,9 +165,9 @@ impl<'a> Walk<'a> {
         }
     }
 
-    fn unhandled(&mut self, node: &str, what: &str, handler: &str) {
+    fn unhandled(&mut self, node: &str, subject: &str, handler: &str) {
         let path = Path::root().child("nodes").child(node).child("handlers");
-        let problem = format!("no handler matches {what}, so they succeed without any work");
+        let problem = format!("no handler matches {subject}, so they succeed without any work");
         let notice = Notice::new(
             &path,
             problem,
@@ -181,7 +183,7 @@ impl<'a> Walk<'a> {
         for (name, node) in &self.scenario.nodes {
             let has_handler = node_kinds::of(node)
                 .handlers()
-                .is_some_and(|all| all.contains_key(kind));
+                .is_some_and(|handlers| handlers.contains_key(kind));
             if has_handler
                 && !self.ran.contains(&[name.as_str(), kind])
                 && !node_kinds::site(self.scenario, name)
@@ -203,7 +205,7 @@ impl<'a> Walk<'a> {
     }
 }
 
-/// Notices of a `keys` or `skew` that loses between a `mix` and its request types. See `Mix::keys_of`.
+/// Notices of a `keys` or `skew` that is overridden between a `mix` and its request types. See `Mix::keys_of`.
 pub(crate) fn overridden_keys(document: &Document, scenario: &Scenario) -> Vec<Notice> {
     let mut notices = Vec::new();
     for (client, workload) in &scenario.workload {
@@ -211,11 +213,11 @@ pub(crate) fn overridden_keys(document: &Document, scenario: &Scenario) -> Vec<N
         for (key, is_set) in [("keys", mix.keys != usual.keys), ("skew", mix.skew > 0.0)] {
             let mut is_used = false;
             for name in mix.requests.iter().filter(|_| is_set) {
-                let own = &scenario.requests[name];
+                let request_type = &scenario.requests[name];
                 let inherits = if key == "keys" {
-                    own.keys == usual.keys
+                    request_type.keys == usual.keys
                 } else {
-                    own.skew <= 0.0
+                    request_type.skew <= 0.0
                 };
                 let path = Path::root().child("requests").child(name).child(key);
                 is_used |= inherits;

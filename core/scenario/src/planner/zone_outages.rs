@@ -15,14 +15,14 @@ pub(super) fn add_monitors(scenario: &Scenario, shape: &Shape, faults: &mut [Pla
         }
         _ => None,
     };
-    let all = faults.iter().enumerate();
-    let mut crashes: Vec<_> = all
-        .filter_map(|(place, fault)| Some((fault.from, place, area(fault)?)))
+    let indexed = faults.iter().enumerate();
+    let mut crashes: Vec<_> = indexed
+        .filter_map(|(index, fault)| Some((fault.from, index, area(fault)?)))
         .collect();
     sort::by_key(&mut crashes, |(from, ..)| *from);
     let mut down_until = SortedMap::new();
-    for (from, place, area) in crashes {
-        let fault = &mut faults[place];
+    for (from, index, area) in crashes {
+        let fault = &mut faults[index];
         let until = down_until.entry(area).or_insert(fault.to);
         *until = fault.to.max(*until);
         down_until.retain(|_, until| *until > from);

@@ -16,18 +16,18 @@ pub fn notice_text(notice: &Notice) -> String {
 
 /// The caveats that every seed of a plan has, apart from its assumptions.
 pub fn plan_caveats(plan: &Plan) -> Vec<Caveat> {
-    let mut all: Vec<_> = plan
+    let mut caveats: Vec<_> = plan
         .notices
         .iter()
         .map(|notice| CaveatCode::Setting.with(notice_text(notice)))
         .collect();
-    all.extend(
+    caveats.extend(
         plan.goals
             .iter()
             .filter_map(|(want, goal)| warnings::bare_threshold(want, goal)),
     );
-    all.extend(unexercised::unmeasured_faults(plan, &[]));
-    all
+    caveats.extend(unexercised::unmeasured_faults(plan, &[]));
+    caveats
 }
 
 pub(super) fn of_run(plan: &Plan, recording: &Recording) -> Vec<Caveat> {
@@ -70,11 +70,11 @@ pub(super) fn of_run(plan: &Plan, recording: &Recording) -> Vec<Caveat> {
             model_limits::notices(plan, recording),
         ),
     ];
-    let mut all = Vec::new();
+    let mut caveats = Vec::new();
     for (code, texts) in sources {
-        all.extend(texts.into_iter().map(|text| code.with(text)));
+        caveats.extend(texts.into_iter().map(|text| code.with(text)));
     }
-    all
+    caveats
 }
 
 /// The reason why a run ended early.

@@ -15,11 +15,11 @@ pub(super) fn notices(plan: &Plan, recording: &Recording) -> Vec<String> {
     let routes = 0..recording.routes.len();
     let calls = routes.filter(|route| !plan.shape.is_between_peers(*route as u16));
     let of_call = |route: usize| {
-        let found = [saturated_link, unretried_conflicts, unknown_keys]
+        let causes = [saturated_link, unretried_conflicts, unknown_keys]
             .map(|find| find(plan, recording, route));
         let name = &plan.shape.topology.routes[route].name;
-        let found = found.into_iter().flatten();
-        found.map(move |problem| format!("calls.{name}: {problem}"))
+        let causes = causes.into_iter().flatten();
+        causes.map(move |problem| format!("calls.{name}: {problem}"))
     };
     calls.flat_map(of_call).collect()
 }
@@ -29,11 +29,11 @@ fn saturated_link(plan: &Plan, recording: &Recording, route: usize) -> Option<St
     let (shape, [settings]) = (&plan.shape, &plan.settings[..]) else {
         return None;
     };
-    let (own, series) = (&shape.routes[route], &recording.routes[route]);
+    let (route_shape, series) = (&shape.routes[route], &recording.routes[route]);
     let mut bandwidth = 0.0;
-    for caller in 0..shape.replicas(own.from) {
-        for callee in own.endpoints.0..own.endpoints.1 {
-            let profile = shape.link_profiles[own.link(caller, callee) as usize];
+    for caller in 0..shape.replicas(route_shape.from) {
+        for callee in route_shape.endpoints.0..route_shape.endpoints.1 {
+            let profile = shape.link_profiles[route_shape.link(caller, callee) as usize];
             bandwidth += settings.profiles[profile as usize].bandwidth? as f64;
         }
     }
@@ -66,7 +66,7 @@ fn unknown_keys(plan: &Plan, recording: &Recording, route: usize) -> Option<Stri
     let (keys, shards) = routed_keys(&plan.settings[0].nodes[callee])?;
     let not_found = |route: usize| recording.routes[route].outcomes[Outcome::NotFound as usize];
     let (count, mut to_shards) = (not_found(route), shards.iter());
-    (count > 0 && to_shards.all(|own| not_found(usize::from(*own)) == 0)).then(|| {
+    (count > 0 && to_shards.all(|shard_route| not_found(usize::from(*shard_route)) == 0)).then(|| {
         format!("{count} attempts failed as not found, because the router has only {keys} keys; raise its `keys` to those of the workload")
     })
 }

@@ -54,7 +54,7 @@ pub fn evaluate(facts: &Facts<'_>) -> (Summary, Vec<Caveat>) {
         notices: caveats.iter().filter_map(Caveat::notice).collect(),
         truncated: caveats::truncation(plan, recording),
         events: recording.events,
-        // It takes longer than the rest together, and is seldom needed.
+        // The digest costs more than the rest of the summary, and is seldom needed.
         digest: None,
     };
     (summary, caveats)
@@ -63,16 +63,24 @@ pub fn evaluate(facts: &Facts<'_>) -> (Summary, Vec<Caveat>) {
 /// By fault: the time at which a deployment controller completed, rolled back or superseded its rollout.
 fn rollout_ends(plan: &Plan, recording: &Recording) -> SortedMap<u32, Instant> {
     let (mut running, mut ends) = (SortedMap::new(), SortedMap::new());
-    if plan.deployments.iter().all(|own| own.releases.is_empty()) {
+    if plan
+        .deployments
+        .iter()
+        .all(|deployment| deployment.releases.is_empty())
+    {
         return ends;
     }
     for seen in &recording.observations {
         let ended = match seen.what {
             Observed::Deployment(DeploymentChange::Released { version }) => {
                 let node = plan.shape.processes[seen.process as usize].node;
-                let deployment = plan.deployments.iter().find(|own| own.node == node);
-                let release = deployment.map(|own| &own.releases[version as usize - 1]);
-                release.and_then(|own| running.insert(seen.process, own.fault))
+                let deployment = plan
+                    .deployments
+                    .iter()
+                    .find(|deployment| deployment.node == node);
+                let release =
+                    deployment.map(|deployment| &deployment.releases[version as usize - 1]);
+                release.and_then(|release| running.insert(seen.process, release.fault))
             }
             Observed::Deployment(DeploymentChange::Completed { .. }) => {
                 running.remove(&seen.process)
@@ -174,7 +182,7 @@ fn require_evidence(
             InFlight::Irrelevant if !(has_passed && is_cut_off(facts, goal, metric)) => {
                 return result;
             }
-            // Its note gives the reason, which is not unfinished work.
+            // This metric's note gives the reason, which is not unfinished work.
             InFlight::Irrelevant if id == "visible_after" => {
                 return ObjectiveResult {
                     holds: Holds::Undecided,
@@ -251,7 +259,7 @@ pub fn objective(
 
 /// True if `run` met the SLO `plan.goals[index]`, which is inconclusive only because of [`Assumptions::capacity`].
 pub fn is_unconfirmed_pass(plan: &Plan, run: &Summary, index: usize) -> bool {
-    let has_successes = || run.metric("availability").and_then(|own| own.value) > Some(0.0);
+    let has_successes = || run.metric("availability").and_then(|metric| metric.value) > Some(0.0);
     let goal = plan.goals.get(index);
     goal.is_some_and(|(_, goal)| assumptions::prevents_pass(Assumptions::of(plan), goal))
         && run

@@ -94,7 +94,9 @@ pub fn simulation(plan: &Arc<Plan>, seed: u32, sample: Option<u32>) -> Simulatio
     let (plan, seed) = (Arc::clone(plan), Seed(u64::from(seed)));
     match sample {
         None => Simulation::new(plan, seed),
-        Some(of) => Simulation::at_level(plan, seed, Level::Sample(of)).with_budget(u64::MAX),
+        Some(interval) => {
+            Simulation::at_level(plan, seed, Level::Sample(interval)).with_budget(u64::MAX)
+        }
     }
 }
 

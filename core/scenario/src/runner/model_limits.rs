@@ -191,9 +191,9 @@ const NODE_LIMITS: [NodeLimit; 24] = [
     ),
     (
         |plan, recording, node| {
-            let is_kill = |what: &Observed| {
+            let is_kill = |observed: &Observed| {
                 matches!(
-                    what,
+                    observed,
                     Observed::Health {
                         change: HealthChange::Killed,
                         ..
@@ -218,7 +218,7 @@ const NODE_LIMITS: [NodeLimit; 24] = [
             let is_long = recording
                 .windows
                 .get(node)
-                .is_some_and(|own| own.queue_max >= LONG_QUEUE);
+                .is_some_and(|window| window.queue_max >= LONG_QUEUE);
             is_long && plan.settings[0].nodes[node].max_requests.is_none()
         },
         "10,000 or more requests are queued, and their memory is not modelled, so a real process might run out of memory",
@@ -229,7 +229,7 @@ const NODE_LIMITS: [NodeLimit; 24] = [
     ),
     (
         |plan, recording, node| {
-            let is_branch = |what: &Observed| matches!(what, Observed::Commitment { .. });
+            let is_branch = |observed: &Observed| matches!(observed, Observed::Commitment { .. });
             database::has_coordinators(&plan.settings[0].nodes[node])
                 && has_observed(plan, recording, node, is_branch)
         },
@@ -292,7 +292,10 @@ struct Call<'a> {
 
 impl<'a> Call<'a> {
     fn new(plan: &'a Plan, recording: &'a Recording, index: usize) -> Option<Self> {
-        recording.routes.get(index).filter(|own| own.was_used())?;
+        recording
+            .routes
+            .get(index)
+            .filter(|series| series.was_used())?;
         let (shape, route) = (&plan.shape, &plan.shape.routes[index]);
         let end = shape
             .routes
@@ -306,15 +309,17 @@ impl<'a> Call<'a> {
             }
         }
         let any_link = |test: fn(&LinkProfile) -> bool| {
-            plan.settings
-                .iter()
-                .any(|settings| profiles.iter().any(|own| test(&settings.profiles[*own])))
+            plan.settings.iter().any(|settings| {
+                profiles
+                    .iter()
+                    .any(|profile| test(&settings.profiles[*profile]))
+            })
         };
         let (mut is_lossy, mut is_silenced) = (any_link(|link| link.loss > 0.0), false);
         for fault in plan
             .faults
             .iter()
-            .filter(|own| own.from < recording.end && own.does_something())
+            .filter(|fault| fault.from < recording.end && fault.does_something())
         {
             // The target of a fault such as `leader:db` is not in the plan.
             let hits = || {
@@ -323,7 +328,7 @@ impl<'a> Call<'a> {
                     || fault
                         .processes
                         .iter()
-                        .any(|own| shape.processes[*own as usize].node == route.to)
+                        .any(|process| shape.processes[*process as usize].node == route.to)
             };
             match fault.effect {
                 Some(Effect::Loss { .. }) => is_lossy = is_lossy || hits(),
@@ -364,7 +369,10 @@ impl<'a> Call<'a> {
         self.plan.faults.iter().filter(move |fault| {
             fault.effect.is_some_and(is_selected)
                 && fault.from < self.recording.end
-                && fault.processes.iter().any(|own| callee.contains(own))
+                && fault
+                    .processes
+                    .iter()
+                    .any(|process| callee.contains(process))
         })
     }
 
@@ -389,7 +397,7 @@ impl<'a> Call<'a> {
         let too_short = self.round_trip..3.0 * self.round_trip;
         self.settings
             .timeout
-            .is_some_and(|own| too_short.contains(&own.as_secs()))
+            .is_some_and(|timeout| too_short.contains(&timeout.as_secs()))
             && self.recording.routes[self.route].outcomes[Outcome::Timeout as usize] > 0
     }
 
@@ -403,7 +411,7 @@ impl<'a> Call<'a> {
         let bins = (0..).zip(series.attempts.iter().zip(&series.refused));
         let sent = bins
             .filter(|(index, _)| paused.contains(index))
-            .map(|(_, (all, refused))| u64::from(all.saturating_sub(*refused)));
+            .map(|(_, (attempts, refused))| u64::from(attempts.saturating_sub(*refused)));
         let (first, end) = self.plan.shape.routes[self.route].endpoints;
         sent.sum::<u64>() > LISTEN_BACKLOG * u64::from(end - first)
     }
@@ -424,7 +432,9 @@ impl<'a> Call<'a> {
 }
 
 fn shortest_round_trip(plan: &Plan, profiles: &[usize]) -> f64 {
-    let links = profiles.iter().map(|own| &plan.settings[0].profiles[*own]);
+    let links = profiles
+        .iter()
+        .map(|profile| &plan.settings[0].profiles[*profile]);
     let one_way = links
         .filter(|link| link.stream)
         .filter_map(|link| link.latency.mean());
@@ -436,30 +446,34 @@ fn replaces_all_at_once(plan: &Plan, recording: &Recording, node: usize) -> bool
     let mut deployments = plan
         .deployments
         .iter()
-        .filter(|own| usize::from(own.node) == node);
-    deployments.any(|own| {
+        .filter(|deployment| usize::from(deployment.node) == node);
+    deployments.any(|deployment| {
         let has_downtime = |Release {
                                 settings, fault, ..
                             }: &Release| {
             let stops_all = settings.strategy == Strategy::Recreate
                 || settings.strategy == Strategy::Rolling
-                    && settings.spare(own.replicas, own.replicas) == own.replicas;
+                    && settings.spare(deployment.replicas, deployment.replicas)
+                        == deployment.replicas;
             stops_all && plan.faults[*fault as usize].from < recording.end
         };
-        plan.settings[0].lifecycle(own.node).endpoint_delay.0 > 0
-            && own.releases.iter().any(has_downtime)
+        plan.settings[0].lifecycle(deployment.node).endpoint_delay.0 > 0
+            && deployment.releases.iter().any(has_downtime)
     })
 }
 
 fn deployment_of(plan: &Plan, node: usize) -> Option<&DeploymentPlan> {
-    let mut all = plan.deployments.iter();
-    all.find(|own| usize::from(own.node) == node)
+    let mut deployments = plan.deployments.iter();
+    deployments.find(|deployment| usize::from(deployment.node) == node)
 }
 
 /// True if a standby takes over a database whose outbox uses change data capture.
 fn has_cdc_failover(plan: &Plan, recording: &Recording, node: usize) -> bool {
     let settings = &plan.settings[0].nodes[node];
-    let leadership = settings.machine.as_ref().and_then(|own| own.leadership());
+    let leadership = settings
+        .machine
+        .as_ref()
+        .and_then(|machine| machine.leadership());
     database::has_cdc(settings)
         && leadership == Some(Leadership::Appointed)
         && has_observed(plan, recording, node, is_promotion)
@@ -467,13 +481,13 @@ fn has_cdc_failover(plan: &Plan, recording: &Recording, node: usize) -> bool {
 
 fn fails_over_without_lag(plan: &Plan, recording: &Recording, node: usize) -> bool {
     let mode = plan.settings[0].nodes[node].machine_as::<LeaderFollowerSettings>();
-    mode.is_some_and(|own| own.acknowledge == Acknowledge::Async && own.lag == Span::ZERO)
+    mode.is_some_and(|mode| mode.acknowledge == Acknowledge::Async && mode.lag == Span::ZERO)
         && has_observed(plan, recording, node, is_promotion)
 }
 
-fn is_promotion(what: &Observed) -> bool {
+fn is_promotion(observed: &Observed) -> bool {
     matches!(
-        what,
+        observed,
         Observed::Became {
             role: ReplicaRole::Leader,
             term: 2..
@@ -483,18 +497,23 @@ fn is_promotion(what: &Observed) -> bool {
 
 /// True if a replica boots under an autoscaler that watches CPU use and never scales up.
 fn has_booted_without_scaling(plan: &Plan, recording: &Recording, node: usize) -> bool {
-    let is_boot = |what: &Observed| matches!(what, Observed::Startup(StartupChange::Begun));
+    let is_boot = |observed: &Observed| matches!(observed, Observed::Startup(StartupChange::Begun));
     let deployment = deployment_of(plan, node);
-    deployment.is_some_and(|own| own.autoscale.is_some() && own.target_lag.is_none())
+    deployment
+        .is_some_and(|deployment| deployment.autoscale.is_some() && deployment.target_lag.is_none())
         && has_observed(plan, recording, node, is_boot)
         && !has_scaled_up(plan, recording, node)
 }
 
 /// True if a preStop delay of a few seconds covers only the default endpoint delay.
 fn relies_on_endpoint_delay(plan: &Plan, recording: &Recording, node: usize) -> bool {
-    let is_terminating =
-        |what: &Observed| matches!(what, Observed::Deployment(DeploymentChange::Terminating));
-    let shutdown = deployment_of(plan, node).and_then(|own| own.shutdown);
+    let is_terminating = |observed: &Observed| {
+        matches!(
+            observed,
+            Observed::Deployment(DeploymentChange::Terminating)
+        )
+    };
+    let shutdown = deployment_of(plan, node).and_then(|deployment| deployment.shutdown);
     let endpoint_delay = plan.settings[0].lifecycle(node as u16).endpoint_delay;
     endpoint_delay == LifecycleSettings::ENDPOINT_DELAY
         && shutdown
@@ -505,14 +524,18 @@ fn relies_on_endpoint_delay(plan: &Plan, recording: &Recording, node: usize) -> 
 /// True if a rollout restarts a leader-follower or Multi-Paxos store.
 fn restarts_without_handover(plan: &Plan, recording: &Recording, node: usize) -> bool {
     let machine = plan.settings[0].nodes[node].machine.as_ref();
-    let leadership = machine.and_then(|own| own.leadership());
+    let leadership = machine.and_then(|machine| machine.leadership());
     let processes = plan.shape.topology.nodes[node].processes();
     let restarts = |fault: &PlannedFault| {
         matches!(fault.turns, Some(Turns::Rollout(_)))
             && fault.from < recording.end
-            && fault.processes.iter().any(|own| processes.contains(own))
+            && fault
+                .processes
+                .iter()
+                .any(|process| processes.contains(process))
     };
-    leadership.is_some_and(|own| own != Leadership::ByMajority) && plan.faults.iter().any(restarts)
+    leadership.is_some_and(|leadership| leadership != Leadership::ByMajority)
+        && plan.faults.iter().any(restarts)
 }
 
 /// Linux adds the round-trip time to its minimum timeout, which matters from about half of that minimum.
@@ -536,12 +559,12 @@ fn has_observed(
 }
 
 fn has_scaled_up(plan: &Plan, recording: &Recording, node: usize) -> bool {
-    let is_up = |what: &Observed| matches!(what, Observed::Deployment(DeploymentChange::Scaled { from, to }) if to > from);
+    let is_up = |observed: &Observed| matches!(observed, Observed::Deployment(DeploymentChange::Scaled { from, to }) if to > from);
     let mut autoscaled = plan
         .deployments
         .iter()
-        .filter(|own| own.autoscale.is_some());
-    autoscaled.any(|own| usize::from(own.node) == node)
+        .filter(|deployment| deployment.autoscale.is_some());
+    autoscaled.any(|deployment| usize::from(deployment.node) == node)
         && has_observed(plan, recording, node, is_up)
 }
 

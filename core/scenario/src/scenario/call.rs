@@ -335,9 +335,9 @@ impl Retry {
 impl Failed {
     /// The failures that show that an instance is unhealthy.
     fn of_instance() -> Vec<Self> {
-        let mut all = Self::usual();
-        all.retain(|failed| !matches!(failed, Self::NotLeader | Self::TooManyRequests));
-        all
+        let mut failures = Self::usual();
+        failures.retain(|failed| !matches!(failed, Self::NotLeader | Self::TooManyRequests));
+        failures
     }
 
     /// The transient failures. An open breaker and a conflict are excluded, because a retry would fail in the same way.

@@ -80,8 +80,8 @@ pub enum Editor {
 impl ControlState {
     /// The label to show for a value, such as `unbounded` for `none`.
     pub fn label_of<'a>(&'a self, value: &'a str) -> &'a str {
-        let found = self.labels.iter().find(|(own, _)| own == value);
-        found.map_or(value, |(_, label)| label)
+        let entry = self.labels.iter().find(|(labelled, _)| labelled == value);
+        entry.map_or(value, |(_, label)| label)
     }
 
     /// True if the current value differs from the value in the original scenario.
@@ -106,11 +106,11 @@ pub fn controls(document: &Document, original: &Document) -> Vec<ControlState> {
         if original.is_empty() && !control.when.is_empty() {
             original = control.default.as_ref().map_or_else(|| text.clone(), typed);
         }
-        let mut own = state(control, &now, &now_full, text, original)?;
+        let mut control_state = state(control, &now, &now_full, text, original)?;
         if let Some(path) = &control.path {
-            super::challenge::narrow(&mut own, path, &rules);
+            super::challenge::narrow(&mut control_state, path, &rules);
         }
-        Some(own)
+        Some(control_state)
     });
     states.flatten().collect()
 }
@@ -119,7 +119,7 @@ pub fn controls(document: &Document, original: &Document) -> Vec<ControlState> {
 pub(crate) fn unmet_condition(control: &Control, full: &Value) -> Option<String> {
     control.when.iter().find_map(|(path, wanted)| {
         let found = get(full, path).unwrap_or(&Value::Null);
-        (!has(found, wanted)).then(|| {
+        (!contains_values(found, wanted)).then(|| {
             let (wanted, found) = (typed(wanted), typed(found));
             format!("expected {path} to be {wanted}, found {found}; this control has no effect otherwise")
         })
@@ -240,37 +240,40 @@ fn typed_value(
 /// The labels of a control's values: its own, then the defaults of its parameter.
 fn labels_of(control: &Control, scenario: &Scenario) -> Vec<(String, String)> {
     let kind = kind_of(control, scenario);
-    let mut all = Vec::new();
+    let mut value_labels = Vec::new();
     for (value, label) in &control.labels {
         // `0ms` labels the value that is printed as `0s`.
         let printed = kind.and_then(|kind| Some(kind.print(kind.parse(value).ok()?)));
-        all.push((printed.unwrap_or_else(|| value.clone()), label.clone()));
+        value_labels.push((printed.unwrap_or_else(|| value.clone()), label.clone()));
     }
     if let (Some(path), None) = (&control.path, &control.template)
         && let Some(param) = find(scenario, path)
     {
         let defaults = labels::of(path, &param).into_iter();
-        all.extend(defaults.filter(|(value, _)| !control.labels.contains_key(value)));
+        value_labels.extend(defaults.filter(|(value, _)| !control.labels.contains_key(value)));
     }
-    all
+    value_labels
 }
 
-/// The present value of the control that bounds this one; infinite if there is none.
+/// The current value of the control named by `at_most`; infinite if there is none.
 fn cap(control: &Control, kind: Kind, scenario: &Scenario, full: &Value) -> f64 {
-    let bounds = |other: &&Control| control.at_most.as_ref() == Some(&other.name);
-    let other = scenario.controls.iter().find(bounds);
-    let value = other.and_then(|other| kind.parse(&current(other, scenario, full)).ok());
+    let bounds = |candidate: &&Control| control.at_most.as_ref() == Some(&candidate.name);
+    let bounding = scenario.controls.iter().find(bounds);
+    let value = bounding.and_then(|bounding| kind.parse(&current(bounding, scenario, full)).ok());
     value.unwrap_or(f64::INFINITY)
 }
 
-/// The range of a control: its own, within the parameter's, below the control that bounds it.
+/// The control's range, clamped to its parameter's range and to its `at_most` control.
 fn range(
     control: &Control,
     scenario: &Scenario,
     full: &Value,
     param: Option<&Param>,
 ) -> (f64, f64) {
-    let kind = param.map_or_else(|| template_kind(control), |param| own_kind(control, param));
+    let kind = param.map_or_else(
+        || template_kind(control),
+        |param| slider_kind(control, param),
+    );
     let (low, high) = param.map_or((0.0, f64::MAX), |param| (param.min, param.max));
     let bound = |value: &Option<Value>| value.as_ref().and_then(|value| kind.magnitude(value));
     let min = bound(&control.from).map_or(low, |from| from.max(low));
@@ -278,17 +281,17 @@ fn range(
     (min, max.min(cap(control, kind, scenario, full)).max(min))
 }
 
-/// Kind of the values of a control, if they have one magnitude.
+/// The kind of quantity that a control edits, if it is numeric.
 pub(crate) fn kind_of(control: &Control, scenario: &Scenario) -> Option<Kind> {
     if control.template.is_some() {
         return Some(template_kind(control));
     }
     let param = find(scenario, control.path.as_deref()?)?;
-    Some(own_kind(control, &param))
+    Some(slider_kind(control, &param))
 }
 
-/// Kind of the values of a control over a parameter: a distribution with ends is a slider over constant times.
-fn own_kind(control: &Control, param: &Param) -> Kind {
+/// The kind of quantity that a control edits. A bounded control of a distribution is a slider over constant durations.
+fn slider_kind(control: &Control, param: &Param) -> Kind {
     let has_ends = control.from.is_some() || control.to.is_some();
     match param.kind {
         Kind::Distribution if has_ends => Kind::Time,
@@ -296,7 +299,7 @@ fn own_kind(control: &Control, param: &Param) -> Kind {
     }
 }
 
-/// Kind of a templated value, told by how its default is written.
+/// The kind of a templated value, inferred from the unit of its default.
 fn template_kind(control: &Control) -> Kind {
     match control.default.as_ref().unwrap_or(&Value::Null) {
         Value::String(text) if text.parse::<Span>().is_ok() => Kind::Time,
@@ -345,12 +348,11 @@ fn current(control: &Control, scenario: &Scenario, full: &Value) -> String {
     const CUSTOM: &str = "custom";
     if !control.options.is_empty() {
         let matching = control.options.iter().rev().filter(|option| {
-            option
-                .set
-                .iter()
-                .all(|(path, value)| has(get(full, path).unwrap_or(&Value::Null), value))
+            option.set.iter().all(|(path, value)| {
+                contains_values(get(full, path).unwrap_or(&Value::Null), value)
+            })
         });
-        // An option that only adds to another matches together with it. The first of the most specific ones wins.
+        // An option that extends another matches whenever that one does too, so pick the first with the most values.
         let chosen =
             matching.max_by_key(|option| option.set.values().map(count_values).sum::<usize>());
         return chosen.map_or_else(|| CUSTOM.to_owned(), |option| option.name.clone());
@@ -378,23 +380,29 @@ fn count_values(value: &Value) -> usize {
     }
 }
 
-/// True if `full` contains every value in `said`.
-fn has(full: &Value, said: &Value) -> bool {
-    match (full, said) {
-        (Value::Object(full), Value::Object(said)) => said
+/// True if `full` contains every value in `subset`.
+fn contains_values(full: &Value, subset: &Value) -> bool {
+    match (full, subset) {
+        (Value::Object(full), Value::Object(subset)) => subset
             .iter()
-            .all(|(name, said)| has(full.get(name).unwrap_or(&Value::Null), said)),
-        (Value::Array(full), Value::Array(said)) => {
-            full.len() == said.len() && full.iter().zip(said).all(|(full, said)| has(full, said))
+            .all(|(name, subset)| contains_values(full.get(name).unwrap_or(&Value::Null), subset)),
+        (Value::Array(full), Value::Array(subset)) => {
+            full.len() == subset.len()
+                && full
+                    .iter()
+                    .zip(subset)
+                    .all(|(full, subset)| contains_values(full, subset))
         }
-        (Value::String(full), Value::String(said)) => full == said || is_same(full, said),
-        (Value::Number(full), Value::Number(said)) => full.as_f64() == said.as_f64(),
-        (_, _) => full == said,
+        (Value::String(full), Value::String(subset)) => {
+            full == subset || is_same_value(full, subset)
+        }
+        (Value::Number(full), Value::Number(subset)) => full.as_f64() == subset.as_f64(),
+        (_, _) => full == subset,
     }
 }
 
 /// True if two texts are one value, such as `1h` and `3600s`.
-fn is_same(one: &str, other: &str) -> bool {
+fn is_same_value(left: &str, right: &str) -> bool {
     let units = [
         Kind::Time,
         Kind::Share,
@@ -403,14 +411,16 @@ fn is_same(one: &str, other: &str) -> bool {
         Kind::Money,
     ];
     let by_unit = |unit: &Kind| {
-        let (one, other) = (unit.parse(one), unit.parse(other));
-        one.is_ok() && one == other
+        let (left, right) = (unit.parse(left), unit.parse(right));
+        left.is_ok() && left == right
     };
-    let law = |text: &str| text.parse::<Distribution>().ok();
-    units.iter().any(by_unit) || law(one).is_some_and(|one| Some(one) == law(other))
+    let parse_distribution = |text: &str| text.parse::<Distribution>().ok();
+    units.iter().any(by_unit)
+        || parse_distribution(left)
+            .is_some_and(|distribution| Some(distribution) == parse_distribution(right))
 }
 
-/// True if an option may set what is at a path: a parameter, or a part such as a handler, whose place is there.
+/// True if an option may set a path: a parameter, or an entry such as a handler whose parent exists.
 /// `json` is the serialised scenario, which is read only for such a part.
 pub(crate) fn may_set(scenario: &Scenario, json: &impl Deref<Target = Value>, path: &str) -> bool {
     let parent = path.rsplit_once('.').map(|(parent, _)| parent);
@@ -433,14 +443,14 @@ fn state(
         .and_then(|path| find(scenario, path));
     let kind = match (&control.template, &param) {
         (Some(_), _) => template_kind(control),
-        (None, Some(param)) => own_kind(control, param),
+        (None, Some(param)) => slider_kind(control, param),
         (None, None) if control.options.is_empty() => return None,
         (None, None) => Kind::Text,
     };
     let editor = if control.options.is_empty() {
         let param = param.as_ref().filter(|_| control.template.is_none());
         let (min, max) = range(control, scenario, full, param);
-        // The slider reaches a value that was typed beyond its ends, as far as another control lets it.
+        // The slider extends to a value typed outside its range, up to the `at_most` limit.
         let now = kind.parse(&text).unwrap_or(min);
         let reach = now.min(cap(control, kind, scenario, full));
         let mut editor = editor(kind, (min.min(now), max.max(reach)), &text);

@@ -1,4 +1,4 @@
-//! A scenario as a JSON document: what links carry, sliders edit and the command line reads.
+//! A scenario as a JSON document, the form used by links, sliders and the command line.
 
 use std::sync::{Arc, OnceLock};
 
@@ -10,12 +10,12 @@ use super::{RunLimits, Scenario, VERSION, aliases, canonical_path};
 /// A scenario's JSON, before validation. Aliases are replaced by their canonical spelling; all else is kept as given.
 #[derive(Clone, Debug)]
 pub struct Document {
-    /// Set on the original of a link; text and equality ignore it.
+    /// The link that the document came from. Serialisation and equality ignore it.
     origin: Origin,
     value: Value,
     /// The cached typed scenario. One slider move reads it five times.
     read: OnceLock<Arc<Scenario>>,
-    /// Limits of its runs; clones and edits keep them, text and links do not.
+    /// The resource limits of runs. Clones and edits keep them; text and links do not.
     limits: RunLimits,
 }
 
@@ -42,7 +42,7 @@ impl Origin {
         document.origin
     }
 
-    /// The origin of a document, for changing it.
+    /// Mutable access to the origin of a document.
     pub fn of_mut(document: &mut Document) -> &mut Self {
         &mut document.origin
     }
@@ -91,7 +91,7 @@ impl Document {
         }
         match value.get("v").map(Value::as_u64) {
             Some(Some(version)) if version == u64::from(VERSION) => {
-                aliases::normalized(value).map(Self::holding)
+                aliases::normalized(value).map(Self::unparsed)
             }
             Some(Some(version)) if version > u64::from(VERSION) => refuse(format!(
                 "expected version {VERSION}, found version {version}; this scenario needs a newer Netsplit"
@@ -115,7 +115,7 @@ impl Document {
         }
     }
 
-    fn holding(value: Value) -> Self {
+    fn unparsed(value: Value) -> Self {
         Self {
             origin: Origin::default(),
             value,
@@ -214,7 +214,7 @@ impl Document {
         Ok(())
     }
 
-    /// The canonical path with names in place of numbers, where faults have names: one way to say each path.
+    /// The canonical path, with the index of each named fault replaced by its name.
     pub(crate) fn by_names(&self, path: &str) -> String {
         let path = canonical_path(&self.value, path);
         let mut here = Some(&self.value);
@@ -261,7 +261,7 @@ impl Document {
     }
 }
 
-/// The value at a dotted path below another.
+/// The value at a dotted path inside `value`.
 pub(crate) fn get<'a>(value: &'a Value, path: &str) -> Option<&'a Value> {
     path.split('.').try_fold(value, step)
 }
@@ -276,6 +276,6 @@ pub(super) fn step<'a>(here: &'a Value, part: &str) -> Option<&'a Value> {
 }
 
 fn item_of<'a>(items: &'a mut [Value], part: &str) -> Option<&'a mut Value> {
-    let place = place(items, part)?;
-    items.get_mut(place)
+    let index = place(items, part)?;
+    items.get_mut(index)
 }

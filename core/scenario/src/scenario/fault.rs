@@ -1,4 +1,4 @@
-//! Faults and their times. An intervention of the page is a fault that was added by hand.
+//! Faults and their schedules. A fault injected on the page is appended like any other.
 
 use netsplit_base::internal::open_tagged;
 use netsplit_base::params::{
@@ -7,8 +7,8 @@ use netsplit_base::params::{
 use netsplit_base::time::Span;
 use serde_json::Value;
 
-/// Duration of a fault that is over at once: long enough to be seen.
-const MOMENT: Span = Span::from_millis(1);
+/// The duration given to an instantaneous fault, so that timelines can show it.
+const INSTANT_DURATION: Span = Span::from_millis(1);
 
 /// An injected fault and its start time.
 ///
@@ -331,8 +331,8 @@ impl Fault {
         match &self.kind {
             FaultKind::Crash(fault) => fault.lasts,
             FaultKind::Restart(fault) => Some(fault.boot),
-            // The faults that chaos brings about have times of their own.
-            FaultKind::Flush(_) | FaultKind::Chaos(_) => Some(MOMENT),
+            // The faults that chaos generates have separate durations.
+            FaultKind::Flush(_) | FaultKind::Chaos(_) => Some(INSTANT_DURATION),
             FaultKind::Outages(fault) => fault.lasts,
             FaultKind::Pause(fault) => fault.lasts,
             FaultKind::Slow(fault) => fault.lasts,
@@ -341,7 +341,7 @@ impl Fault {
             FaultKind::Loss(fault) => fault.lasts,
             FaultKind::Errors(fault) => fault.lasts,
             FaultKind::Clock(fault) => fault.lasts,
-            // How long that takes depends on how soon the new processes serve.
+            // A rollout's duration depends on how soon the new replicas become ready.
             FaultKind::Rollout(_) | FaultKind::Set(_) => None,
         }
     }
@@ -371,8 +371,8 @@ impl Field for Fault {
 
     fn write(&self) -> Value {
         let mut value = self.kind.write();
-        if let (Value::Object(all), Value::Object(more)) = (&mut value, self.occasion.write()) {
-            all.extend(more);
+        if let (Value::Object(fields), Value::Object(more)) = (&mut value, self.occasion.write()) {
+            fields.extend(more);
         }
         value
     }
@@ -381,16 +381,16 @@ impl Field for Fault {
         let occasion = Occasion::schema();
         let mut schema = FaultKind::schema();
         for variant in schema["oneOf"].as_array_mut().into_iter().flatten() {
-            if let (Some(all), Value::Object(more)) = (
+            if let (Some(properties), Value::Object(more)) = (
                 variant["properties"].as_object_mut(),
                 &occasion["properties"],
             ) {
-                all.extend(more.clone());
+                properties.extend(more.clone());
             }
-            if let (Some(all), Value::Array(more)) =
+            if let (Some(required), Value::Array(more)) =
                 (variant["required"].as_array_mut(), &occasion["required"])
             {
-                all.extend(more.iter().cloned());
+                required.extend(more.iter().cloned());
             }
         }
         schema

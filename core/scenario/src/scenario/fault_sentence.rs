@@ -18,12 +18,12 @@ impl Fault {
                 }),
                 _,
             )
-            | (_, Some(lasts)) => format!(" for {}", spaced(lasts)),
+            | (_, Some(lasts)) => format!(" for {}", format_duration(lasts)),
         };
         let state = if self.is_enabled() { "" } else { " (disabled)" };
         format!(
             "at {} {}{lasts}{state}",
-            spaced(self.at()),
+            format_duration(self.at()),
             self.kind.clause()
         )
     }
@@ -34,7 +34,7 @@ impl FaultKind {
         let between = |from: &Option<Vec<String>>, to: &Option<Vec<String>>| match (from, to) {
             (Some(from), Some(to)) if from == to => format!("within {}", from.join(", ")),
             (Some(from), Some(to)) => format!("between {} and {}", from.join(", "), to.join(", ")),
-            (Some(one), None) | (None, Some(one)) => format!("to and from {}", one.join(", ")),
+            (Some(side), None) | (None, Some(side)) => format!("to and from {}", side.join(", ")),
             (None, None) => "on all links".to_owned(),
         };
         match self {
@@ -74,7 +74,10 @@ impl FaultKind {
             ),
             Self::Latency(latency) => {
                 let between = between(&latency.from, &latency.to);
-                format!("messages {between} take {} longer", spaced(latency.add))
+                format!(
+                    "messages {between} take {} longer",
+                    format_duration(latency.add)
+                )
             }
             Self::Loss(loss) => format!(
                 "{} of the messages {} are lost",
@@ -85,7 +88,7 @@ impl FaultKind {
             Self::Clock(clock) => {
                 let direction = if clock.behind { "behind" } else { "ahead" };
                 let offset = (clock.offset != Span::ZERO)
-                    .then(|| format!("is {} {direction}", spaced(clock.offset)));
+                    .then(|| format!("is {} {direction}", format_duration(clock.offset)));
                 let rate =
                     (clock.rate != 1.0).then(|| format!("runs {} times as fast", clock.rate));
                 let wrong: Vec<_> = offset.into_iter().chain(rate).collect();
@@ -99,8 +102,8 @@ impl FaultKind {
     }
 }
 
-/// A time as it is read: `500 ms`.
-fn spaced(time: Span) -> String {
+/// Formats a duration with a space before its unit: `500 ms`.
+fn format_duration(time: Span) -> String {
     let text = time.to_string();
     let unit = text.find(|letter: char| letter.is_ascii_alphabetic());
     let (number, unit) = text.split_at(unit.unwrap_or(text.len()));

@@ -49,8 +49,8 @@ impl Serialize for StandardSlider {
 impl<'de> Deserialize<'de> for StandardSlider {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let word = String::deserialize(deserializer)?;
-        let all = [Self::Latency, Self::Loss, Self::Errors, Self::Load];
-        let found = all.into_iter().find(|slider| slider.word() == word);
-        found.ok_or_else(|| de::Error::unknown_variant(&word, Self::WORDS))
+        let sliders = [Self::Latency, Self::Loss, Self::Errors, Self::Load];
+        let matching = sliders.into_iter().find(|slider| slider.word() == word);
+        matching.ok_or_else(|| de::Error::unknown_variant(&word, Self::WORDS))
     }
 }

@@ -149,8 +149,8 @@ impl Scenario {
 pub fn fault_starts(scenario: &Scenario) -> impl Iterator<Item = f64> {
     let occasions = scenario.faults.iter().map(|fault| &fault.occasion);
     let starts = occasions
-        .filter(|own| own.enabled && own.at < scenario.duration)
-        .map(|own| own.at.as_secs());
+        .filter(|occasion| occasion.enabled && occasion.at < scenario.duration)
+        .map(|occasion| occasion.at.as_secs());
     starts.filter(|at| *at > 0.0)
 }
 
@@ -300,8 +300,8 @@ impl Field for Tries {
     const KIND: Kind = Kind::Group;
 
     fn read(value: &Value, path: &Path, issues: &mut Issues) -> Option<Self> {
-        Vec::<Written>::read(value, path, issues)
-            .map(|tries| Self(tries.into_iter().map(|Written(one)| one).collect()))
+        Vec::<TryEntry>::read(value, path, issues)
+            .map(|tries| Self(tries.into_iter().map(|TryEntry(step)| step).collect()))
     }
 
     fn write(&self) -> Value {
@@ -309,7 +309,7 @@ impl Field for Tries {
     }
 
     fn schema() -> Value {
-        Vec::<Written>::schema()
+        Vec::<TryEntry>::schema()
     }
 
     fn find(&self, path: &[&str]) -> Option<Param> {
@@ -321,10 +321,10 @@ impl Field for Tries {
     }
 }
 
-/// A try as it is written: a text, or an object.
-struct Written(Try);
+/// An entry of `story.tries`, written as a string or an object.
+struct TryEntry(Try);
 
-impl Field for Written {
+impl Field for TryEntry {
     const KIND: Kind = Kind::Group;
 
     fn read(value: &Value, path: &Path, issues: &mut Issues) -> Option<Self> {

@@ -115,13 +115,13 @@ pub fn none_label(path: &str) -> Option<&'static str> {
         return Some("no CPU limit");
     }
     let key = path.rsplit('.').next()?;
-    let has_key = |keys: &str| keys == "*" || keys.split(' ').any(|one| one == key);
-    let mut all = NONE_LABELS.iter();
-    all.find(|(start, keys, _)| path.starts_with(start) && has_key(keys))
+    let has_key = |keys: &str| keys == "*" || keys.split(' ').any(|listed| listed == key);
+    let mut rows = NONE_LABELS.iter();
+    rows.find(|(start, keys, _)| path.starts_with(start) && has_key(keys))
         .map(|(.., label)| *label)
 }
 
-/// The titles of the keys that are abbreviations or no nouns: `(end of the standard path, title)`. The first match counts.
+/// Titles for keys that are abbreviations or not nouns: `(end of the standard path, title)`. The first match wins.
 const TITLES: &[(&str, &str)] = &[
     (".ttl", "Time to live (TTL)"),
     (".cpu", "CPU"),
@@ -168,18 +168,18 @@ pub(super) fn of(path: &str, param: &Param) -> Vec<(String, String)> {
         .iter()
         .filter(|(key, value, _)| *key == param.name && words.contains(value));
     let none = none_label(path).filter(|_| param.optional);
-    let all = terms
+    let labels = terms
         .map(|(_, value, term)| (*value, *term))
         .chain(none.map(|label| (NONE, label)));
-    let mut all: Vec<_> = all
+    let mut labels: Vec<_> = labels
         .map(|(value, label)| (value.to_owned(), label.to_owned()))
         .collect();
-    all.dedup_by(|later, first| later.0 == first.0);
-    all
+    labels.dedup_by(|later, first| later.0 == first.0);
+    labels
 }
 
-/// The value that typed text stands for: that of a label, or the text itself.
+/// The value whose label is `text`, or else `text` itself.
 pub(super) fn value_of<'a>(labels: &'a [(String, String)], text: &'a str) -> &'a str {
-    let found = labels.iter().find(|(_, label)| is_same_term(label, text));
-    found.map_or(text, |(value, _)| value)
+    let entry = labels.iter().find(|(_, label)| is_same_term(label, text));
+    entry.map_or(text, |(value, _)| value)
 }

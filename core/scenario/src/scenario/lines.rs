@@ -28,7 +28,7 @@ pub fn position_of(text: &str, path: &str) -> (usize, usize) {
     position_as_spelled(text, &super::source_path(&source(text), path))
 }
 
-/// The value of a text with its aliases; `null` if the text is invalid.
+/// Parses the text without resolving aliases; `null` if it is invalid.
 fn source(text: &str) -> Value {
     let json = super::strict_json(text.trim_start_matches('\u{feff}'));
     super::read_json(json.as_bytes()).unwrap_or_default()
@@ -37,15 +37,15 @@ fn source(text: &str) -> Value {
 fn position_as_spelled(text: &str, path: &str) -> (usize, usize) {
     let text = text.trim_start_matches('\u{feff}');
     let json = super::strict_json(text);
-    let (mut place, mut rest) = (0, json.as_str());
+    let (mut offset, mut rest) = (0, json.as_str());
     for part in path.split('.') {
-        let Some((entry, value)) = inside(rest, part) else {
+        let Some((entry, value)) = find_entry(rest, part) else {
             break;
         };
-        place = json.len() - rest.len() + entry;
+        offset = json.len() - rest.len() + entry;
         rest = &rest[value..];
     }
-    let before = &text[..place];
+    let before = &text[..offset];
     source_position(before).unwrap_or_else(|| {
         let column = before.chars().rev().take_while(|c| *c != '\n').count();
         (before.matches('\n').count() + 1, column + 1)
@@ -59,8 +59,8 @@ fn source_position(before: &str) -> Option<(usize, usize)> {
     Some((line.parse().ok()?, column.parse().ok()?))
 }
 
-/// Where an entry of an object or an item of a list begins, and where its value does, in text that begins with the object or the list.
-fn inside(text: &str, wanted: &str) -> Option<(usize, usize)> {
+/// The offsets of the entry `wanted` and of its value, in text that starts with a JSON object or list.
+fn find_entry(text: &str, wanted: &str) -> Option<(usize, usize)> {
     let mut at = text.find(['{', '['])?;
     let is_object = text[..at]
         .trim()
@@ -69,15 +69,15 @@ fn inside(text: &str, wanted: &str) -> Option<(usize, usize)> {
     for index in 0.. {
         at += 1;
         let (start, end) = value(text, at)?;
-        let found = &text[start..end];
+        let token = &text[start..end];
         if is_object {
-            let own = value(text, end + text[end..].find(':')? + 1)?;
-            if serde_json::from_str::<String>(found).is_ok_and(|key| key == wanted) {
-                return Some((start, own.0));
+            let value_range = value(text, end + text[end..].find(':')? + 1)?;
+            if serde_json::from_str::<String>(token).is_ok_and(|key| key == wanted) {
+                return Some((start, value_range.0));
             }
-            at = own.1;
+            at = value_range.1;
         } else {
-            let item: Option<Value> = serde_json::from_str(found).ok();
+            let item: Option<Value> = serde_json::from_str(token).ok();
             if wanted == index.to_string() || item.as_ref().and_then(item_name) == Some(wanted) {
                 return Some((start, start));
             }

@@ -111,8 +111,9 @@ impl Field for Node {
 
     fn write(&self) -> Value {
         let mut value = self.kind.write();
-        if let (Some(all), Value::Object(common)) = (value.as_object_mut(), self.common.write()) {
-            all.extend(common);
+        if let (Some(fields), Value::Object(common)) = (value.as_object_mut(), self.common.write())
+        {
+            fields.extend(common);
         }
         value
     }

@@ -2,8 +2,9 @@
 
 use std::sync::Arc;
 
+use netsplit_base::internal::NameSource;
 use netsplit_base::params::{
-    self, Field, Issue, Issues, Kind, Param, STANDARD_TERMS, is_same_term, listed, shorten,
+    Field, Issue, Issues, Kind, Param, STANDARD_TERMS, is_same_term, listed, shorten,
     unknown_key,
 };
 use serde_json::{Map, Value};
@@ -18,42 +19,43 @@ use super::{ControlState, Document, Scenario, labels, step_order};
 /// Each parameter group precedes its members. Optional groups are included even if they are unset.
 pub fn parameters(document: &Document, original: &Document, prefix: &str) -> Vec<ControlState> {
     let below = format!("{}.", document.by_names(prefix));
-    let whole = |document: &Document| {
-        // Its copy keeps what has been read.
+    let with_defaults = |document: &Document| {
+        // Parse before cloning, so that the clone shares the cached scenario.
         document.scenario().ok()?;
         let mut document = document.clone();
-        // Where nothing can be added there is nothing to be listed either.
-        grow(&mut document, &below).ok()
+        // A path that cannot be created has no parameters to list.
+        create_parents(&mut document, &below).ok()
     };
-    let Some(now) = whole(document) else {
+    let Some(now) = with_defaults(document) else {
         return Vec::new();
     };
     let full = now.write();
-    let then = whole(original).map_or(Value::Null, |scenario| scenario.write());
+    let then = with_defaults(original).map_or(Value::Null, |scenario| scenario.write());
     let mut listed = Vec::new();
     now.list("", &mut listed);
-    // What a node or a fault is decides which others there are: it is another one then.
-    let is_own = |path: &str, param: &Param| {
+    // The kind of a node or fault is not editable, because it determines which other parameters exist.
+    let is_editable = |path: &str, param: &Param| {
         path.starts_with(&below) && !(param.tag && ["kind", "fault"].contains(&param.name))
     };
-    // What is left out and has no defaults can only be written as a whole.
+    // An omitted group without defaults can only be set as a whole.
     let is_closed = |path: &str, param: &Param| {
         param.kind == Kind::Group && param.bare.is_null() && get(&full, path).is_none()
     };
-    // Nobody looks for a moment behind the end of the run, or for one of a day.
+    // Time sliders end with the run, not at the one-day limit.
     let (end, rules) = (now.duration.as_secs(), original.challenge_rules());
-    let own = listed
+    let editable = listed
         .into_iter()
-        .filter(|(path, param)| is_own(path, param) && !is_closed(path, param));
-    own.flat_map(|(path, mut param)| {
-        if param.kind == Kind::Time && param.max >= DAY {
-            param.max = end.max(param.min);
-        }
-        let mut own = state(&path, &param, &full, &then);
-        super::challenge::narrow(&mut own, &path, &rules);
-        std::iter::once(own).chain(step_order::field(document, original, &path))
-    })
-    .collect()
+        .filter(|(path, param)| is_editable(path, param) && !is_closed(path, param));
+    editable
+        .flat_map(|(path, mut param)| {
+            if param.kind == Kind::Time && param.max >= DAY {
+                param.max = end.max(param.min);
+            }
+            let mut field = state(&path, &param, &full, &then);
+            super::challenge::narrow(&mut field, &path, &rules);
+            std::iter::once(field).chain(step_order::field(document, original, &path))
+        })
+        .collect()
 }
 
 /// One day in seconds, the maximum time in a scenario.
@@ -62,7 +64,7 @@ const DAY: f64 = 86_400.0;
 fn state(path: &str, param: &Param, full: &Value, then: &Value) -> ControlState {
     let text_in = |document: &Value| print(param.kind, get(document, path).unwrap_or(&Value::Null));
     let text = text_in(full);
-    // A part that was added is new as a whole, not each of its parameters.
+    // An added group counts as one change, not as a change of each parameter.
     let (group, _) = path.rsplit_once('.').unwrap_or_default();
     let is_new = get(then, group).is_none();
     ControlState {
@@ -92,7 +94,7 @@ pub(super) fn apply(document: &mut Document, name: &str, text: &str) -> Result<(
         return document.set(steps, ordered.map_err(refuse)?);
     }
     let mut changed = document.clone();
-    let scenario = grow(&mut changed, &path)?;
+    let scenario = create_parents(&mut changed, &path)?;
     let Some(param) = find(&scenario, &path) else {
         let full = scenario.write();
         let value = section(&scenario, &full, &path, text.trim()).map_err(refuse)?;
@@ -120,7 +122,7 @@ pub(super) fn apply(document: &mut Document, name: &str, text: &str) -> Result<(
         value.is_object() || value.is_array() || param.kind == Kind::Count && value.is_string();
     write(&mut changed, &scenario.write(), &path, value)?;
     if param.tag {
-        drop_strangers(&mut changed, &path);
+        drop_foreign_fields(&mut changed, &path);
     }
     if is_unchecked {
         read(&changed)?;
@@ -131,7 +133,7 @@ pub(super) fn apply(document: &mut Document, name: &str, text: &str) -> Result<(
 
 /// The value of a text for an entry of a map or a list, such as a node, a call or a handler, which is not a parameter itself.
 fn section(scenario: &Scenario, full: &Value, path: &str, text: &str) -> Result<Value, String> {
-    match (text, missing(scenario, path)) {
+    match (text, initial_parent(scenario, path)) {
         (NONE, Some(_)) => Ok(Value::Null),
         (DEFAULT, Some(bare)) => Ok(bare),
         _ if text.starts_with(['{', '[']) && super::may_set(scenario, &full, path) => json(text),
@@ -152,8 +154,8 @@ fn write_sparsely(document: &mut Document, path: &str, value: Value) -> Result<(
 /// The `(path, value text)` assignments that turn `from` into `to`; `None` if assignments cannot express the change, or if more than
 /// 24 are needed.
 pub fn differences(from: &Document, to: &Document) -> Option<Vec<(String, String)>> {
-    const MOST: usize = 24;
-    // Mostly they are the same, and the comparison below takes long.
+    const MAX_DIFFERENCES: usize = 24;
+    // The documents are usually equal, and the comparison below is slow.
     if from == to {
         return Some(Vec::new());
     }
@@ -166,7 +168,7 @@ pub fn differences(from: &Document, to: &Document) -> Option<Vec<(String, String
     for (path, param) in listed {
         let (group, _) = path.rsplit_once('.').unwrap_or_default();
         if !group.is_empty() && get(&now, group).is_none() {
-            now = grow(&mut document, &path).ok()?.write();
+            now = create_parents(&mut document, &path).ok()?.write();
         }
         let text_in = |value: &Value| print(param.kind, get(value, &path).unwrap_or(&Value::Null));
         let (text, before) = (text_in(&full), text_in(&now));
@@ -179,7 +181,7 @@ pub fn differences(from: &Document, to: &Document) -> Option<Vec<(String, String
         } else {
             text
         };
-        if settings.len() == MOST {
+        if settings.len() == MAX_DIFFERENCES {
             return None;
         }
         apply(&mut document, &path, &text).ok()?;
@@ -189,7 +191,7 @@ pub fn differences(from: &Document, to: &Document) -> Option<Vec<(String, String
     (document.scenario().ok()? == wanted).then_some(settings)
 }
 
-/// The scenario of a document, or the first thing that is wrong with it.
+/// The scenario of a document, or its first validation error.
 pub(super) fn read(document: &Document) -> Result<Arc<Scenario>, Issue> {
     let first = |issues: Issues| {
         let first = issues.0.into_iter().next();
@@ -203,20 +205,20 @@ pub(super) fn find(scenario: &Scenario, path: &str) -> Option<Param> {
 }
 
 /// Creates the missing optional parents of a path.
-pub(super) fn grow(document: &mut Document, path: &str) -> Result<Arc<Scenario>, Issue> {
+pub(super) fn create_parents(document: &mut Document, path: &str) -> Result<Arc<Scenario>, Issue> {
     let mut scenario = read(document)?;
     if find(&scenario, path).is_some() {
         return Ok(scenario);
     }
     for (end, _) in path.match_indices('.') {
         let part = &path[..end];
-        // Writing out a large scenario takes long, and most parts are there.
+        // Serialising a large scenario is slow, and most parents already exist.
         if document.get(part).is_some_and(Value::is_object) {
             continue;
         }
         let full = scenario.write();
         if get(&full, part).is_none()
-            && let Some(bare) = missing(&scenario, part)
+            && let Some(bare) = initial_parent(&scenario, part)
         {
             write(document, &full, part, bare)?;
             scenario = read(document)?;
@@ -225,8 +227,8 @@ pub(super) fn grow(document: &mut Document, path: &str) -> Result<Arc<Scenario>,
     Ok(scenario)
 }
 
-/// The value that adds a part that was left out: a group, or an entry for two nodes.
-fn missing(scenario: &Scenario, part: &str) -> Option<Value> {
+/// The initial value of an omitted parent: a group, or a `caller->callee` entry.
+fn initial_parent(scenario: &Scenario, part: &str) -> Option<Value> {
     if let Some(param) = find(scenario, part) {
         return Some(param.bare).filter(|bare| !bare.is_null());
     }
@@ -240,10 +242,10 @@ fn missing(scenario: &Scenario, part: &str) -> Option<Value> {
 
 /// The error for an unknown path, with the parameters below its longest valid prefix.
 pub(crate) fn unknown_path(scenario: &Scenario, path: &str) -> String {
-    let mut all = Vec::new();
-    scenario.list("", &mut all);
+    let mut params = Vec::new();
+    scenario.list("", &mut params);
     let keys = |start: &str| {
-        let inside = all
+        let inside = params
             .iter()
             .filter_map(|(path, _)| path.strip_prefix(start)?.split('.').next());
         let mut keys: Vec<_> = inside.collect();
@@ -278,12 +280,17 @@ pub(crate) fn unknown_path(scenario: &Scenario, path: &str) -> String {
         .iter()
         .filter(|(_, term)| is_same_term(term, path));
     let mut meant = terms.filter_map(|(key, _)| {
-        let ends_so = |path: &String| path.rsplit('.').next() == Some(key);
+        let ends_with_key = |path: &String| path.rsplit('.').next() == Some(key);
         let control = scenario
             .controls
             .iter()
-            .find(|one| one.path.as_ref().is_some_and(ends_so));
-        let path = || all.iter().map(|(path, _)| path).find(|path| ends_so(path));
+            .find(|control| control.path.as_ref().is_some_and(ends_with_key));
+        let path = || {
+            params
+                .iter()
+                .map(|(path, _)| path)
+                .find(|path| ends_with_key(path))
+        };
         control.map(|control| &control.name).or_else(path)
     });
     if let Some(name) = meant.next() {
@@ -292,12 +299,12 @@ pub(crate) fn unknown_path(scenario: &Scenario, path: &str) -> String {
     }
     match path.split_once('.') {
         Some((first, _)) if !keys("").contains(&first) => unknown_key(first, &keys("")),
-        _ => params::unknown("control or path", path, controls.iter().map(String::as_str)),
+        _ => NameSource::Schema.unknown("control or path", path, controls.iter().map(String::as_str)),
     }
 }
 
 /// After a tag has changed, drops the fields beside it that the new variant does not have.
-fn drop_strangers(document: &mut Document, tag: &str) {
+fn drop_foreign_fields(document: &mut Document, tag: &str) {
     let group = tag.rsplit_once('.').map_or("", |(group, _)| group);
     let issues = document.scenario().err().unwrap_or_default();
     let beside = |path: &str| {
@@ -305,7 +312,7 @@ fn drop_strangers(document: &mut Document, tag: &str) {
             .is_some_and(|(parent, _)| parent == group)
     };
     for issue in issues.0.iter().filter(|issue| beside(&issue.path)) {
-        // A path that is not there any more needs no dropping.
+        // An error means that the path is already gone.
         let _ = document.set(&issue.path, Value::Null);
     }
 }
@@ -334,7 +341,10 @@ pub(super) fn write(
 
 /// Writes an explicit `null` for a removed optional parameter that would otherwise return to its default, such as a cache's `ttl`.
 fn keep_none(document: &mut Document, path: &str) -> Result<(), Issue> {
-    let param = document.scenario().ok().and_then(|own| find(&own, path));
+    let param = document
+        .scenario()
+        .ok()
+        .and_then(|scenario| find(&scenario, path));
     if let Some(param) = param.filter(|param| param.optional && !param.default.is_null())
         && let Some((parent, _)) = path.rsplit_once('.')
         && let Some(Value::Object(mut fields)) = document.get(parent).cloned()

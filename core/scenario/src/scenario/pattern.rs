@@ -8,11 +8,11 @@ pub type Pattern = &'static [&'static str];
 
 /// True if the value of a tag meets the condition after the `=`.
 pub(super) fn admits(tag: &str, condition: &str, value: &Value) -> bool {
-    let Some(found) = value.as_str() else {
+    let Some(tag_value) = value.as_str() else {
         return false;
     };
     let mut words = condition.trim_start_matches('!').split('|');
-    words.any(|word| word == found || option_of(tag, found, &[word]).is_some())
+    words.any(|word| word == tag_value || option_of(tag, tag_value, &[word]).is_some())
         != condition.starts_with('!')
 }
 
@@ -39,7 +39,10 @@ pub fn each_value(value: &mut Value, pattern: &[&str], visit: &mut dyn FnMut(&mu
 pub fn each_schema(schema: &mut Value, pattern: &[&str], visit: &mut dyn FnMut(&mut Value)) {
     for union in ["oneOf", "anyOf"] {
         if let Some(Value::Array(variants)) = schema.get_mut(union) {
-            for variant in variants.iter_mut().filter(|one| one["type"] != "null") {
+            for variant in variants
+                .iter_mut()
+                .filter(|variant| variant["type"] != "null")
+            {
                 each_schema(variant, pattern, visit);
             }
             return;
@@ -56,35 +59,35 @@ pub fn each_schema(schema: &mut Value, pattern: &[&str], visit: &mut dyn FnMut(&
         None if *first == "*" => schema.get_mut("additionalProperties"),
         None => schema
             .get_mut("properties")
-            .and_then(|all| all.get_mut(first)),
+            .and_then(|properties| properties.get_mut(first)),
     };
     if let Some(next) = next {
         each_schema(next, rest, visit);
     }
 }
 
-/// Calls `found` with the path of each object that a pattern matches, after the prefix `path`. `**` matches any depth.
+/// Calls `visit` with the path of each object that a pattern matches, after the prefix `path`. `**` matches any depth.
 pub(super) fn each_path(
     value: &Value,
     pattern: &[&str],
     path: &mut String,
-    found: &mut dyn FnMut(&str),
+    visit: &mut dyn FnMut(&str),
 ) {
     let Some((&first, rest)) = pattern.split_first() else {
         if value.is_object() {
-            found(path);
+            visit(path);
         }
         return;
     };
     if let Some((tag, word)) = first.split_once('=') {
         if admits(tag, word, &value[tag]) {
-            each_path(value, rest, path, found);
+            each_path(value, rest, path, visit);
         }
         return;
     }
     let is_deep = first == "**";
     if is_deep {
-        each_path(value, rest, path, found);
+        each_path(value, rest, path, visit);
     }
     // A name with a dot is invalid, and its path would be ambiguous.
     let mut descend = |key: &str, inner: &Value| {
@@ -92,7 +95,7 @@ pub(super) fn each_path(
             let length = path.len();
             path.extend((length > 0).then_some('.'));
             path.push_str(key);
-            each_path(inner, if is_deep { pattern } else { rest }, path, found);
+            each_path(inner, if is_deep { pattern } else { rest }, path, visit);
             path.truncate(length);
         }
     };

@@ -96,15 +96,18 @@ pub(super) fn merge(document: &mut Document, text: &str) -> Result<(), Issue> {
             ),
         });
     };
-    let mut all = document.position_entries();
+    let mut positions = document.position_entries();
     for (name, value) in entries {
         // `12.0` is stored as `12`. An invalid entry is reported below, with its path.
         let whole = params::read::<Position>(&value);
-        all.insert(name, whole.map_or(value, |position| position.write()));
+        positions.insert(name, whole.map_or(value, |position| position.write()));
     }
-    all.retain(|_, position| !position.is_null());
+    positions.retain(|_, position| !position.is_null());
     let mut changed = document.clone();
-    changed.set(POSITIONS, (!all.is_empty()).then_some(all).into())?;
+    changed.set(
+        POSITIONS,
+        (!positions.is_empty()).then_some(positions).into(),
+    )?;
     parameter::read(&changed)?;
     *document = changed;
     Ok(())

@@ -78,11 +78,11 @@ impl Document {
             Some(value) if self.is_assumed(path) => return vec![(path.to_owned(), value)],
             _ => return Vec::new(),
         };
-        let mut found = Vec::new();
+        let mut assumed = Vec::new();
         for key in keys {
-            found.append(&mut self.assumed_values(&format!("{path}.{key}")));
+            assumed.append(&mut self.assumed_values(&format!("{path}.{key}")));
         }
-        found
+        assumed
     }
 
     /// Records that the user has set a path, even if to the value that it had `before`.
@@ -99,8 +99,8 @@ impl Document {
         marks.retain(|marked, _| !marked.starts_with(&below));
         let mut groups = path.match_indices('.').map(|(end, _)| &path[..end]);
         let added = groups.find(|group| before.get(group).is_none());
-        for own in added.into_iter().chain([path]) {
-            marks.insert(own.to_owned(), Provenance::Declared.write());
+        for declared_path in added.into_iter().chain([path]) {
+            marks.insert(declared_path.to_owned(), Provenance::Declared.write());
         }
         // Without `recorded.rate`, the workload is the only record of the imported load.
         if section == "workload" && self.get("recorded.rate").is_none() {

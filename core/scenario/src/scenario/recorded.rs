@@ -81,7 +81,10 @@ impl Document {
 
     /// The section with its defaults. It has no rate only if none is stated and a workload is a closed loop.
     pub(crate) fn recorded(&self) -> Recorded {
-        let stated = self.value().get(KEY).and_then(|own| params::read(own).ok());
+        let stated = self
+            .value()
+            .get(KEY)
+            .and_then(|section| params::read(section).ok());
         let mut recorded: Recorded = stated.unwrap_or_else(defaults);
         recorded.rate = recorded.rate.or_else(|| {
             let scenario = self.scenario().ok()?;

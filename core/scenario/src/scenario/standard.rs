@@ -6,7 +6,7 @@ use super::control::controls;
 use super::typed::print;
 use super::{Control, ControlState, Document, Editor, Global, StandardSlider, Workload, defaults};
 
-/// Each slider with its label, its ends, and its step; without a step it is logarithmic.
+/// Each slider's label, minimum, maximum and step. A slider without a step is logarithmic.
 const SLIDERS: [(StandardSlider, &str, f64, f64, Option<f64>); 4] = [
     (
         StandardSlider::Latency,
@@ -21,7 +21,7 @@ const SLIDERS: [(StandardSlider, &str, f64, f64, Option<f64>); 4] = [
 ];
 
 impl Control {
-    /// True if the control is a standard slider with a range of its own: it has that slider's place, name and path.
+    /// True if the control only customises a standard slider: it replaces that slider, and has the same name and path.
     pub(crate) fn is_standard(&self) -> bool {
         self.replaces.is_some_and(|slot| slot.path() == self.name)
             && self.path.as_ref() == Some(&self.name)
@@ -30,9 +30,10 @@ impl Control {
 
 /// The names of a scenario's controls, then those of the standard sliders.
 pub fn control_names(controls: &[Control]) -> Vec<String> {
-    let own = controls.iter().filter(|control| !control.is_standard());
+    let custom = controls.iter().filter(|control| !control.is_standard());
     let standard = SLIDERS.iter().map(|(slot, ..)| slot.path());
-    own.map(|control| control.name.clone())
+    custom
+        .map(|control| control.name.clone())
         .chain(standard)
         .collect()
 }
@@ -73,18 +74,20 @@ pub fn global_controls(document: &Document, original: &Document) -> Vec<ControlS
     states.collect()
 }
 
-/// The sliders to show for latency, packet loss, error rate and load. `own` is the result of [`controls`], and `global` that of
+/// The sliders to show for latency, packet loss, error rate and load. `declared` is the result of [`controls`], and `global` that of
 /// [`global_controls`].
 ///
-/// A control in `own` can replace a global slider. The replaced slider is hidden, unless it has a different name and its value differs
+/// A control in `declared` can replace a global slider. The replaced slider is hidden, unless it has a different name and its value differs
 /// from the default or from the original scenario. In that case it is listed after the control.
-pub fn standard_among(own: &[ControlState], global: &[ControlState]) -> Vec<ControlState> {
+pub fn standard_among(declared: &[ControlState], global: &[ControlState]) -> Vec<ControlState> {
     let neutral = defaults::<Global>().write();
-    let mut all = Vec::new();
+    let mut sliders = Vec::new();
     for slider in global {
-        let replacement = own.iter().find(|own| own.standard == slider.standard);
-        all.extend(replacement.cloned());
-        if replacement.is_some_and(|own| own.name == slider.name) {
+        let replacement = declared
+            .iter()
+            .find(|control| control.standard == slider.standard);
+        sliders.extend(replacement.cloned());
+        if replacement.is_some_and(|control| control.name == slider.name) {
             continue;
         }
         let is_neutral = match (&slider.editor, slider.standard) {
@@ -94,10 +97,10 @@ pub fn standard_among(own: &[ControlState], global: &[ControlState]) -> Vec<Cont
             _ => false,
         };
         if replacement.is_none() || !is_neutral || slider.is_changed() {
-            all.push(slider.clone());
+            sliders.push(slider.clone());
         }
     }
-    all
+    sliders
 }
 
 /// The sliders to show for a scenario's latency, packet loss, error rate and load. See [`standard_among`].

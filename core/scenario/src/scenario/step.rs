@@ -202,8 +202,8 @@ impl Step {
     /// The nodes that this step and its nested steps call.
     pub fn callees(&self) -> Vec<&str> {
         let nested = self.within().flat_map(Self::callees);
-        let own = self.own_callees().iter().map(String::as_str);
-        nested.chain(own).collect()
+        let direct = self.own_callees().iter().map(String::as_str);
+        nested.chain(direct).collect()
     }
 
     /// The nodes that this step itself calls.
@@ -244,11 +244,11 @@ impl Step {
                 .collect()
         }
         match self {
-            Self::Try(own) => vec![
-                ("try".to_owned(), &own.r#try.0[..]),
-                ("else".to_owned(), &own.r#else.0[..]),
+            Self::Try(step) => vec![
+                ("try".to_owned(), &step.r#try.0[..]),
+                ("else".to_owned(), &step.r#else.0[..]),
             ],
-            Self::Cached(own) => vec![("load".to_owned(), &own.load.0[..])],
+            Self::Cached(step) => vec![("load".to_owned(), &step.load.0[..])],
             Self::Locked(Locked { r#do, .. }) | Self::Repeat(Repeat { r#do, .. }) => {
                 vec![("do".to_owned(), &r#do.0[..])]
             }
@@ -257,8 +257,8 @@ impl Step {
                 arms.map(|(index, arm)| (format!("branch.{index}.do"), &arm.r#do.0[..]))
                     .collect()
             }
-            Self::ParallelSteps(own) => numbered("parallel", &own.parallel),
-            Self::AsyncSteps(own) => numbered("async", &own.r#async),
+            Self::ParallelSteps(step) => numbered("parallel", &step.parallel),
+            Self::AsyncSteps(step) => numbered("async", &step.r#async),
             Self::Work(_)
             | Self::Wait(_)
             | Self::CorrelatedWork(_)
@@ -284,15 +284,15 @@ impl Step {
 
     /// This step and the steps within it, at any depth.
     pub(crate) fn flat(&self) -> Vec<&Self> {
-        let mut all = vec![self];
-        all.extend(self.within().flat_map(Self::flat));
-        all
+        let mut steps = vec![self];
+        steps.extend(self.within().flat_map(Self::flat));
+        steps
     }
 
     /// The events that this step and its nested steps publish.
     pub fn events(&self) -> Vec<&Publish> {
         match self {
-            Self::Publish(own) => vec![own],
+            Self::Publish(publish) => vec![publish],
             _ => self.within().flat_map(Self::events).collect(),
         }
     }
@@ -387,20 +387,20 @@ one_entry! {
             (Self::Work(_), ["work"]) => Some(Self::work_param()),
             (Self::Try(guarded), _) => guarded.find(path),
             (Self::Cached(cached), _) => cached.find(path),
-            (Self::FanOut(own), _) => own.find(path),
-            (Self::Transaction(own), _) => own.find(path),
-            (Self::Locked(own), _) => own.find(path),
-            (Self::Publish(own), _) => own.find(path),
+            (Self::FanOut(step), _) => step.find(path),
+            (Self::Transaction(step), _) => step.find(path),
+            (Self::Locked(step), _) => step.find(path),
+            (Self::Publish(step), _) => step.find(path),
             (Self::Fail(shares), ["fail", status]) => shares.contains_key(*status).then(Self::share_param),
             (Self::Wait(_), ["wait"]) => Some(Self::wait_param()),
             (Self::Poison(_), ["poison"]) => Some(Self::poison_param()),
             (Self::Branch(arms), ["branch", rest @ ..]) => arms.find(rest),
-            (Self::Endpoint(own), _) => own.find(path),
-            (Self::CorrelatedWork(own), _) => own.find(path),
-            (Self::CorrelatedWait(own), _) => own.find(path),
-            (Self::Repeat(own), _) => own.find(path),
-            (Self::ParallelSteps(own), _) => own.find(path),
-            (Self::AsyncSteps(own), _) => own.find(path),
+            (Self::Endpoint(step), _) => step.find(path),
+            (Self::CorrelatedWork(step), _) => step.find(path),
+            (Self::CorrelatedWait(step), _) => step.find(path),
+            (Self::Repeat(step), _) => step.find(path),
+            (Self::ParallelSteps(step), _) => step.find(path),
+            (Self::AsyncSteps(step), _) => step.find(path),
             (_, _) => None,
         }
     }
@@ -410,19 +410,19 @@ one_entry! {
             Self::Work(_) => into.push((format!("{prefix}.work"), Self::work_param())),
             Self::Try(guarded) => guarded.list(prefix, into),
             Self::Cached(cached) => cached.list(prefix, into),
-            Self::FanOut(own) => own.list(prefix, into),
-            Self::Transaction(own) => own.list(prefix, into),
-            Self::Locked(own) => own.list(prefix, into),
-            Self::Publish(own) => own.list(prefix, into),
+            Self::FanOut(step) => step.list(prefix, into),
+            Self::Transaction(step) => step.list(prefix, into),
+            Self::Locked(step) => step.list(prefix, into),
+            Self::Publish(step) => step.list(prefix, into),
             Self::Wait(_) => into.push((format!("{prefix}.wait"), Self::wait_param())),
             Self::Poison(_) => into.push((format!("{prefix}.poison"), Self::poison_param())),
             Self::Branch(arms) => arms.list(&format!("{prefix}.branch"), into),
-            Self::Endpoint(own) => own.list(prefix, into),
-            Self::CorrelatedWork(own) => own.list(prefix, into),
-            Self::CorrelatedWait(own) => own.list(prefix, into),
-            Self::Repeat(own) => own.list(prefix, into),
-            Self::ParallelSteps(own) => own.list(prefix, into),
-            Self::AsyncSteps(own) => own.list(prefix, into),
+            Self::Endpoint(step) => step.list(prefix, into),
+            Self::CorrelatedWork(step) => step.list(prefix, into),
+            Self::CorrelatedWait(step) => step.list(prefix, into),
+            Self::Repeat(step) => step.list(prefix, into),
+            Self::ParallelSteps(step) => step.list(prefix, into),
+            Self::AsyncSteps(step) => step.list(prefix, into),
             Self::Fail(shares) => {
                 let listed = shares.keys().map(|status| format!("{prefix}.fail.{status}"));
                 into.extend(listed.map(|path| (path, Self::share_param())));

@@ -24,7 +24,7 @@ pub(super) fn parse(param: &Param, range: (f64, f64), text: &str) -> Result<Valu
         }
         Kind::Rate if text.parse::<f64>().is_ok() => parse(param, range, &format!("{text}/s")),
         Kind::Time | Kind::Distribution if text == "0" => parse(param, range, "0s"),
-        Kind::Choice(words) => chosen(param, words, text),
+        Kind::Choice(words) => parse_choice(param, words, text),
         Kind::Flag => text
             .parse::<bool>()
             .map(Value::from)
@@ -38,9 +38,9 @@ pub(super) fn parse(param: &Param, range: (f64, f64), text: &str) -> Result<Valu
         Kind::Names => Ok(names(text).into_iter().map(Value::from).collect()),
         Kind::Several(words) => names(text)
             .into_iter()
-            .map(|word| chosen(param, words, word))
+            .map(|word| parse_choice(param, words, word))
             .collect(),
-        Kind::Group => part(param, text),
+        Kind::Group => parse_group(param, text),
         Kind::Count
         | Kind::Factor
         | Kind::Time
@@ -55,20 +55,20 @@ pub(super) fn parse(param: &Param, range: (f64, f64), text: &str) -> Result<Valu
     }
 }
 
-fn chosen(param: &Param, words: &[&str], text: &str) -> Result<Value, String> {
+fn parse_choice(param: &Param, words: &[&str], text: &str) -> Result<Value, String> {
     let word = super::aliases::canonical_word(param.name, text, words);
     word.map(Value::from)
         .ok_or_else(|| unknown("option", text, words.iter().copied()))
 }
 
-/// Names with commas between them.
+/// Splits a comma-separated list of names.
 fn names(text: &str) -> Vec<&str> {
     let names = text.split(',').map(str::trim);
     names.filter(|name| !name.is_empty()).collect()
 }
 
-/// A group of parameters: with its defaults if it has them, or as JSON.
-fn part(param: &Param, text: &str) -> Result<Value, String> {
+/// Parses the value of a parameter group: `default` if it has defaults, or JSON.
+fn parse_group(param: &Param, text: &str) -> Result<Value, String> {
     let has_defaults = !(param.optional && param.bare.is_null());
     if text == DEFAULT && has_defaults {
         return Ok(param.bare.clone());

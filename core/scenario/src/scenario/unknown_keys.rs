@@ -8,7 +8,7 @@ use super::{aliases, extension};
 
 /// Keys that are often written in the wrong object, and the object that has them.
 #[rustfmt::skip]
-const HOMES: &[(&str, &str)] = &[
+const KEY_OWNERS: &[(&str, &str)] = &[
     ("timeout deadline retry retries breaker circuit_breaker bulkhead hedge fallback balance load_balancing health_check rate_limit connection_pool outlier_detection",
         "an entry of `calls`, such as `users->app`"),
     ("attempts max_attempts backoff jitter max_backoff budget", "the `retry` of a call"),
@@ -27,7 +27,7 @@ const HOMES: &[(&str, &str)] = &[
 /// Keys that belong inside the object in which they are found, or to another variant of it. Each row starts with the object's node
 /// kind or key; `->` stands for a call.
 #[rustfmt::skip]
-const NEARBY: &[(&str, &str, &str)] = &[
+const NEARBY_KEYS: &[(&str, &str, &str)] = &[
     ("limiter ->", "rate burst window by", "its `limit`, as in `limit: { by: token-bucket, rate: 100/s }`"),
     ("limit", "rate burst", "a limit with `by: token-bucket`"),
     ("limit", "limit window", "a limit with `by: fixed-window`"),
@@ -66,7 +66,7 @@ fn explained(scenario: &Value, path: &str, hint: KeyHint<'_>) -> Option<String> 
         .map_or("", |name| if name.contains("->") { "->" } else { name });
     let kind = super::document::get(scenario, parent).and_then(|object| object["kind"].as_str());
     let is_here = |objects: &str| has_word(objects, kind.unwrap_or(name));
-    let nearby = NEARBY
+    let nearby = NEARBY_KEYS
         .iter()
         .find(|(objects, keys, _)| is_here(objects) && has_word(keys, key));
     match nearby {
@@ -91,14 +91,17 @@ pub(super) fn problem<'a>(
     aliases: &[[&'a str; 3]],
 ) -> Option<String> {
     let mut terms = STANDARD_TERMS.iter();
-    let by_term = terms.find(|(own, term)| known.contains(own) && is_same_term(term, key));
+    let by_term =
+        terms.find(|(canonical, term)| known.contains(canonical) && is_same_term(term, key));
     let mut spellings = known.clone();
     spellings.extend(aliases.iter().map(|[alias, ..]| *alias));
-    let standard = |own: &'a str| {
-        let alias = aliases.iter().find(|[_, canonical, _]| *canonical == own);
-        alias.map_or(own, |[.., preferred]| preferred)
+    let standard = |spelling: &'a str| {
+        let alias = aliases
+            .iter()
+            .find(|[_, canonical, _]| *canonical == spelling);
+        alias.map_or(spelling, |[.., preferred]| preferred)
     };
-    if let Some(meant) = nearest_key(key, &spellings).or(by_term.map(|(own, _)| *own)) {
+    if let Some(meant) = nearest_key(key, &spellings).or(by_term.map(|(canonical, _)| *canonical)) {
         let (key, meant) = (shorten(key), shorten(standard(meant)));
         return Some(format!(
             "found the unknown key \"{key}\"; did you mean `{meant}`?"
@@ -108,7 +111,10 @@ pub(super) fn problem<'a>(
         *name = standard(name);
     }
     let listed = is_complete.then(|| unknown_key(key, &known));
-    match (listed, HOMES.iter().find(|(keys, _)| has_word(keys, key))) {
+    match (
+        listed,
+        KEY_OWNERS.iter().find(|(keys, _)| has_word(keys, key)),
+    ) {
         (Some(listed), Some((_, home))) => {
             Some(format!("{listed}; elsewhere, it is a key of {home}"))
         }

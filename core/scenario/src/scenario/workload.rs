@@ -149,13 +149,20 @@ choices! {
 
 impl Mix {
     /// The number of keys and the skew of a request type. A type that keeps a default takes the value of the mix.
-    pub(crate) fn keys_of(&self, own: &RequestType) -> (u32, f64) {
-        let keys = if own.keys == DEFAULT_KEYS {
+    pub(crate) fn keys_of(&self, request_type: &RequestType) -> (u32, f64) {
+        let keys = if request_type.keys == DEFAULT_KEYS {
             self.keys
         } else {
-            own.keys
+            request_type.keys
         };
-        (keys, if own.skew > 0.0 { own.skew } else { self.skew })
+        (
+            keys,
+            if request_type.skew > 0.0 {
+                request_type.skew
+            } else {
+                self.skew
+            },
+        )
     }
 }
 
@@ -179,7 +186,7 @@ impl Workload {
             Self::Open(_) | Self::Closed(_) => sent
                 .iter()
                 .filter_map(|name| types.get(name))
-                .any(|one| one.does == Deed::Write),
+                .any(|request_type| request_type.does == Deed::Write),
         }
     }
 

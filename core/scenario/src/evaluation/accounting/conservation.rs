@@ -38,7 +38,7 @@ pub fn judge(recording: &Recording) -> Judgement {
         )
     };
     if violated {
-        // No request is the evidence if more are in flight than were sent.
+        // If more requests are in flight than were sent, no single request can serve as evidence.
         let holds = Holds::No;
         return Judgement {
             holds,

@@ -19,7 +19,7 @@ const LIMITS: [(Outcome, &str); 5] = [
     (Outcome::BreakerOpen, "breaker.open"),
 ];
 
-/// A limit whose rejections are the majority of a call's failures, and as many as most of the failed requests.
+/// Finds a default limit whose rejections explain most of a call's failures and most failed requests.
 pub(super) fn rejections(context: &Context<'_>, symptom: &Symptom<'_>) -> Option<Finding> {
     let (shape, recording) = (&context.facts.plan.shape, context.facts.recording);
     let failed = symptom.requests.len() as u64 * recording.times();

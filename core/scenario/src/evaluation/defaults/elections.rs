@@ -29,8 +29,8 @@ impl Derived for Vacancies {
 /// The time by which every store has its first leader, if that takes an election and precedes the end of the measurement.
 pub(in crate::evaluation) fn start_up(facts: &Facts<'_>) -> Option<Instant> {
     let extend = |end, period: &VacantPeriod| if period.from == end { period.to } else { end };
-    let all = facts.get::<Vacancies>();
-    let ends = all
+    let vacancies = facts.get::<Vacancies>();
+    let ends = vacancies
         .0
         .iter()
         .map(|(_, periods)| periods.iter().fold(Instant::ZERO, extend));
@@ -38,7 +38,7 @@ pub(in crate::evaluation) fn start_up(facts: &Facts<'_>) -> Option<Instant> {
         .filter(|end| Instant::ZERO < *end && *end < facts.window().1)
 }
 
-/// The measured seconds of the periods with some reasons.
+/// The leaderless time in the measurement window that has one of the given reasons, in seconds.
 fn seconds(
     facts: &Facts<'_>,
     periods: &[VacantPeriod],
@@ -72,8 +72,8 @@ pub(super) fn first_election(context: &Context<'_>, symptom: &Symptom<'_>) -> Op
             "slow requests",
         ),
         Family::Leaderless => {
-            let all = facts.get::<Vacancies>();
-            let total = all
+            let vacancies = facts.get::<Vacancies>();
+            let total = vacancies
                 .0
                 .iter()
                 .map(|(_, periods)| seconds(facts, periods, &|_| true))
@@ -99,8 +99,8 @@ pub(super) fn first_election(context: &Context<'_>, symptom: &Symptom<'_>) -> Op
 
 /// The election timeout, its spread, and the failover timeout.
 pub(super) fn timers(context: &Context<'_>, symptom: &Symptom<'_>) -> Option<Finding> {
-    let all = context.facts.get::<Vacancies>();
-    all.0.iter().find_map(|(store, periods)| {
+    let vacancies = context.facts.get::<Vacancies>();
+    vacancies.0.iter().find_map(|(store, periods)| {
         if symptom.family != Family::Leaderless {
             let ranges: Vec<_> = periods
                 .iter()
@@ -137,7 +137,7 @@ fn store_timers(
         })
     };
     let spread = || {
-        let mut found = find(
+        let mut finding = find(
             &[Vacancy::SplitVote, Vacancy::LostElection],
             MIN_CONTESTED,
             "Elections without a winner",
@@ -145,8 +145,8 @@ fn store_timers(
         )?;
         let time = |key| Kind::Time.magnitude(&context.value(&path(key))?);
         let timeout = time("election_timeout")?;
-        found.value = Some(Span::from_secs(timeout).to_string());
-        (timeout > time("election_spread")?).then_some(found)
+        finding.value = Some(Span::from_secs(timeout).to_string());
+        (timeout > time("election_spread")?).then_some(finding)
     };
     let detection = || {
         find(
@@ -162,10 +162,10 @@ fn store_timers(
                 "Waiting for a failover",
                 "timeout",
             )
-            .filter(|found| {
+            .filter(|finding| {
                 // A much longer wait has another reason, such as the lack of a successor.
                 let timeout = context
-                    .value(&found.path)
+                    .value(&finding.path)
                     .and_then(|value| Kind::Time.magnitude(&value));
                 timeout.is_some_and(|timeout| total < 2.0 * timeout * periods.len() as f64)
             })

@@ -71,16 +71,16 @@ impl Context<'_> {
     /// `None` if the scenario has no such key.
     fn describe(&self, finding: &Finding) -> Option<String> {
         let (path, evidence) = (standard_path(&finding.path), &finding.evidence);
-        let (place, key) = match path.rsplit_once('.') {
+        let (location, key) = match path.rsplit_once('.') {
             Some((parent, key)) => (format!("`{parent}`"), key),
             None => ("the scenario".to_owned(), path.as_str()),
         };
         Some(if let Some(value) = &finding.value {
-            format!("{evidence}, and `{key}` is not set. Add `{key}: {value}` to {place}.")
+            format!("{evidence}, and `{key}` is not set. Add `{key}: {value}` to {location}.")
         } else {
             let default = typed(&self.value(&finding.path)?);
             format!(
-                "{evidence}, and `{key}` is not set. Add your system's value to {place}; the default is `{key}: {default}`."
+                "{evidence}, and `{key}` is not set. Add your system's value to {location}; the default is `{key}: {default}`."
             )
         })
     }
@@ -103,11 +103,11 @@ pub(crate) fn of_run(
             scenario,
         };
         for symptom in Symptom::all(facts, metrics, results) {
-            let found = RULES.iter().find_map(|rule| {
+            let explanation = RULES.iter().find_map(|rule| {
                 let finding = rule(&context, &symptom)?;
                 Some((context.describe(&finding)?, finding.path))
             });
-            if let Some((text, path)) = found.filter(|(_, path)| !paths.contains(path)) {
+            if let Some((text, path)) = explanation.filter(|(_, path)| !paths.contains(path)) {
                 caveats.push(CaveatCode::UnsetDefault.with(text));
                 paths.push(path);
             }

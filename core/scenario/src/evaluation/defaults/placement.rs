@@ -8,13 +8,13 @@ use super::symptom::{Family, Symptom};
 use super::{Context, Finding};
 use crate::node_kinds::{self, shared::DEFAULT_ZONE};
 
-/// A used route, as one caller sees it that has callees in another region.
+/// A route that crosses regions, as seen from one calling process.
 struct Crossing<'a> {
     index: u16,
     route: &'a RoutePlan,
     /// The link to each callee in the caller's region, and the callee's process.
     local: Vec<(u32, u32)>,
-    /// The same for the other callees.
+    /// The link to each callee in another region, and the callee's process.
     remote: Vec<(u32, u32)>,
     /// The longest mean round trip, in seconds.
     round_trip: f64,
@@ -93,8 +93,8 @@ pub(super) fn unplaced_nodes(context: &Context<'_>, symptom: &Symptom<'_>) -> Op
         crossing.local.is_empty()
             && is_unplaced(crossing.route.from) != is_unplaced(crossing.route.to)
     };
-    let all: Vec<_> = crossings(context).filter(is_accidental).collect();
-    let total: f64 = all
+    let accidental: Vec<_> = crossings(context).filter(is_accidental).collect();
+    let total: f64 = accidental
         .iter()
         .map(|crossing| crossing.round_trip * crossing.calls)
         .sum();
@@ -102,14 +102,14 @@ pub(super) fn unplaced_nodes(context: &Context<'_>, symptom: &Symptom<'_>) -> Op
     let saturates = |crossing: &Crossing<'_>| {
         let window = &context.facts.recording.windows[usize::from(crossing.route.from)];
         let mean = |area: u128| area as f64 / 1e9 / window.left.max(1) as f64;
-        let held: f64 = all
+        let held: f64 = accidental
             .iter()
             .filter(|other| other.route.from == crossing.route.from)
             .map(|other| other.round_trip)
             .sum();
         2.0 * held > mean(window.slot_area) && symptom.is_explained_by(mean(window.queue_area))
     };
-    let crossing = all.iter().find(|crossing| {
+    let crossing = accidental.iter().find(|crossing| {
         crossing.delays(symptom) || symptom.is_explained_by(total) || saturates(crossing)
     })?;
     let (region, _) = DEFAULT_ZONE.split_once('/')?;
@@ -123,7 +123,7 @@ pub(super) fn unplaced_nodes(context: &Context<'_>, symptom: &Symptom<'_>) -> Op
         return None;
     }
     let RoutePlan { from, to, .. } = *crossing.route;
-    let (node, other) = if is_unplaced(from) {
+    let (node, peer) = if is_unplaced(from) {
         (from, to)
     } else {
         (to, from)
@@ -137,7 +137,7 @@ pub(super) fn unplaced_nodes(context: &Context<'_>, symptom: &Symptom<'_>) -> Op
             Unit::Seconds.print(crossing.round_trip)
         ),
         path: format!("nodes.{}.zone", context.name(node)),
-        value: Some(shorten(zone(other))),
+        value: Some(shorten(zone(peer))),
     })
 }
 
@@ -164,9 +164,9 @@ pub(super) fn remote_instances(context: &Context<'_>, symptom: &Symptom<'_>) -> 
             return None;
         };
         let call = &plan.shape.topology.routes[usize::from(crossing.index)].name;
-        let (remote, all) = (crossing.remote.len(), crossing.remote.len() + crossing.local.len());
+        let (remote, total) = (crossing.remote.len(), crossing.remote.len() + crossing.local.len());
         Some(Finding {
-            evidence: format!("Round robin on {call} picks instances in another region ({remote} of {all}), {effect}"),
+            evidence: format!("Round robin on {call} picks instances in another region ({remote} of {total}), {effect}"),
             path: context.unset(format!("calls.{call}.balance"))?,
             value: Some("nearest".to_owned()),
         })

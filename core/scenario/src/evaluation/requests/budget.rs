@@ -58,7 +58,7 @@ pub(in crate::evaluation) const ERROR_BUDGET: Observer = Observer {
 
 /// The failure ratio that the strictest availability SLO allows, if it is above zero.
 pub(in crate::evaluation) fn allowed_failures(plan: &Plan) -> Option<f64> {
-    let all = plan.goals.iter().filter_map(|(_, goal)| match goal {
+    let ratios = plan.goals.iter().filter_map(|(_, goal)| match goal {
         Goal::Metric {
             id,
             comparison: Comparison::AtLeast,
@@ -66,7 +66,7 @@ pub(in crate::evaluation) fn allowed_failures(plan: &Plan) -> Option<f64> {
         } if id == "availability" && *bound < 1.0 => Some(1.0 - bound),
         Goal::Metric { .. } | Goal::Verdict(_) => None,
     });
-    all.reduce(f64::min)
+    ratios.reduce(f64::min)
 }
 
 fn has_budget(plan: &Plan) -> bool {
@@ -82,18 +82,18 @@ fn lines(facts: &Facts<'_>) -> Vec<Line> {
         return Vec::new();
     };
     let ends = facts.get::<Ends>();
-    let course = Course::of(facts.recording);
+    let time_axis = Course::of(facts.recording);
     let failed: Vec<u64> = ends.failures().collect();
-    let now = course.shares(&failed, &ends.all);
+    let now = time_axis.shares(&failed, &ends.all);
     let now = now.into_iter().map(|share| share / allowed).collect();
     let bins = failed.iter().zip(&ends.all);
-    let sums = bins.scan((0, 0), |sum, (failed, all)| {
-        *sum = (sum.0 + failed, sum.1 + all);
+    let sums = bins.scan((0, 0), |sum, (failed, total)| {
+        *sum = (sum.0 + failed, sum.1 + total);
         Some(*sum)
     });
     let since = std::iter::once((0, 0))
         .chain(sums)
-        .map(|(failed, all)| ratio(failed as f64, all as f64) / allowed);
+        .map(|(failed, total)| ratio(failed as f64, total as f64) / allowed);
     vec![
         Line::new("burn rate", now),
         Line::new("since the start", since.collect()),

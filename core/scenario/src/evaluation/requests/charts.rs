@@ -27,7 +27,7 @@ pub(super) const CHARTS: [ChartDefinition; 7] = [
         title: "Requests",
         unit: Unit::PerSecond,
         applies: always,
-        lines: answers,
+        lines: request_rates,
     },
     ChartDefinition {
         id: "availability",
@@ -35,8 +35,10 @@ pub(super) const CHARTS: [ChartDefinition; 7] = [
         unit: Unit::Share,
         applies: always,
         lines: |facts| {
-            let all = Line::new("availability", facts.get::<Ends>().availability(facts));
-            std::iter::once(all).chain(of_types::lines(facts)).collect()
+            let overall = Line::new("availability", facts.get::<Ends>().availability(facts));
+            std::iter::once(overall)
+                .chain(of_types::lines(facts))
+                .collect()
         },
     },
     ChartDefinition {
@@ -69,18 +71,18 @@ pub(super) const CHARTS: [ChartDefinition; 7] = [
     },
 ];
 
-/// True if machines of a node send each other messages.
+/// True if the replicas of any node exchange messages.
 pub(super) fn has_peers(plan: &Plan) -> bool {
     plan.shape.peer_routes.iter().any(Option::is_some)
 }
 
 fn latency(facts: &Facts<'_>) -> Vec<Line> {
-    let (course, totals) = (Course::of(facts.recording), facts.get::<Totals>());
+    let (time_axis, totals) = (Course::of(facts.recording), facts.get::<Totals>());
     let (mut median, mut high) = (Vec::new(), Vec::new());
-    for moment in course.moments() {
-        let mut window = LatencySet::merged(&totals.0.latencies[course.bins_before(moment)]);
-        let found = window.quantiles([0.5, 0.99]);
-        let [p50, p99] = found.map(|found| found.map_or(f64::NAN, Span::as_secs));
+    for moment in time_axis.moments() {
+        let mut window = LatencySet::merged(&totals.0.latencies[time_axis.bins_before(moment)]);
+        let quantiles = window.quantiles([0.5, 0.99]);
+        let [p50, p99] = quantiles.map(|quantile| quantile.map_or(f64::NAN, Span::as_secs));
         median.push(p50);
         high.push(p99);
     }
@@ -95,19 +97,22 @@ pub(in crate::evaluation) struct Ends {
 
 impl Ends {
     pub(super) fn new(types: &[TypeTotals]) -> Self {
-        let bins = types.first().map_or(0, |own| own.ended.len());
+        let bins = types.first().map_or(0, |totals| totals.ended.len());
         let (mut all, mut successes) = (vec![0; bins], vec![0; bins]);
-        for (bin, ended) in types.iter().flat_map(|own| own.ended.iter().enumerate()) {
+        for (bin, ended) in types
+            .iter()
+            .flat_map(|totals| totals.ended.iter().enumerate())
+        {
             all[bin] += ended.0;
             successes[bin] += ended.1;
         }
         Self { all, successes }
     }
 
-    /// Counts by bin of those that failed.
+    /// The number of failed requests in each bin.
     pub(in crate::evaluation) fn failures(&self) -> impl Iterator<Item = u64> {
         let bins = self.all.iter().zip(&self.successes);
-        bins.map(|(all, successes)| all - successes)
+        bins.map(|(total, successes)| total - successes)
     }
 
     pub(super) fn availability(&self, facts: &Facts<'_>) -> Vec<f64> {
@@ -122,32 +127,32 @@ impl Derived for Ends {
 }
 
 /// Rates of offered requests by arrival time, and of successes and failures by completion time.
-fn answers(facts: &Facts<'_>) -> Vec<Line> {
-    let course = Course::of(facts.recording);
+fn request_rates(facts: &Facts<'_>) -> Vec<Line> {
+    let time_axis = Course::of(facts.recording);
     let offered = &facts.get::<Totals>().0.offered;
     let ends = facts.get::<Ends>();
     let failures: Vec<_> = ends.failures().collect();
     vec![
-        Line::new("offered", course.rates(offered)),
-        Line::new("success", course.rates(&ends.successes)),
-        Line::new("failure", course.rates(&failures)),
+        Line::new("offered", time_axis.rates(offered)),
+        Line::new("success", time_axis.rates(&ends.successes)),
+        Line::new("failure", time_axis.rates(&failures)),
     ]
 }
 
 /// A line for each node with a concurrency limit. `value` gets the sum of an area over the node's processes, for each window.
-fn of_slots(
+fn thread_pool_lines(
     facts: &Facts<'_>,
     area: fn(&ProcessBin) -> u64,
     value: impl Fn(usize, &Capacity, f64, usize) -> f64,
 ) -> Vec<Line> {
-    let course = Course::of(facts.recording);
+    let time_axis = Course::of(facts.recording);
     let nodes = facts.plan.shape.topology.nodes.iter().enumerate();
     let limited =
         nodes.filter_map(|(index, node)| Some((index, node, Capacity::of(facts.plan, index)?)));
     let line = |(index, node, capacity): (usize, &NodeShape, Capacity)| {
-        let own = node.first as usize..(node.first + node.replicas) as usize;
-        let processes = &facts.recording.processes[own];
-        let mut areas = vec![0; course.bins()];
+        let process_range = node.first as usize..(node.first + node.replicas) as usize;
+        let processes = &facts.recording.processes[process_range];
+        let mut areas = vec![0; time_axis.bins()];
         for series in processes {
             for (sum, bin) in areas.iter_mut().zip(&series.bins) {
                 *sum += area(bin);
@@ -157,40 +162,40 @@ fn of_slots(
             value(
                 index,
                 &capacity,
-                course.sum(moment, |bin| areas[bin]),
+                time_axis.sum(moment, |bin| areas[bin]),
                 moment,
             )
         };
-        Line::new(&*node.label, course.moments().map(at).collect())
+        Line::new(&*node.label, time_axis.moments().map(at).collect())
     };
     limited.map(line).collect()
 }
 
 fn utilisation(facts: &Facts<'_>) -> Vec<Line> {
-    let course = Course::of(facts.recording);
+    let time_axis = Course::of(facts.recording);
     let value = |node, capacity: &Capacity, area, moment| {
-        let range = course.range_before(moment);
+        let range = time_axis.range_before(moment);
         replica_counts::utilisation(facts, (node, capacity), area, range).unwrap_or(f64::NAN)
     };
-    of_slots(facts, |bin| bin.slot_area, value)
+    thread_pool_lines(facts, |bin| bin.slot_area, value)
 }
 
 fn queues(facts: &Facts<'_>) -> Vec<Line> {
-    let course = Course::of(facts.recording);
-    of_slots(
+    let time_axis = Course::of(facts.recording);
+    thread_pool_lines(
         facts,
         |bin| bin.queue_area,
-        |_, _, area, moment| ratio(area, course.time_before(moment)),
+        |_, _, area, moment| ratio(area, time_axis.time_before(moment)),
     )
 }
 
 /// Message rates of the routes between replicas, or of all other routes.
-fn routes(facts: &Facts<'_>, between_machines: bool) -> Vec<Line> {
-    let course = Course::of(facts.recording);
+fn routes(facts: &Facts<'_>, between_replicas: bool) -> Vec<Line> {
+    let time_axis = Course::of(facts.recording);
     let routes = facts.plan.shape.topology.routes.iter();
-    let each = routes.zip(&facts.recording.routes).enumerate();
-    let wanted =
-        each.filter(|(index, _)| is_between_machines(facts.plan, *index) == between_machines);
+    let route_series = routes.zip(&facts.recording.routes).enumerate();
+    let wanted = route_series
+        .filter(|(index, _)| is_between_replicas(facts.plan, *index) == between_replicas);
     let line = |(_, (route, series)): (
         usize,
         (
@@ -203,13 +208,13 @@ fn routes(facts: &Facts<'_>, between_machines: bool) -> Vec<Line> {
             .iter()
             .map(|count| u64::from(*count))
             .collect();
-        Line::new(&*route.label, course.rates(&counts))
+        Line::new(&*route.label, time_axis.rates(&counts))
     };
     wanted.map(line).collect()
 }
 
 /// True if a route carries messages between replicas rather than calls.
-pub(in crate::evaluation) fn is_between_machines(plan: &Plan, route: usize) -> bool {
+pub(in crate::evaluation) fn is_between_replicas(plan: &Plan, route: usize) -> bool {
     let mut peers = plan.shape.peer_routes.iter().flatten();
     peers.any(|peers| usize::from(*peers) == route)
 }
@@ -221,8 +226,8 @@ fn messages(facts: &Facts<'_>) -> Vec<Line> {
 fn attempts(facts: &Facts<'_>) -> Vec<Line> {
     let mut lines = routes(facts, false);
     let moments = Course::of(facts.recording).moments();
-    let all = |moment| lines.iter().map(|line| line.values[moment]).sum();
-    let all = Line::new("all", moments.map(all).collect());
-    lines.insert(0, all);
+    let sum_at = |moment| lines.iter().map(|line| line.values[moment]).sum();
+    let total = Line::new("all", moments.map(sum_at).collect());
+    lines.insert(0, total);
     lines
 }

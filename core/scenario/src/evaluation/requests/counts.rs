@@ -7,7 +7,7 @@ use netsplit_engine::internal::{LatencySet, RequestTotals, TypeTotals};
 use netsplit_engine::observer::{Derived, Facts, share};
 
 use super::in_flight::Grace;
-use super::latency::Spread;
+use super::latency::LatencyStats;
 
 /// The totals of a run's requests.
 pub(in crate::evaluation) struct Totals(pub(in crate::evaluation) RequestTotals);
@@ -38,7 +38,7 @@ pub(in crate::evaluation) struct Counts {
     /// Latencies of all requests. An unfinished request counts with its age.
     pub(in crate::evaluation) latencies: LatencySet,
     pub(in crate::evaluation) success_latencies: LatencySet,
-    pub(super) spreads: [OnceCell<Spread>; 2],
+    pub(super) spreads: [OnceCell<LatencyStats>; 2],
 }
 
 impl Derived for Counts {
@@ -50,16 +50,16 @@ impl Derived for Counts {
 impl Counts {
     pub(super) fn new(facts: &Facts<'_>, types: &[TypeTotals]) -> Self {
         let mut counts = Self::default();
-        for own in types {
-            counts.success_latencies.merge(&own.successes);
-            counts.latencies.merge(&own.successes);
-            counts.latencies.merge(&own.failures);
-            counts.fallbacks += own.fallbacks;
+        for totals in types {
+            counts.success_latencies.merge(&totals.successes);
+            counts.latencies.merge(&totals.successes);
+            counts.latencies.merge(&totals.failures);
+            counts.fallbacks += totals.fallbacks;
         }
         counts.successes = counts.success_latencies.count();
         counts.ended = counts.latencies.count();
         counts.all = counts.ended;
-        for request in types.iter().flat_map(|own| &own.unfinished) {
+        for request in types.iter().flat_map(|totals| &totals.unfinished) {
             let age = facts.recording.end - request.arrived;
             counts.all += 1;
             counts.latencies.push(age);
@@ -89,7 +89,7 @@ impl Counts {
         self.all - self.ended
     }
 
-    /// Complete responses per second: successes without a fallback, and declined transactions. Pending requests get as many as others.
+    /// Complete responses per second: successes without a fallback, and declined transactions. Pending requests are extrapolated.
     pub(super) fn goodput(&self, facts: &Facts<'_>) -> Option<f64> {
         let pending = share(self.pending.len() as u64, self.judged).unwrap_or(0.0);
         Some(facts.rate(self.successes - self.fallbacks)? * (1.0 + pending))

@@ -24,12 +24,12 @@ fn all_requests(node: &NodeSettings) -> Option<u64> {
     }
 }
 
-/// End of the last request of these users, if all have ended.
+/// The completion time of the finite workloads; `None` if any of their requests is unfinished.
 pub(super) fn finished(facts: &Facts<'_>) -> Option<f64> {
     let (totals, mut last) = (facts.get::<Totals>(), Instant::ZERO);
     for (index, node) in facts.plan.settings[0].nodes.iter().enumerate() {
         match all_requests(node) {
-            Some(all) if facts.recording.nodes[index].left < all => return None,
+            Some(total) if facts.recording.nodes[index].left < total => return None,
             Some(_) => last = last.max(totals.0.last_completion[index]),
             None => {}
         }

@@ -25,8 +25,8 @@ impl Derived for UsualLatency {
 
 fn success_quantile(facts: &Facts<'_>, share: f64) -> Span {
     let mut successes = LatencySet::default();
-    for own in &facts.get::<Totals>().0.types {
-        successes.merge(&own.successes);
+    for totals in &facts.get::<Totals>().0.types {
+        successes.merge(&totals.successes);
     }
     let [quantile] = successes.quantiles([share]);
     quantile.unwrap_or(Span::ZERO)
@@ -48,8 +48,12 @@ impl Derived for Grace {
             return Self::default();
         }
         let usual = facts.get::<UsualLatency>().0.scaled(MARGIN);
-        let mut faults = facts.plan.faults.iter().filter(|own| own.does_something());
-        let has_late_fault = faults.any(|own| own.from < end && end - own.from <= usual);
+        let mut faults = facts
+            .plan
+            .faults
+            .iter()
+            .filter(|fault| fault.does_something());
+        let has_late_fault = faults.any(|fault| fault.from < end && end - fault.from <= usual);
         Self {
             pending: if has_late_fault { Span::ZERO } else { usual },
             possible: usual.max(success_quantile(facts, 1.0).scaled(MARGIN)),
@@ -69,7 +73,7 @@ fn is_steady(facts: &Facts<'_>) -> bool {
     let bins = Course::of(recording).bins();
     let middle = bins / 4..bins - bins / 4;
     let processes = shape.processes.iter().zip(&recording.processes);
-    let clients = processes.filter(|(own, _)| shape.traits[usize::from(own.node)].sends);
+    let clients = processes.filter(|(process, _)| shape.traits[usize::from(process.node)].sends);
     let bins = clients.flat_map(|(_, series)| &series.bins[middle.clone()]);
     let area: f64 = bins.map(|bin| bin.busy_area as f64).sum();
     let usual = area / (recording.bin.0 as f64 * middle.len() as f64);

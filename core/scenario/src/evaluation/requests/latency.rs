@@ -35,44 +35,46 @@ impl Derived for Latencies {
 
 /// The mean and quantiles of a set of latencies.
 #[derive(Clone, Copy)]
-pub(super) struct Spread {
-    /// Their mean, in seconds.
+pub(super) struct LatencyStats {
+    /// The mean latency, in seconds.
     pub(super) mean: Option<f64>,
-    /// In the order of [`PERCENTILES`].
+    /// The quantiles, in the order of [`PERCENTILES`].
     quantiles: [Option<Span>; 5],
 }
 
-impl Spread {
+impl LatencyStats {
     fn of(latencies: &LatencySet) -> Self {
         Self {
             mean: latencies.mean(),
-            quantiles: latencies.clone().quantiles(PERCENTILES.map(|own| own.1)),
+            quantiles: latencies
+                .clone()
+                .quantiles(PERCENTILES.map(|(_, ratio)| ratio)),
         }
     }
 
     /// The quantile at an index, in seconds.
-    pub(super) fn quantile(&self, place: usize) -> Option<f64> {
-        self.quantiles[place].map(Span::as_secs)
+    pub(super) fn quantile(&self, index: usize) -> Option<f64> {
+        self.quantiles[index].map(Span::as_secs)
     }
 }
 
 impl Counts {
-    pub(super) fn spread(&self) -> &Spread {
-        self.spreads[0].get_or_init(|| Spread::of(&self.latencies))
+    pub(super) fn latency_stats(&self) -> &LatencyStats {
+        self.spreads[0].get_or_init(|| LatencyStats::of(&self.latencies))
     }
 
-    pub(super) fn success_spread(&self) -> &Spread {
-        // Most runs are without failures.
+    pub(super) fn success_latency_stats(&self) -> &LatencyStats {
+        // Most runs have no failures, so the statistics of all requests can be reused.
         if self.successes == self.all {
-            return self.spread();
+            return self.latency_stats();
         }
-        self.spreads[1].get_or_init(|| Spread::of(&self.success_latencies))
+        self.spreads[1].get_or_init(|| LatencyStats::of(&self.success_latencies))
     }
 
     /// The failure ratio as text, if it exceeds 1 %.
     fn many_failed(&self) -> Option<String> {
-        const MANY: f64 = 0.01;
-        let failed = self.failed().filter(|share| *share > MANY);
+        const NOTABLE_RATIO: f64 = 0.01;
+        let failed = self.failed().filter(|share| *share > NOTABLE_RATIO);
         failed.map(|share| Unit::Share.print(share))
     }
 

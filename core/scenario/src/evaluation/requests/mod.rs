@@ -17,7 +17,7 @@ mod latency;
 mod of_types;
 
 pub(super) use budget::{ERROR_BUDGET, allowed_failures};
-pub(super) use charts::{Ends, is_between_machines};
+pub(super) use charts::{Ends, is_between_replicas};
 pub(super) use counts::{Counts, Totals};
 pub(super) use finish::is_known as has_fixed_requests;
 pub(super) use in_flight::{Grace, UsualLatency};
@@ -49,7 +49,7 @@ const P95: MetricDefinition = MetricDefinition {
     line: None,
     text: "95th percentile latency of all requests in the measurement window, including failures.",
     applies: always,
-    measure: |facts| facts.get::<Counts>().spread().quantile(2),
+    measure: |facts| facts.get::<Counts>().latency_stats().quantile(2),
     note: latency::of_failures,
 };
 
@@ -87,7 +87,7 @@ const METRICS: [MetricDefinition; 21] = [
         line: Some(("latency", "p50")),
         text: "Median latency of all requests in the measurement window, including failures. Latency is measured from the time at which each request was scheduled to be sent. If a request is still in flight when the run ends, its latency is the time that it has waited so far.",
         applies: always,
-        measure: |facts| facts.get::<Counts>().spread().quantile(0),
+        measure: |facts| facts.get::<Counts>().latency_stats().quantile(0),
         note: latency::of_failures,
     },
     MetricDefinition {
@@ -99,7 +99,7 @@ const METRICS: [MetricDefinition; 21] = [
         line: Some(("latency", "p99")),
         text: "Tail latency: the 99th percentile latency of all requests in the measurement window, including failures. Latency is measured from the time at which each request was scheduled to be sent. If a request is still in flight when the run ends, its latency is the time that it has waited so far.",
         applies: always,
-        measure: |facts| facts.get::<Counts>().spread().quantile(3),
+        measure: |facts| facts.get::<Counts>().latency_stats().quantile(3),
         note: latency::of_failures,
     },
     MetricDefinition {
@@ -159,7 +159,7 @@ const METRICS: [MetricDefinition; 21] = [
         line: None,
         text: "Mean latency of all requests in the measurement window, including failures.",
         applies: always,
-        measure: |facts| facts.get::<Counts>().spread().mean,
+        measure: |facts| facts.get::<Counts>().latency_stats().mean,
         note: latency::of_failures,
     },
     MetricDefinition {
@@ -171,7 +171,7 @@ const METRICS: [MetricDefinition; 21] = [
         line: None,
         text: "90th percentile latency of all requests in the measurement window, including failures.",
         applies: always,
-        measure: |facts| facts.get::<Counts>().spread().quantile(1),
+        measure: |facts| facts.get::<Counts>().latency_stats().quantile(1),
         note: latency::of_failures,
     },
     P95,
@@ -184,7 +184,7 @@ const METRICS: [MetricDefinition; 21] = [
         line: None,
         text: "99.9th percentile latency of all requests in the measurement window, including failures.",
         applies: always,
-        measure: |facts| facts.get::<Counts>().spread().quantile(4),
+        measure: |facts| facts.get::<Counts>().latency_stats().quantile(4),
         note: latency::of_failures,
     },
     MetricDefinition {
@@ -196,7 +196,7 @@ const METRICS: [MetricDefinition; 21] = [
         line: None,
         text: "Mean latency of successful requests in the measurement window, measured from each request's scheduled send time.",
         applies: always,
-        measure: |facts| facts.get::<Counts>().success_spread().mean,
+        measure: |facts| facts.get::<Counts>().success_latency_stats().mean,
         note: latency::without_failures,
     },
     MetricDefinition {
@@ -208,7 +208,7 @@ const METRICS: [MetricDefinition; 21] = [
         line: None,
         text: "Median latency of successful requests in the measurement window.",
         applies: always,
-        measure: |facts| facts.get::<Counts>().success_spread().quantile(0),
+        measure: |facts| facts.get::<Counts>().success_latency_stats().quantile(0),
         note: latency::without_failures,
     },
     MetricDefinition {
@@ -220,7 +220,7 @@ const METRICS: [MetricDefinition; 21] = [
         line: None,
         text: "99th percentile latency of successful requests in the measurement window.",
         applies: always,
-        measure: |facts| facts.get::<Counts>().success_spread().quantile(3),
+        measure: |facts| facts.get::<Counts>().success_latency_stats().quantile(3),
         note: latency::without_failures,
     },
     MetricDefinition {
@@ -308,12 +308,18 @@ pub(super) fn goodput(facts: &Facts<'_>) -> Option<f64> {
 fn worst_second(facts: &Facts<'_>) -> Option<f64> {
     let totals = &facts.get::<Totals>().0;
     let mut seconds = totals.seconds.clone();
-    for request in totals.types.iter().flat_map(|own| &own.unfinished) {
+    for request in totals
+        .types
+        .iter()
+        .flat_map(|request_type| &request_type.unfinished)
+    {
         let age = facts.recording.end - request.arrived;
         if facts.get::<Grace>().covers(age) {
             second_of(&mut seconds, request.arrived).requests -= 1;
         }
     }
-    let shares = seconds.iter().map(|own| share(own.successes, own.requests));
+    let shares = seconds
+        .iter()
+        .map(|second| share(second.successes, second.requests));
     shares.flatten().reduce(f64::min)
 }

@@ -22,7 +22,11 @@ impl Derived for ByType {
     fn of(facts: &Facts<'_>) -> Self {
         let totals = facts.get::<Totals>();
         let types = totals.0.types[1..].chunks(1);
-        Self(types.map(|own| Rc::new(Counts::new(facts, own))).collect())
+        Self(
+            types
+                .map(|totals| Rc::new(Counts::new(facts, totals)))
+                .collect(),
+        )
     }
 }
 
@@ -35,7 +39,7 @@ pub(in crate::evaluation) fn select<'a>(
         return Some((id, facts.get::<Counts>()));
     };
     let mut names = facts.plan.request_types.iter();
-    let index = names.position(|own| own == name)?;
+    let index = names.position(|type_name| type_name == name)?;
     Some((metric, Rc::clone(&facts.get::<ByType>().0[index])))
 }
 
@@ -44,7 +48,12 @@ pub fn metrics(facts: &Facts<'_>) -> Vec<Metric> {
     let mut metrics = Vec::new();
     let types = facts.get::<ByType>();
     for (name, counts) in facts.plan.request_types.iter().zip(&types.0) {
-        let latency = |index| (counts.spread().quantile(index), counts.with_failures());
+        let latency = |index| {
+            (
+                counts.latency_stats().quantile(index),
+                counts.with_failures(),
+            )
+        };
         let values = [
             (counts.availability(), counts.without_pending()),
             (counts.goodput(facts), None),
@@ -72,7 +81,7 @@ pub fn metrics(facts: &Facts<'_>) -> Vec<Metric> {
 pub(super) fn lines(facts: &Facts<'_>) -> Vec<Line> {
     let totals = facts.get::<Totals>();
     let types = totals.0.types[1..].chunks(1);
-    let line = |(name, own)| Line::new(name, Ends::new(own).availability(facts));
+    let line = |(name, totals)| Line::new(name, Ends::new(totals).availability(facts));
     facts
         .plan
         .request_types

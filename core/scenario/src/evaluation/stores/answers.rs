@@ -1,4 +1,4 @@
-//! Staleness of the answers that clients get, through all caches and backends.
+//! Staleness of the responses that clients get, through all caches and backends.
 //!
 //! A read is compared with the writes to its key that share a backend or a cache with it. A backend without values, such as a
 //! database, always answers fresh; a cache entry from it carries the number of the read that loaded it, and is as old as that read.
@@ -28,8 +28,12 @@ fn kind_of(recording: &Recording, request: u32) -> RequestKind {
 }
 
 fn source(recording: &Recording, request: u32) -> Source {
-    let own = &recording.operations[request as usize];
-    (own.client, kind_of(recording, request), own.kind.mutates())
+    let record = &recording.operations[request as usize];
+    (
+        record.client,
+        kind_of(recording, request),
+        record.kind.mutates(),
+    )
 }
 
 fn path(facts: &Facts<'_>, (client, kind, writes): Source) -> DataPath {
@@ -42,7 +46,7 @@ fn path(facts: &Facts<'_>, (client, kind, writes): Source) -> DataPath {
 /// False if a backend without values, such as a service, answered reads.
 pub(super) fn reads_have_values(facts: &Facts<'_>) -> bool {
     let requests = (0..).zip(&facts.recording.operations);
-    let reads = requests.filter(|(_, own)| own.is_full() && !own.kind.mutates());
+    let reads = requests.filter(|(_, record)| record.is_full() && !record.kind.mutates());
     let sources: SortedSet<_> = reads
         .map(|(request, _)| source(facts.recording, request))
         .collect();
@@ -81,10 +85,10 @@ fn as_store_calls(facts: &Facts<'_>) -> Vec<StoreCall> {
         targets.insert(*source, (concerned, path.has_values()));
     }
     let mut calls = Vec::with_capacity(recording.operations.len());
-    for (request, own) in requests() {
+    for (request, record) in requests() {
         let (stores, has_values) = &targets[&source(recording, request)];
         for store in stores {
-            calls.push(store_call(*store, request, own, *has_values));
+            calls.push(store_call(*store, request, record, *has_values));
         }
     }
     let superseded = facts.get::<Superseded>();
@@ -96,16 +100,16 @@ fn as_store_calls(facts: &Facts<'_>) -> Vec<StoreCall> {
     calls
 }
 
-fn store_call(store: u16, request: u32, own: &ClientRequest, has_values: bool) -> StoreCall {
-    let is_from_backend = own.value == 0 && !has_values;
+fn store_call(store: u16, request: u32, record: &ClientRequest, has_values: bool) -> StoreCall {
+    let is_from_backend = record.value == 0 && !has_values;
     StoreCall {
         store,
         value: if is_from_backend {
             written_by(request)
         } else {
-            own.value
+            record.value
         },
-        ..history::as_call(request, own)
+        ..history::as_call(request, record)
     }
 }
 
@@ -180,8 +184,8 @@ impl Answers {
     /// The reads that started in the measured window.
     fn measured(&self, facts: &Facts<'_>) -> impl Iterator<Item = &(Read, u32)> {
         let (from, to) = facts.window();
-        let all = self.0.iter();
-        all.filter(move |(read, _)| (from..to).contains(&read.invoked))
+        let reads = self.0.iter();
+        reads.filter(move |(read, _)| (from..to).contains(&read.invoked))
     }
 
     /// The fraction of reads that were stale.
@@ -198,7 +202,7 @@ impl Answers {
     pub(super) fn cost(&self, facts: &Facts<'_>) -> f64 {
         let stale = self.measured(facts).filter(|(read, _)| read.is_stale());
         // An empty sum of floats is a negative zero.
-        stale.fold(0.0, |all, (_, request)| all + price(facts, *request))
+        stale.fold(0.0, |sum, (_, request)| sum + price(facts, *request))
     }
 }
 

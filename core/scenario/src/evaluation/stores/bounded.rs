@@ -28,7 +28,7 @@ pub(super) const BOUNDED_STALENESS: VerdictDefinition = VerdictDefinition {
     check,
 };
 
-/// Stores that promise a bound.
+/// The stores that guarantee bounded staleness, each with its time limit and version limit.
 fn bounds(plan: &Plan) -> impl Iterator<Item = (usize, Span, Option<u32>)> {
     promises(plan).filter_map(|(store, promise)| match promise {
         ReadPromise::Within(bound, versions) => Some((store, bound, versions)),
@@ -48,17 +48,22 @@ fn check(facts: &Facts<'_>) -> Judgement {
                 .to_owned(),
         );
     }
-    let found =
-        bounds.find_map(|(store, bound, versions)| first_late(facts, store, bound, versions));
+    let violation =
+        bounds.find_map(|(store, bound, versions)| first_violation(facts, store, bound, versions));
     let says = "No read exceeded its store's staleness bound.";
-    let says = found.as_ref().map_or(says, |evidence| &evidence.says);
+    let says = violation.as_ref().map_or(says, |evidence| &evidence.says);
     let calls = self::bounds(facts.plan).flat_map(|(store, ..)| facts.calls_of(store));
     let reads = calls.filter(|call| is_read(call)).count();
-    Judgement::checked(reads, "successful reads of a store", says.to_owned(), found)
+    Judgement::checked(
+        reads,
+        "successful reads of a store",
+        says.to_owned(),
+        violation,
+    )
 }
 
 /// Evidence of reads beyond the staleness bound: the first one, and their number.
-fn first_late(
+fn first_violation(
     facts: &Facts<'_>,
     store: usize,
     bound: Span,

@@ -12,12 +12,12 @@ use super::staleness::{Read, Reads};
 use crate::censoring::is_worst_case;
 
 /// The stale read ratio at which a write counts as visible.
-const STALE: f64 = 0.001;
+const MAX_STALE_RATIO: f64 = 0.001;
 
 /// Number of points on the age curve. Each covers about the same number of reads.
 pub const POINTS: usize = 40;
 
-/// Versions that the curve over versions goes back.
+/// The number of versions on the k-staleness curve.
 const VERSIONS: u32 = 10;
 
 /// For each read, the age of the latest acknowledged write and whether the read was stale, sorted by age; and the p99.9 of their staleness.
@@ -39,7 +39,7 @@ impl Ages {
         let stale = reads.iter().filter(|read| read.is_stale());
         let mut outdated: Vec<_> = stale.map(|read| read.outdated).collect();
         sort::ascending(&mut outdated);
-        let tolerated = (STALE * aged.len() as f64) as usize;
+        let tolerated = (MAX_STALE_RATIO * aged.len() as f64) as usize;
         let staleness = outdated.into_iter().nth_back(tolerated);
         Self(aged, staleness.unwrap_or_default())
     }
@@ -48,11 +48,15 @@ impl Ages {
     pub fn visible_after(&self) -> Option<Span> {
         let (mut stale, mut seen) = (0_u32, 0_u32);
         let mut visible = None;
-        // From the oldest on; reads of one age are taken together.
-        for same in self.0.chunk_by(|one, other| one.0 == other.0).rev() {
+        // Scan from the highest age down, grouping reads of equal age.
+        for same in self
+            .0
+            .chunk_by(|(age, _), (next_age, _)| age == next_age)
+            .rev()
+        {
             seen += same.len() as u32;
             stale += same.iter().filter(|(_, is_stale)| *is_stale).count() as u32;
-            if f64::from(stale) <= STALE * f64::from(seen) {
+            if f64::from(stale) <= MAX_STALE_RATIO * f64::from(seen) {
                 visible = Some(same[0].0);
             }
         }
@@ -103,7 +107,7 @@ fn point(group: &[(Span, bool)]) -> (f64, f64) {
 }
 
 pub fn by_versions(reads: &[Read]) -> Vec<(f64, f64)> {
-    // A read that had to see nothing cannot have missed it.
+    // A read with no earlier acknowledged write cannot be stale.
     let behind: Vec<_> = reads
         .iter()
         .filter(|read| read.age.is_some())

@@ -33,7 +33,7 @@ struct BackToBack(SortedSet<(u32, Instant)>);
 impl Derived for BackToBack {
     fn of(facts: &Facts<'_>) -> Self {
         let mut last_writes: Vec<Option<&StoreCall>> = vec![None; facts.recording.operations.len()];
-        let mut found = SortedSet::new();
+        let mut instants = SortedSet::new();
         for call in &facts.recording.store_calls {
             let Some(last) = last_writes.get_mut(call.request as usize) else {
                 continue;
@@ -41,14 +41,14 @@ impl Derived for BackToBack {
             if last
                 .is_some_and(|write| (write.store, write.completed) == (call.store, call.invoked))
             {
-                found.insert((call.request, call.invoked));
+                instants.insert((call.request, call.invoked));
             }
             // A write that ends earlier is nested, such as a router's call to its shard.
             if call.kind.mutates() && last.is_none_or(|write| write.completed <= call.completed) {
                 *last = Some(call);
             }
         }
-        Self(found)
+        Self(instants)
     }
 }
 
@@ -97,23 +97,23 @@ fn backdate_replays(calls: &mut [StoreCall]) {
 }
 
 /// A client's request as a call to the whole system.
-pub(super) fn as_call(request: u32, own: &ClientRequest) -> StoreCall {
+pub(super) fn as_call(request: u32, record: &ClientRequest) -> StoreCall {
     StoreCall {
         store: 0,
-        // The number is unknown, so no failure proves that a write had no effect.
+        // The number of attempts is unknown, so no failure proves that a write had no effect.
         attempts: 0,
         request,
-        kind: if own.kind.mutates() {
+        kind: if record.kind.mutates() {
             Verb::Write
         } else {
             Verb::Read
         },
-        key: own.key,
-        value: own.value,
+        key: record.key,
+        value: record.value,
         expected: 0,
-        invoked: own.arrived,
-        completed: own.completed,
-        outcome: own.outcome,
+        invoked: record.arrived,
+        completed: record.completed,
+        outcome: record.outcome,
     }
 }
 
@@ -165,8 +165,8 @@ pub fn users_of(recording: &Recording, calls: &[StoreCall]) -> Vec<u32> {
     let mut numbers = SortedMap::new();
     let number = |call: &StoreCall| {
         let request = recording.operations.get(call.request as usize);
-        let user = request.map_or(u64::MAX, |own| {
-            u64::from(own.client) << 32 | u64::from(own.user)
+        let user = request.map_or(u64::MAX, |request| {
+            u64::from(request.client) << 32 | u64::from(request.user)
         });
         let next = numbers.len() as u32;
         *numbers.entry(user).or_insert(next)
@@ -174,15 +174,15 @@ pub fn users_of(recording: &Recording, calls: &[StoreCall]) -> Vec<u32> {
     calls.iter().map(number).collect()
 }
 
-/// Calls as a history, each with its process.
+/// Converts store calls, each with its process, to a history for the checker.
 pub fn for_checker(calls: &[StoreCall], processes: impl IntoIterator<Item = u32>) -> History {
     let mut keys: Vec<u32> = calls.iter().map(|call| call.key).collect();
     keys.sort_unstable();
     keys.dedup();
-    let place = |key: u32| keys.partition_point(|other| *other < key) as u32;
+    let key_index = |key: u32| keys.partition_point(|other| *other < key) as u32;
     let operation = |(call, process): (&StoreCall, u32)| Operation {
         process,
-        key: place(call.key),
+        key: key_index(call.key),
         call: match call.kind {
             Verb::Read => Call::Read,
             Verb::Write | Verb::Event => Call::Write(value(call.value)),
@@ -204,7 +204,7 @@ pub fn for_checker(calls: &[StoreCall], processes: impl IntoIterator<Item = u32>
     }
 }
 
-/// The value of a key; 0 is none.
+/// Converts a stored value for the checker; 0 means nil.
 pub fn value(value: u32) -> Value {
     match value {
         0 => Value::Nil,
@@ -220,9 +220,9 @@ pub fn completion(call: &StoreCall) -> Completion {
             Completion::Done
         }
         (Some(Outcome::Success), Verb::Read) => Completion::Returned(value(call.value)),
-        // A later attempt may have met what an earlier one has written.
+        // A retry may conflict with the write of an earlier attempt, so not every conflict proves a mismatch.
         (Some(Outcome::Conflict), _) if call.is_conflict() => Completion::Mismatch,
-        // What was read and not answered has changed nothing.
+        // A failed read has no effect.
         (Some(Outcome::Unavailable), Verb::Read) => Completion::Failed,
         (
             Some(Outcome::Rejected | Outcome::NotLeader | Outcome::BreakerOpen | Outcome::Declined),

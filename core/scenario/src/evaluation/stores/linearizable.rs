@@ -13,16 +13,16 @@ use super::history::{self, completion};
 pub struct Judged(pub Judgement, Option<usize>);
 
 impl Derived for Judged {
-    /// Takes the first of the worst results. Stores that were never read are skipped.
+    /// Picks the first store with the worst verdict. Stores that were never read are skipped.
     fn of(facts: &Facts<'_>) -> Self {
         let traits = facts.plan.shape.traits.iter().enumerate();
         let stores = traits.filter(|(_, traits)| traits.is_store);
-        let found = stores.filter_map(|(store, _)| {
+        let results = stores.filter_map(|(store, _)| {
             let calls = history::of_store(facts, store);
             let is_read = calls.iter().any(observes_value);
             is_read.then(|| Self(check_store(facts, store, &calls), Some(store)))
         });
-        let worst = found.min_by_key(|found| match found.0.holds {
+        let worst = results.min_by_key(|result| match result.0.holds {
             Holds::No => 0,
             Holds::Undecided => 1,
             Holds::Yes => 2,

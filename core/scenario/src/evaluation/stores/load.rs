@@ -26,7 +26,7 @@ pub(super) fn note(facts: &Facts<'_>) -> Option<String> {
     let shape = &facts.plan.shape;
     let mut routes = shape.routes.iter().zip(&facts.plan.settings[0].routes);
     routes
-        .any(|(route, own)| shape.traits[route.to as usize].is_store && own.has_pool)
+        .any(|(route, settings)| shape.traits[route.to as usize].is_store && settings.has_pool)
         .then(|| "This includes calls that wait for a connection.".to_owned())
 }
 

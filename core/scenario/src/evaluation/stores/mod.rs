@@ -51,7 +51,7 @@ pub(super) const STORES: Observer = Observer {
         lines: stale,
     }],
     curves: &CURVES,
-    timelines: &[timeline::RIBBON],
+    timelines: &[timeline::GUARANTEE_TIMELINE],
     ..Observer::NONE
 };
 
@@ -218,14 +218,14 @@ fn stale_reads(facts: &Facts<'_>) -> Option<f64> {
 
 /// The chart of the stale read ratio, by completion time.
 fn stale(facts: &Facts<'_>) -> Vec<Line> {
-    let (course, reads) = (Course::of(facts.recording), facts.get::<Reads>());
+    let (time_axis, reads) = (Course::of(facts.recording), facts.get::<Reads>());
     let ends = |stale_only: bool| {
         let wanted = reads
             .0
             .iter()
             .filter(move |read| !stale_only || read.is_stale());
-        course.count(wanted.map(|read| read.completed))
+        time_axis.count(wanted.map(|read| read.completed))
     };
-    let values = course.shares(&ends(true), &ends(false));
+    let values = time_axis.shares(&ends(true), &ends(false));
     vec![Line::new("stale", values)]
 }

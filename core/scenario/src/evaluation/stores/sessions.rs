@@ -16,12 +16,12 @@ use super::{history, promises};
 /// The maximum number of requests that evidence lists.
 const MAX_EVIDENCE: usize = 20;
 
-/// A guarantee as a verdict.
+/// The definition of a verdict that checks one guarantee.
 struct Check {
     guarantee: Guarantee,
     id: &'static str,
     name: &'static str,
-    /// The reads that it constrains.
+    /// A description of the reads that the guarantee constrains.
     cases: &'static str,
     passed: &'static str,
     /// Completes "a read returned a value that".
@@ -30,7 +30,7 @@ struct Check {
 
 const LATER_READS: &str = "reads of written data by a user who sent an earlier request";
 
-/// The strongest comes first.
+/// All checks, strongest guarantee first.
 const CHECKS: [Check; 6] = [
     Check {
         guarantee: Guarantee::Sequential,
@@ -96,10 +96,10 @@ const fn verdict<const INDEX: usize>() -> VerdictDefinition {
         applies: |plan| CHECKS[INDEX].applies(plan),
         check: |facts| {
             let known = facts.get::<Judgements>();
-            let found = known.0.iter().find(|(id, _)| *id == CHECKS[INDEX].id);
-            found.map_or_else(
+            let cached = known.0.iter().find(|(id, _)| *id == CHECKS[INDEX].id);
+            cached.map_or_else(
                 || check(facts, &[&CHECKS[INDEX]]).remove(0),
-                |(_, own)| own.clone(),
+                |(_, judgement)| judgement.clone(),
             )
         },
     }
@@ -151,8 +151,9 @@ fn check(facts: &Facts<'_>, checks: &[&Check]) -> Vec<Judgement> {
     let asked: Vec<_> = checks.iter().map(|check| check.guarantee).collect();
     match guarantees::decide(&history::for_checker(&calls, users), &asked) {
         Ok(decisions) => {
-            let all = checks.iter().zip(&decisions);
-            all.map(|(check, decision)| check.judgement(decision, &calls))
+            let results = checks.iter().zip(&decisions);
+            results
+                .map(|(check, decision)| check.judgement(decision, &calls))
                 .collect()
         }
         Err(issue) => inconclusive(&format!("the checker {}", issue.problem)),
@@ -160,7 +161,7 @@ fn check(facts: &Facts<'_>, checks: &[&Check]) -> Vec<Judgement> {
 }
 
 impl Check {
-    /// True if an SLO names it, or a store promises it. A store with sessions gets every session check, to show which it passes.
+    /// True if an SLO names this check or a store guarantees it. A store with sessions gets every session check, to show which it passes.
     fn applies(&self, plan: &Plan) -> bool {
         plan.wants(self.id)
             || promises(plan).any(|(_, promise)| match promise {

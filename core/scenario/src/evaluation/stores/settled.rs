@@ -14,13 +14,13 @@ pub(super) fn p99(facts: &Facts<'_>) -> Option<f64> {
     let stores = stores(facts, &written);
     let (from, to) = facts.window();
     let operations = (0..).zip(&facts.recording.operations);
-    let measured = operations.filter(|(_, own)| {
-        own.kind.mutates() && own.is_success() && (from..to).contains(&own.arrived)
+    let measured = operations.filter(|(_, record)| {
+        record.kind.mutates() && record.is_success() && (from..to).contains(&record.arrived)
     });
     let (end, is_pending) = (cut_off(facts), is_pending(facts));
-    let spans = measured.map(|(request, own)| {
+    let spans = measured.map(|(request, record)| {
         let reached = written.range((request, 0)..=(request, u16::MAX));
-        let (count, last) = reached.fold((0, own.completed), |(count, last), (_, ended)| {
+        let (count, last) = reached.fold((0, record.completed), |(count, last), (_, ended)| {
             (count + 1, last.max(*ended))
         });
         let is_done = count >= stores.get(&kind(facts, request)).map_or(0, SortedSet::len);
@@ -29,7 +29,7 @@ pub(super) fn p99(facts: &Facts<'_>) -> Option<f64> {
         } else {
             Instant::NEVER
         };
-        until.min(end) - own.completed
+        until.min(end) - record.completed
     });
     let [p99] = quantiles(&mut spans.collect::<Vec<_>>(), [0.99]);
     p99.map(Span::as_secs)

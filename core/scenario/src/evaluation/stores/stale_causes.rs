@@ -77,7 +77,7 @@ pub(in crate::evaluation) fn inversions(facts: &Facts<'_>) -> Vec<Part> {
 
 /// The writes to one store.
 struct Writes<'a> {
-    /// The acknowledged ones, by key and start.
+    /// The acknowledged writes, sorted by key and start time.
     acknowledged: Vec<&'a StoreCall>,
     /// The highest timestamp of each stored value.
     timestamps: SortedMap<u32, u64>,
@@ -130,7 +130,7 @@ impl<'a> Writes<'a> {
             .rfind(|write| write.completed < read.invoked)
     }
 
-    /// A quorum read returns the highest version that it meets, so it has not met a higher one.
+    /// The reason why `read` missed a write. A quorum read returns the highest version among the replicas that it reaches.
     fn mechanism(&self, read: &StoreCall, missed: &StoreCall) -> Mechanism {
         let [returned, newer] = [read, missed].map(|call| self.timestamps.get(&call.value));
         if !self.has_quorums {

@@ -40,33 +40,33 @@ impl Read {
 
 /// The writes of a key that were acknowledged by some moment.
 #[derive(Default)]
-struct Confirmed {
+struct AcknowledgedWrites {
     /// The start and acknowledgement time of each write, sorted by start.
     writes: Vec<(Instant, Instant)>,
     /// The acknowledgement time of the write that started last.
     newest: Instant,
 }
 
-impl Confirmed {
+impl AcknowledgedWrites {
     fn add(&mut self, write: &StoreCall) {
-        let place = self.up_to(write.invoked);
-        if place == self.writes.len() {
+        let position = self.started_by(write.invoked);
+        if position == self.writes.len() {
             self.newest = write.completed;
         }
         let times = (write.invoked, write.completed);
-        self.writes.insert(place, times);
+        self.writes.insert(position, times);
     }
 
     /// Number of writes that had started by `moment`.
-    fn up_to(&self, moment: Instant) -> usize {
+    fn started_by(&self, moment: Instant) -> usize {
         self.writes.partition_point(|(began, _)| *began <= moment)
     }
 
     /// The earliest acknowledgement among the last `count` writes.
-    fn first_of_last(&self, count: usize) -> Option<Instant> {
+    fn earliest_ack_of_last(&self, count: usize) -> Option<Instant> {
         let mut last = self.writes[self.writes.len() - count..].iter();
         let (_, mut first) = *last.next()?;
-        // One that began later than another was confirmed cannot have been confirmed before it.
+        // A write that began after the earliest acknowledgement so far cannot have an earlier one.
         while let Some((_, confirmed)) = last.next().filter(|(began, _)| *began < first) {
             first = first.min(*confirmed);
         }
@@ -78,9 +78,9 @@ impl Confirmed {
         let behind = match (read.value, returned) {
             (0, _) => self.writes.len(),
             (_, None) => 0,
-            (_, Some(returned)) => self.writes.len() - self.up_to(returned),
+            (_, Some(returned)) => self.writes.len() - self.started_by(returned),
         };
-        let outdated = self.first_of_last(behind);
+        let outdated = self.earliest_ack_of_last(behind);
         Read {
             invoked: read.invoked,
             completed: read.completed,
@@ -98,12 +98,12 @@ impl Derived for Reads {
     fn of(facts: &Facts<'_>) -> Self {
         let stores = 0..facts.plan.shape.traits.len();
 
-        let mut all: Vec<_> = stores
+        let mut all_reads: Vec<_> = stores
             .filter(|store| has_registers(facts, *store))
             .flat_map(|store| reads(&history::of_store(facts, store)))
             .collect();
-        sort::by_key(&mut all, |read| read.invoked);
-        Self(all)
+        sort::by_key(&mut all_reads, |read| read.invoked);
+        Self(all_reads)
     }
 }
 
@@ -123,8 +123,8 @@ impl Reads {
 
 /// Every successful read of a store, in the order in which they began.
 ///
-/// Writes count as ordered where one was acknowledged before the other began; which of two that overlap is the
-/// newer one cannot be known from outside, so neither makes a read of the other stale.
+/// A write is older than another only if it was acknowledged before the other began. Concurrent writes are unordered, so neither makes a
+/// read of the other stale.
 pub fn reads(calls: &[StoreCall]) -> Vec<Read> {
     dated_reads(calls, |_| None)
 }
@@ -134,34 +134,36 @@ pub(super) fn dated_reads(
     calls: &[StoreCall],
     loaded: impl Fn(&StoreCall) -> Option<Instant>,
 ) -> Vec<Read> {
-    let confirmed = confirmations(calls);
+    let confirmed = ack_times(calls);
     let mut writes: Vec<&StoreCall> = calls
         .iter()
         .filter(|call| writes(call) && succeeds(call))
         .collect();
-    // A replay is not another version.
+    // An idempotent replay creates no new version.
     writes.dedup_by_key(|call| (call.invoked, call.store, call.key, call.value));
     sort::by_key(&mut writes, |call| call.completed);
     let mut writes = writes.into_iter().peekable();
-    let mut known: SortedMap<u64, Confirmed> = SortedMap::new();
-    let unwritten = Confirmed::default();
+    let mut known: SortedMap<u64, AcknowledgedWrites> = SortedMap::new();
+    let unwritten = AcknowledgedWrites::default();
     let reads = calls.iter().filter(|call| is_read(call));
     let judged = reads.map(|read| {
         while let Some(write) = writes.next_if(|write| write.completed < read.invoked) {
-            let of_key = known.entry(in_store(write.store, write.key)).or_default();
+            let of_key = known
+                .entry(store_scoped_id(write.store, write.key))
+                .or_default();
             of_key.add(write);
         }
         let returned = confirmed
             .of(read.store, read.value)
             .or_else(|| loaded(read));
-        let of_key = known.get(&in_store(read.store, read.key));
+        let of_key = known.get(&store_scoped_id(read.store, read.key));
         of_key.unwrap_or(&unwritten).judge(read, returned)
     });
     judged.collect()
 }
 
 /// A key or a value of a store as one number, which is quicker to compare than a pair.
-fn in_store(store: u16, number: u32) -> u64 {
+fn store_scoped_id(store: u16, number: u32) -> u64 {
     u64::from(store) << 32 | u64::from(number)
 }
 
@@ -173,7 +175,7 @@ fn succeeds(call: &StoreCall) -> bool {
     call.outcome == Some(Outcome::Success)
 }
 
-/// True if it may have written something.
+/// True if the call may have written a value.
 fn writes(call: &StoreCall) -> bool {
     match call.kind {
         Verb::Read => false,
@@ -184,18 +186,18 @@ fn writes(call: &StoreCall) -> bool {
 
 /// Time at which the write of each value was acknowledged, by store and value: the last of them, where a request has written it more than
 /// once.
-struct Confirmations(Vec<(u64, Instant)>);
+struct AckTimes(Vec<(u64, Instant)>);
 
-impl Confirmations {
+impl AckTimes {
     fn of(&self, store: u16, value: u32) -> Option<Instant> {
-        let found = self
+        let position = self
             .0
-            .binary_search_by_key(&in_store(store, value), |(of, _)| *of);
-        found.ok().map(|place| self.0[place].1)
+            .binary_search_by_key(&store_scoped_id(store, value), |(id, _)| *id);
+        position.ok().map(|index| self.0[index].1)
     }
 }
 
-fn confirmations(calls: &[StoreCall]) -> Confirmations {
+fn ack_times(calls: &[StoreCall]) -> AckTimes {
     let until = |call: &StoreCall| {
         if succeeds(call) {
             call.completed
@@ -205,14 +207,14 @@ fn confirmations(calls: &[StoreCall]) -> Confirmations {
     };
     let written = calls.iter().filter(|call| writes(call));
     let mut confirmed: Vec<_> = written
-        .map(|call| (in_store(call.store, call.value), until(call)))
+        .map(|call| (store_scoped_id(call.store, call.value), until(call)))
         .collect();
-    // The last comes first, and the others go.
-    sort::by_key(&mut confirmed, |(of, until)| {
-        (*of, std::cmp::Reverse(*until))
+    // Sort the latest acknowledgement first, so that deduplication keeps it.
+    sort::by_key(&mut confirmed, |(id, until)| {
+        (*id, std::cmp::Reverse(*until))
     });
-    confirmed.dedup_by_key(|(of, _)| *of);
-    Confirmations(confirmed)
+    confirmed.dedup_by_key(|(id, _)| *id);
+    AckTimes(confirmed)
 }
 
 /// The share of reads that were stale; `None` if there are none.

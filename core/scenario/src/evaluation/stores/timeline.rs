@@ -15,7 +15,7 @@ use netsplit_engine::observer::{Facts, Judgement, TimelineDefinition, VerdictDef
 use super::{VERDICTS, has_guarantees};
 
 /// The timeline of guarantees, shown if an objective or a store names any.
-pub(super) const RIBBON: TimelineDefinition = TimelineDefinition {
+pub(super) const GUARANTEE_TIMELINE: TimelineDefinition = TimelineDefinition {
     applies: has_guarantees,
     find: |facts| {
         let judged = VERDICTS
@@ -42,7 +42,10 @@ fn row(facts: &Facts<'_>, verdict: &VerdictDefinition) -> StateTimelineRow {
 fn spans(judgement: &Judgement, end: f64) -> Vec<StateTimelineSpan> {
     let broken = match judgement.holds {
         Holds::Yes => end,
-        Holds::No => judgement.evidence.as_ref().map_or(0.0, |found| found.at),
+        Holds::No => judgement
+            .evidence
+            .as_ref()
+            .map_or(0.0, |evidence| evidence.at),
         Holds::Undecided => return Vec::new(),
     };
     let held = (0.0, broken, "held".to_owned(), Tone::Good);

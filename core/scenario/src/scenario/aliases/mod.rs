@@ -51,11 +51,11 @@ pub fn source_path(source: &Value, path: &str) -> String {
 
 /// The aliases in the object at a canonical path, each as `(alias, canonical key, preferred spelling)`.
 pub(super) fn of_object(scenario: &Value, path: &[&str]) -> Vec<[&'static str; 3]> {
-    let mut all = Vec::new();
+    let mut aliases = Vec::new();
     for (owner, keys) in KEYS {
         if Context::of(scenario).matches(owner, path) {
             for key in *keys {
-                all.extend(
+                aliases.extend(
                     key.aliases
                         .iter()
                         .map(|alias| [*alias, key.canonical, key.preferred]),
@@ -63,10 +63,10 @@ pub(super) fn of_object(scenario: &Value, path: &[&str]) -> Vec<[&'static str; 3
             }
         }
     }
-    all
+    aliases
 }
 
-/// The word that typed text spells for the option `key`.
+/// The canonical value of the option `key` that a user's text stands for.
 pub(super) fn canonical_word<'a>(key: &str, text: &str, words: &[&'a str]) -> Option<&'a str> {
     let same = words.iter().find(|word| is_same_term(word, text));
     same.copied().or_else(|| option_of(key, text, words))
@@ -161,14 +161,14 @@ impl<'a> Context<'a> {
 
     fn value(self, path: &str, value: &mut Value) {
         let path: Vec<_> = path.split_terminator('.').collect();
-        let each = |value: &mut Value, pattern, visit: &mut dyn FnMut(&mut Value)| {
+        let visit_matches = |value: &mut Value, pattern, visit: &mut dyn FnMut(&mut Value)| {
             if let Some(rest) = self.below(pattern, &path) {
                 each_value(value, rest, visit);
             }
         };
         if value.is_object() || value.is_array() {
             for (owner, keys) in KEYS {
-                each(value, owner, &mut |object| {
+                visit_matches(value, owner, &mut |object| {
                     if let Value::Object(object) = object {
                         rename(object, keys);
                     }
@@ -181,7 +181,7 @@ impl<'a> Context<'a> {
                 Some((last, parent)) if last == key && self.matches(owner, parent) => {
                     respell(value);
                 }
-                _ => each(value, owner, &mut |object| {
+                _ => visit_matches(value, owner, &mut |object| {
                     each_value(object, &[key], &mut respell);
                 }),
             }

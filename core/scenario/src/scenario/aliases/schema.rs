@@ -13,12 +13,12 @@ const SPELLINGS: &str = "spellings";
 pub(in crate::scenario) fn annotate(schema: &mut Value) {
     for (owner, keys) in KEYS {
         each_schema(schema, owner, &mut |object| {
-            // A try may also be a plain string.
+            // An entry of `story.tries` may also be a plain string.
             let is_object = object["properties"].is_object();
             for key in keys.iter().filter(|_| is_object) {
-                let mut all = [key.aliases, &[key.canonical]].concat();
-                all.rotate_right(usize::from(key.preferred == key.canonical));
-                object["properties"][key.canonical][SPELLINGS] = all.into();
+                let mut spellings = [key.aliases, &[key.canonical]].concat();
+                spellings.rotate_right(usize::from(key.preferred == key.canonical));
+                object["properties"][key.canonical][SPELLINGS] = spellings.into();
             }
         });
     }
@@ -36,16 +36,16 @@ pub(in crate::scenario) fn annotate(schema: &mut Value) {
 fn option_spellings(key: &str, word: &str) -> Vec<String> {
     let terms = OPTION_TERMS
         .iter()
-        .filter(|own| (own.0, own.1) == (key, word));
-    let terms = terms.map(|own| own.2).chain([word]);
-    let mut all: Vec<_> = terms
+        .filter(|&&(term_key, term_word, _)| (term_key, term_word) == (key, word));
+    let terms = terms.map(|&(_, _, term)| term).chain([word]);
+    let mut spellings: Vec<_> = terms
         .map(|term| term.to_ascii_lowercase().replace(' ', "-"))
         .collect();
-    all.push(word.to_owned());
-    all.dedup();
+    spellings.push(word.to_owned());
+    spellings.dedup();
     // The manual and the page name each kind of node by its canonical word.
-    all.rotate_right(usize::from(key == "kind"));
-    all
+    spellings.rotate_right(usize::from(key == "kind"));
+    spellings
 }
 
 /// Turns an annotated schema into a standard one that accepts every spelling.
@@ -53,8 +53,8 @@ fn option_spellings(key: &str, word: &str) -> Vec<String> {
 /// In a list of types, the first is the long form and the second is its shorthand.
 pub(in crate::scenario) fn expand(schema: &mut Value) {
     for (pattern, shorthand) in [(["objectives", "*"], "string"), (["calls", "*"], "null")] {
-        each_schema(schema, &pattern, &mut |own| {
-            own["type"] = json!(["object", shorthand]);
+        each_schema(schema, &pattern, &mut |entry| {
+            entry["type"] = json!(["object", shorthand]);
         });
     }
     for (owner, keys) in ZERO_IS_NONE {
@@ -124,22 +124,26 @@ fn expand_spellings(schema: &mut Value) {
         variants.extend(aliases);
     }
     let properties = schema["properties"].as_object().into_iter().flatten();
-    let aliased = properties.filter(|(_, own)| own[SPELLINGS].is_array() && own["const"].is_null());
+    let aliased = properties
+        .filter(|(_, property)| property[SPELLINGS].is_array() && property["const"].is_null());
     for key in aliased.map(|(key, _)| key.clone()).collect::<Vec<_>>() {
         add_key_aliases(schema, &key);
     }
 }
 
 fn take_spellings(schema: &mut Value) -> Vec<String> {
-    let all = schema.as_object_mut().and_then(|own| own.remove(SPELLINGS));
-    all.and_then(|all| serde_json::from_value(all).ok())
+    let spellings = schema
+        .as_object_mut()
+        .and_then(|object| object.remove(SPELLINGS));
+    spellings
+        .and_then(|list| serde_json::from_value(list).ok())
         .unwrap_or_default()
 }
 
 /// A copy of an option, or of a tagged object, for each of its aliases.
 fn variant_aliases(variant: &mut Value) -> Vec<Value> {
     let mut properties = variant["properties"].as_object().into_iter().flatten();
-    let tag = properties.find(|(_, own)| own["const"].is_string());
+    let tag = properties.find(|(_, property)| property["const"].is_string());
     let pointer = tag.map_or_else(String::new, |(tag, _)| format!("/properties/{tag}"));
     let spellings = variant.pointer_mut(&pointer).map(take_spellings);
     let copy = |spelling: String| {
@@ -152,26 +156,26 @@ fn variant_aliases(variant: &mut Value) -> Vec<Value> {
 
 fn add_key_aliases(object: &mut Value, key: &str) {
     let spellings = take_spellings(&mut object["properties"][key]);
-    let own = object["properties"][key].clone();
+    let property = object["properties"][key].clone();
     if let Some(Value::Array(required)) = object.get_mut("required")
-        && let Some(index) = required.iter().position(|own| own == key)
+        && let Some(index) = required.iter().position(|name| name == key)
     {
         required.remove(index);
         let any: Value = spellings
             .iter()
-            .map(|own| json!({ "required": [own] }))
+            .map(|spelling| json!({ "required": [spelling] }))
             .collect();
-        // No object has two such keys.
+        // An object has at most one required key with aliases, so this overwrites nothing.
         object["allOf"] = json!([{ "anyOf": any }]);
     }
     for (index, spelling) in spellings.iter().enumerate() {
         let copy = &mut object["properties"][spelling];
-        copy.clone_from(&own);
+        copy.clone_from(&property);
         if index > 0 && spelling != key {
             copy["description"] = format!("Alias of `{}`.", spellings[0]).into();
         }
-        for other in &spellings[..index] {
-            object["dependentSchemas"][spelling]["properties"][other] = false.into();
+        for earlier in &spellings[..index] {
+            object["dependentSchemas"][spelling]["properties"][earlier] = false.into();
         }
     }
 }

@@ -14,13 +14,13 @@ pub(super) const ZEROS: [&str; 4] = ["0", "0s", "0ms", "0B"];
 impl Context<'_> {
     /// Expands the shorthands in a value that is to be set at a canonical path.
     pub(super) fn shorthands(self, path: &[&str], value: &mut Value) {
-        let each = |value: &mut Value, pattern, visit: &mut dyn FnMut(&mut Value)| {
+        let visit_matches = |value: &mut Value, pattern, visit: &mut dyn FnMut(&mut Value)| {
             if let Some(rest) = self.below(pattern, path) {
                 each_value(value, rest, visit);
             }
         };
         for pattern in LISTS {
-            each(value, pattern, &mut |names| {
+            visit_matches(value, pattern, &mut |names| {
                 // Settings may give a list as text, with commas or as JSON.
                 if names
                     .as_str()
@@ -30,19 +30,19 @@ impl Context<'_> {
                 }
             });
         }
-        each(value, SINGLE, &mut |name| {
+        visit_matches(value, SINGLE, &mut |name| {
             if let Some([only]) = name.as_array().map(Vec::as_slice) {
                 *name = only.clone();
             }
         });
-        each(value, &["objectives", "*"], &mut |slo| {
+        visit_matches(value, &["objectives", "*"], &mut |slo| {
             if slo.is_string() {
                 *slo = json!({ "want": slo.take() });
             }
         });
         // Setting a call itself to `null` removes it.
         if path.len() < 2 {
-            each(value, &["calls", "*"], &mut |call| {
+            visit_matches(value, &["calls", "*"], &mut |call| {
                 if call.is_null() {
                     *call = Map::new().into();
                 }
@@ -53,14 +53,14 @@ impl Context<'_> {
             &["faults", "*", "from", "*"],
             &["faults", "*", "to", "*"],
         ] {
-            each(value, key, &mut name_leader);
+            visit_matches(value, key, &mut name_leader);
         }
         for (owner, keys) in ZERO_IS_NONE {
             match path.split_last() {
                 Some((key, parent)) if keys.contains(key) && self.matches(owner, parent) => {
                     clear_zero(value);
                 }
-                _ => each(value, owner, &mut |object| {
+                _ => visit_matches(value, owner, &mut |object| {
                     for key in *keys {
                         each_value(object, &[key], &mut clear_zero);
                     }

@@ -13,7 +13,11 @@ use crate::scenario::pattern::each_value;
 pub fn standard_path(path: &str) -> String {
     spell(path, &|owner, parent| {
         let mut owner = owner.iter().filter(|part| !part.contains('='));
-        let is_next = |part: &&str| owner.next().is_some_and(|own| *own == "*" || own == part);
+        let is_next = |part: &&str| {
+            owner
+                .next()
+                .is_some_and(|segment| *segment == "*" || segment == part)
+        };
         parent.iter().all(is_next) && owner.next().is_none()
     })
 }
@@ -108,11 +112,11 @@ impl Context<'_> {
             };
             each_value(value, rest, &mut |object| {
                 for key in *keys {
-                    if let Some(own) = object
+                    if let Some(entry) = object
                         .as_object_mut()
-                        .and_then(|own| own.remove(key.canonical))
+                        .and_then(|fields| fields.remove(key.canonical))
                     {
-                        object[key.preferred] = own;
+                        object[key.preferred] = entry;
                     }
                 }
             });

@@ -111,7 +111,8 @@ impl Document {
 
     /// The settings that a solution may change; none if the scenario is not a challenge.
     pub(crate) fn challenge_rules(&self) -> Vec<Editable> {
-        self.challenge().map_or_else(Vec::new, |own| own.editable)
+        self.challenge()
+            .map_or_else(Vec::new, |challenge| challenge.editable)
     }
 
     /// The number of seeds on which a solution is graded; `None` if the scenario is not a challenge.

@@ -81,8 +81,8 @@ fn check_rule(rule: &Editable, challenge: &Challenge, scenario: &Scenario) -> Re
 pub(crate) fn declaration(scenario: &Scenario, path: &str) -> Option<Param> {
     let keys: Vec<_> = path.split('.').collect();
     let (name, rest) = (*keys.get(1)?, &keys[2..]);
-    let is_match = |own: &&String| name == "*" || *own == name;
-    let find = |own: &String| scenario.find(&[&[keys[0], own], rest].concat());
+    let is_match = |candidate: &&String| name == "*" || *candidate == name;
+    let find = |entry: &String| scenario.find(&[&[keys[0], entry], rest].concat());
     let names = scenario.nodes.keys().chain(scenario.calls.keys());
     names.filter(is_match).find_map(find).or_else(|| {
         let is_node = |end| scenario.nodes.contains_key(end);

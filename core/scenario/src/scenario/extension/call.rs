@@ -114,8 +114,8 @@ pub struct WholeCall {
     pub keys: CallKeys,
 }
 
-/// The owner of a lone call's keys.
-const LONE: &str = "calls.call.";
+/// The path prefix for the keys of a call outside any scenario.
+const STANDALONE_PREFIX: &str = "calls.call.";
 
 impl WholeCall {
     /// The call with this name. A call without an entry has the default policies.
@@ -131,7 +131,7 @@ impl WholeCall {
         let mut scenario = std::borrow::Cow::Owned(json!({ "calls": { "call": value } }));
         let settings = field::take(CallKeys::GROUPS, &mut scenario, &Path::root(), issues);
         for issue in &mut issues.0 {
-            issue.path = issue.path.trim_start_matches(LONE).to_owned();
+            issue.path = issue.path.trim_start_matches(STANDALONE_PREFIX).to_owned();
         }
         let call = Call::read(&scenario["calls"]["call"], &Path::root(), issues)?;
         let keys = CallKeys::decode(&settings?, "call");
@@ -152,22 +152,27 @@ impl WholeCall {
     /// The paths of the extension keys that differ from their defaults, such as `retry.redispatch`.
     pub fn extension_paths(&self) -> Vec<String> {
         let settings: storage::Settings = self.keys.encode("call");
-        let paths = settings.keys().map(|path| path[LONE.len()..].to_owned());
+        let paths = settings
+            .keys()
+            .map(|path| path[STANDALONE_PREFIX.len()..].to_owned());
         paths.collect()
     }
 
     /// The path and the default of every extension key that the call's policies can have.
     pub fn extension_defaults(&self) -> Vec<(String, &'static Value)> {
-        let (scenario, mut all) = (
+        let (scenario, mut defaults) = (
             json!({ "calls": { "call": self.call.write() } }),
             Vec::new(),
         );
         for (group, owner) in owners::all(CallKeys::GROUPS, &scenario) {
             for (key, default) in Group::defaults(group) {
-                all.push((owners::join(&owner, key)[LONE.len()..].to_owned(), default));
+                defaults.push((
+                    owners::join(&owner, key)[STANDALONE_PREFIX.len()..].to_owned(),
+                    default,
+                ));
             }
         }
-        all
+        defaults
     }
 }
 

@@ -34,8 +34,9 @@ impl Scenario {
     /// The declarations of all extension keys, grouped by the path of their owner.
     fn extension_params(&self) -> Vec<(String, Vec<(String, Param)>)> {
         let settings = storage::below(self, "");
-        let all = owners::all(&GROUPS, &self.released_fields()).into_iter();
-        all.filter(|(group, _)| !group.is_percentages)
+        let group_owners = owners::all(&GROUPS, &self.released_fields()).into_iter();
+        group_owners
+            .filter(|(group, _)| !group.is_percentages)
             .map(|(group, owner)| {
                 let mut params = Vec::new();
                 let path = self.with_fault_name(&owner);
@@ -96,16 +97,20 @@ impl Field for Scenario {
     fn find(&self, path: &[&str]) -> Option<Param> {
         declared::find(Self::DECLARED, &self.held(), path).or_else(|| {
             // Listing writes the whole scenario, so other paths return early.
-            let is_key = |key: &&str| GROUPS.iter().any(|own| own.defaults().contains_key(*key));
+            let is_key = |key: &&str| {
+                GROUPS
+                    .iter()
+                    .any(|group| group.defaults().contains_key(*key))
+            };
             if !path.iter().any(is_key) {
                 return None;
             }
-            let all = self.extension_params().into_iter();
+            let by_owner = self.extension_params().into_iter();
             let path = self.with_fault_name(&path.join("."));
-            let found = all
+            let entry = by_owner
                 .flat_map(|(_, params)| params)
-                .find(|(own, _)| *own == path);
-            found.map(|(_, param)| param)
+                .find(|(param_path, _)| *param_path == path);
+            entry.map(|(_, param)| param)
         })
     }
 
@@ -135,15 +140,15 @@ pub(in crate::scenario) fn describe_steps(step: &mut Value) {
 }
 
 fn describe(group: &Group, owner: &[&str], schema: &mut Value) {
-    let own = (group.schema)();
+    let group_schema = (group.schema)();
     pattern::each_schema(schema, owner, &mut |owner| {
-        for (key, own) in own["properties"].as_object().into_iter().flatten() {
+        for (key, key_schema) in group_schema["properties"].as_object().into_iter().flatten() {
             let property = &mut owner["properties"][key];
             match property.get_mut("anyOf") {
                 Some(Value::Array(types)) => {
                     types.push(json!({ "type": "string", "pattern": "%$", "examples": ["25%"] }));
                 }
-                _ => property.clone_from(own),
+                _ => property.clone_from(key_schema),
             }
         }
     });

@@ -41,10 +41,12 @@ impl Group {
     /// The keys with their defaults.
     pub(super) fn defaults(&self) -> &'static Map<String, Value> {
         self.defaults.get_or_init(|| {
-            let mut all = Vec::new();
-            self.values(&Settings::new(), "").listed("", &mut all);
-            let own = all.into_iter().filter(|(path, param)| path == param.name);
-            own.map(|(key, param)| (key, param.default)).collect()
+            let mut params = Vec::new();
+            self.values(&Settings::new(), "").listed("", &mut params);
+            let top_level = params
+                .into_iter()
+                .filter(|(path, param)| path == param.name);
+            top_level.map(|(key, param)| (key, param.default)).collect()
         })
     }
 

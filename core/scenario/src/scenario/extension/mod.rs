@@ -41,5 +41,5 @@ pub(super) fn keys(scenario: &Value, path: &str) -> Vec<String> {
 /// True if the count with this key may be a percentage.
 pub(super) fn takes_percentage(key: &str) -> bool {
     let mut groups = GROUPS.iter();
-    groups.any(|own| own.is_percentages && own.defaults().contains_key(key))
+    groups.any(|group| group.is_percentages && group.defaults().contains_key(key))
 }

@@ -26,13 +26,13 @@ pub(super) fn path(pattern: &[&str], name: &str) -> String {
 
 /// Each group with the path of each of its owners. List items are named by their index.
 pub(super) fn all<'a>(groups: &[&'a Group], scenario: &Value) -> Vec<(&'a Group, String)> {
-    let mut all = Vec::new();
+    let mut owners = Vec::new();
     for group in groups {
         each_path(scenario, group.owner, &mut String::new(), &mut |path| {
-            all.push((*group, path.to_owned()));
+            owners.push((*group, path.to_owned()));
         });
     }
-    all
+    owners
 }
 
 /// The owner at a path that [`all`] returned.

@@ -58,8 +58,8 @@ pub(super) fn erase<'a>(
     settings: impl Iterator<Item = (&'a String, &'a Value)>,
 ) {
     for (path, value) in settings {
-        if let Some(all) = written["provenance"].as_object_mut() {
-            all.remove(&entry(path, value));
+        if let Some(provenance) = written["provenance"].as_object_mut() {
+            provenance.remove(&entry(path, value));
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Needs: the settings without which a key has no effect.
+//! Prerequisites (needs): the settings without which a key has no effect.
 //!
 //! Each row of the table yields the notice of a run and of `lint`, a sentence in the reference, and the greyed field of the inspector.
 
@@ -54,19 +54,19 @@ fn each_need(scenario: &Value, visit: &mut dyn FnMut(&str, &str, &Need)) {
 /// The path of each parameter that has no effect now, whether or not the document sets it, with the reason as a sentence. The object
 /// at `part`, such as a call, is included even if the document omits it.
 pub fn inactive_parameters(document: &Document, part: &str) -> Vec<(String, String)> {
-    let Ok(scenario) = parameter::grow(&mut document.clone(), &format!("{part}.")) else {
+    let Ok(scenario) = parameter::create_parents(&mut document.clone(), &format!("{part}.")) else {
         return Vec::new();
     };
-    let (full, variable, mut all) = (scenario.write(), fault_paths(&scenario), Vec::new());
+    let (full, variable, mut inactive) = (scenario.write(), fault_paths(&scenario), Vec::new());
     each_need(&full, &mut |owner, key, (_, condition, words)| {
         if !may_hold(condition, owner, &full, &variable) {
-            all.push((format!("{owner}.{key}"), format!("No effect {words}.")));
+            inactive.push((format!("{owner}.{key}"), format!("No effect {words}.")));
         }
     });
-    all
+    inactive
 }
 
-/// A notice for each key that the document sets in vain. A need that a control or a `set` fault can meet gets none.
+/// A notice for each key that is set but has no effect, unless a control or a `set` fault can meet its prerequisite.
 pub(crate) fn notices(document: &Document, scenario: &Scenario) -> Vec<Notice> {
     // Writing a scenario takes longer than the rest of planning.
     let (full, variable) = (
@@ -101,18 +101,18 @@ pub(crate) fn notices(document: &Document, scenario: &Scenario) -> Vec<Notice> {
         let covers = |rule: &str, path: &str| {
             challenge::matches(rule, path) || challenge::contains(rule, path)
         };
-        notices.retain(|own| {
+        notices.retain(|notice| {
             challenge
                 .editable
                 .iter()
-                .any(|rule| covers(&rule.path, &own.path))
+                .any(|rule| covers(&rule.path, &notice.path))
         });
     }
     notices
 }
 
-/// True if a written key asks for something. A default does if it is a quantity, as in `base: 100ms`, unless a setting wrote out
-/// the whole object.
+/// True if a key was set deliberately. A default value counts only if it is a quantity, as in `base: 100ms`, and the object was not
+/// written out in full.
 fn is_chosen(
     document: &Document,
     scenario: &Scenario,
@@ -150,11 +150,17 @@ fn fault_paths(scenario: &Scenario) -> Vec<&str> {
 /// The paths that `set` faults, controls, tries and claims change.
 fn variable_paths(scenario: &Scenario) -> Vec<&str> {
     let mut paths = fault_paths(scenario);
-    let mut maps: Vec<_> = scenario.story.tries.0.iter().map(|own| &own.set).collect();
-    maps.extend(scenario.claims.iter().map(|own| &own.set));
+    let mut maps: Vec<_> = scenario
+        .story
+        .tries
+        .0
+        .iter()
+        .map(|step| &step.set)
+        .collect();
+    maps.extend(scenario.claims.iter().map(|claim| &claim.set));
     for control in &scenario.controls {
         paths.extend(control.path.iter().chain(&control.also).map(String::as_str));
-        maps.extend(control.options.iter().map(|own| &own.set));
+        maps.extend(control.options.iter().map(|option| &option.set));
     }
     for map in maps {
         paths.extend(map.keys().map(String::as_str));
@@ -167,7 +173,7 @@ pub(crate) fn is_variable(scenario: &Scenario, patterns: &[&str]) -> bool {
     let paths = variable_paths(scenario);
     patterns
         .iter()
-        .any(|own| overlaps(&own.split('.').collect::<Vec<_>>(), "", &paths))
+        .any(|pattern| overlaps(&pattern.split('.').collect::<Vec<_>>(), "", &paths))
 }
 
 /// True if a condition holds for the object at `owner`, or reads one of the `variable` paths.
