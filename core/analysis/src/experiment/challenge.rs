@@ -8,7 +8,7 @@ use netsplit_model::presets;
 use netsplit_model::scenario::Document;
 use serde::Serialize;
 
-use super::optimize::validate::facing_its_faults;
+use super::optimize::validate::require_fault_targets;
 use super::seeds::{Answers, Design};
 use super::violated::bounded_metric;
 
@@ -54,7 +54,7 @@ pub fn grade(
     let missing = || Issue::whole("expected a `challenge` section, found none");
     let seeds = challenge.challenge_seeds().ok_or_else(missing)?;
     challenge.check_solution(solution)?;
-    let design = facing_its_faults(Design::new(solution)?)?;
+    let design = require_fault_targets(Design::new(solution)?)?;
     let run = |seed| {
         on_run(seed);
         design.run_for_grade(seed)
@@ -70,7 +70,9 @@ pub fn grade(
             &runs,
         ))
         .collect();
-    let mut outcomes = requirements.iter().flat_map(|one| &one.runs);
+    let mut outcomes = requirements
+        .iter()
+        .flat_map(|requirement| &requirement.runs);
     Ok(Grade {
         passed: outcomes.all(|(holds, _)| *holds == Holds::Yes),
         requirements,

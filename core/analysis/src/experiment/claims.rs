@@ -87,9 +87,9 @@ impl ClaimGroup {
         let catalogue = catalogue();
         let mut groups: Vec<Self> = Vec::new();
         let scenario = document.scenario()?;
-        let lab = wanting(document, &scenario.claims);
+        let lab = with_claim_slos(document, &scenario.claims);
         for (index, claim) in scenario.claims.iter().enumerate() {
-            let at_claim = |issues| placed(index, issues);
+            let at_claim = |issues| at_claim_path(index, issues);
             let document = changed(&lab, &claim.set).map_err(at_claim)?;
             let member = Member {
                 claim: index,
@@ -111,7 +111,12 @@ impl ClaimGroup {
 
     /// The seeds on which at least one claim of this group is tested.
     pub fn seeds(&self) -> impl Iterator<Item = u32> + use<> {
-        1..=self.members.iter().map(|one| one.seeds).max().unwrap_or(0)
+        1..=self
+            .members
+            .iter()
+            .map(|member| member.seeds)
+            .max()
+            .unwrap_or(0)
     }
 
     /// Simulates the scenario with `seed`, and returns a result for each claim in this group that is tested on that seed.
@@ -159,7 +164,7 @@ pub fn run_claims(group: &ClaimGroup, seed: u32) -> (Vec<ClaimRun>, Vec<(usize, 
     let recording = record(&group.plan, seed, Level::Totals);
     let facts = Facts::new(&group.plan, &recording);
     let (runs, of_run) = (group.check(&facts, seed), RunCaveats::of(&facts));
-    let all = if seed == 1 {
+    let slo_caveats = if seed == 1 {
         evaluate(&facts).1
     } else {
         Vec::new()
@@ -169,7 +174,7 @@ pub fn run_claims(group: &ClaimGroup, seed: u32) -> (Vec<ClaimRun>, Vec<(usize, 
             Statement::Objective(want, goal) => of_run.of_slo(&facts, want, goal),
             Statement::Improvement(_) => Caveats::default(),
         };
-        (member.claim, caveats.with_notices(&all))
+        (member.claim, caveats.with_notices(&slo_caveats))
     };
     let caveats = group
         .members
@@ -195,7 +200,7 @@ impl Statement {
 }
 
 /// Adds the claims' checks to the lab's SLOs, because some verdicts are evaluated only if an SLO names them.
-fn wanting(document: &Document, claims: &[Claim]) -> Document {
+fn with_claim_slos(document: &Document, claims: &[Claim]) -> Document {
     let mut objectives = match document.get("objectives") {
         Some(Value::Array(objectives)) => objectives.clone(),
         _ => Vec::new(),
@@ -212,7 +217,7 @@ fn wanting(document: &Document, claims: &[Claim]) -> Document {
         }
     }
     let mut wanting = document.clone();
-    // One that cannot be read is refused where its claim is.
+    // A malformed check is reported later, at the path of its claim.
     match wanting.set("objectives", Value::from(objectives)) {
         Ok(()) => wanting,
         Err(_) => document.clone(),
@@ -222,8 +227,8 @@ fn wanting(document: &Document, claims: &[Claim]) -> Document {
 /// Aggregates the runs of all groups, given in any order, into one result per claim.
 pub fn claim_results(claims: &[Claim], runs: &[ClaimRun]) -> Vec<ClaimResult> {
     let result = |(index, claim): (usize, &Claim)| {
-        let own: Vec<_> = runs.iter().filter(|run| run.claim == index).collect();
-        ClaimResult::of(claim, &own)
+        let claim_runs: Vec<_> = runs.iter().filter(|run| run.claim == index).collect();
+        ClaimResult::of(claim, &claim_runs)
     };
     claims.iter().enumerate().map(result).collect()
 }
@@ -268,7 +273,7 @@ impl ClaimResult {
 }
 
 /// Prefixes the path of each issue with the claim's path.
-fn placed(index: usize, mut issues: Issues) -> Issues {
+fn at_claim_path(index: usize, mut issues: Issues) -> Issues {
     for issue in &mut issues.0 {
         let dot = if issue.path.is_empty() { "" } else { "." };
         issue.path = format!("claims.{index}{dot}{}", issue.path);

@@ -185,7 +185,7 @@ mod tests {
     }
 
     #[test]
-    fn an_improvement_must_name_its_price() {
+    fn an_improvement_must_declare_its_regressions() {
         let retries = json!({ "calls.users->app.retry": { "attempts": 3 } });
         let mut claim = json!({ "says": "a", "set": retries, "improves": ["availability"] });
         assert_eq!(outcome(&claim), Holds::No);
@@ -197,7 +197,7 @@ mod tests {
     }
 
     #[test]
-    fn the_baseline_decides_what_is_an_improvement() {
+    fn an_improvement_is_relative_to_its_baseline() {
         let mut claim = json!({ "says": "a", "improves": ["availability"] });
         assert_eq!(outcome(&claim), Holds::No);
         claim["than"] = json!({ "global.errors": "90%" });

@@ -89,7 +89,8 @@ impl InconclusiveRuns {
         self.runs += 1;
         for first in reasons {
             let mut known = self.reasons.iter_mut();
-            match known.find(|one| (one.first.cause, &one.first.want) == (first.cause, &first.want))
+            match known
+                .find(|count| (count.first.cause, &count.first.want) == (first.cause, &first.want))
             {
                 Some(known) => known.runs += 1,
                 None => self.reasons.push(InconclusiveCount { runs: 1, first }),

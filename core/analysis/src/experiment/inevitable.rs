@@ -14,20 +14,20 @@ use netsplit_model::scenario::Document;
 
 use super::seeds::Estimate;
 use super::trial::{Experiment, OtherLuck, Trial, TrialNumber, TrialResult};
-use super::violated::{evaluate, judged_by};
+use super::violated::{checks_to_evaluate, evaluate};
 use super::{Chance, InconclusiveRuns, RequestGoal, judge, plan, record};
 
 /// The number of evenly spaced branch points in the first round.
-const FIRST: u32 = 5;
+const INITIAL_POINTS: u32 = 5;
 
 /// The resolution of branch points.
-const STEP: Span = Span::from_millis(1);
+const RESOLUTION: Span = Span::from_millis(1);
 
 /// A failure with at least this probability at the first branch point was determined before it.
 const LIKELY: f64 = 0.75;
 
 /// The minimum rise in failure probability that counts as a jump and is bisected further.
-const RISE: f64 = 0.2;
+const MIN_RISE: f64 = 0.2;
 
 /// The options of a causality analysis ([`Inquest`]).
 #[doc(alias = "Options")]
@@ -79,7 +79,7 @@ pub struct Inquest {
     /// The branch points of the current round, with their results so far.
     open: Vec<Turn>,
     /// The number of trials issued in this round.
-    given: u32,
+    issued: u32,
 }
 
 impl Inquest {
@@ -91,12 +91,12 @@ impl Inquest {
         let plan = Arc::new(plan(document)?);
         if let Some(goal) = extent.want.as_deref().and_then(RequestGoal::parse) {
             let goal = goal.map_err(Issue::whole)?;
-            let failure = (goal.text(), way_of(goal, &plan, seed)?);
-            return Ok(Self::known(document, plan, seed, failure, extent));
+            let failure = (goal.text(), request_lifetime(goal, &plan, seed)?);
+            return Ok(Self::from_failure(document, plan, seed, failure, extent));
         }
-        let asked = judged_by(&plan, extent.want.as_deref())?;
+        let checks = checks_to_evaluate(&plan, extent.want.as_deref())?;
         let recording = record(&plan, seed, Level::Totals);
-        let result = evaluate(&plan, &recording, &asked);
+        let result = evaluate(&plan, &recording, &checks);
         let Some(want) = result.violated.first().cloned() else {
             return Err(no_failure(&plan, extent.want.as_deref(), seed, &result).into());
         };
@@ -104,7 +104,7 @@ impl Inquest {
         let evidence = summary.verdict(&want);
         let evidence = evidence.and_then(|verdict| verdict.evidence.as_ref());
         let end = evidence.map_or(plan.window.1, |evidence| Instant::from_secs(evidence.at));
-        Ok(Self::known(
+        Ok(Self::from_failure(
             document,
             plan,
             seed,
@@ -125,13 +125,19 @@ impl Inquest {
         extent: Extent,
     ) -> Result<Self, Issues> {
         let plan = Arc::new(plan(document)?);
-        let stretch = shown.map_or([Instant::ZERO, plan.window.1], |ends| {
+        let time_range = shown.map_or([Instant::ZERO, plan.window.1], |ends| {
             ends.map(Instant::from_secs)
         });
-        Ok(Self::known(document, plan, seed, (want, stretch), extent))
+        Ok(Self::from_failure(
+            document,
+            plan,
+            seed,
+            (want, time_range),
+            extent,
+        ))
     }
 
-    fn known(
+    fn from_failure(
         document: &Document,
         plan: Arc<Plan>,
         seed: u32,
@@ -142,10 +148,10 @@ impl Inquest {
             lucks: extent.lucks.max(1),
             ..extent
         };
-        let first = FIRST.min(extent.moments);
+        let first = INITIAL_POINTS.min(extent.moments);
         let moment = |place: u32| {
             let share = f64::from(place) / f64::from(first.max(2) - 1);
-            whole(start + Span::from_secs((end - start).as_secs() * share))
+            ceil_to_millis(start + Span::from_secs((end - start).as_secs() * share))
         };
         let open = (0..first).map(|place| Turn::open(moment(place), extent.lucks));
         let mut open: Vec<_> = open.collect();
@@ -158,7 +164,7 @@ impl Inquest {
             want,
             extent,
             turns: Vec::new(),
-            given: 0,
+            issued: 0,
         }
     }
 
@@ -174,36 +180,38 @@ impl Inquest {
 
     /// The adjacent branch points between which the failure probability rises most, if the rise is large and statistically significant.
     pub fn jump(&self) -> Option<(&Turn, &Turn)> {
-        let (one, other) = self.steepest()?;
-        let differences = one.fails().zip(other.fails());
+        let (before, after) = self.steepest()?;
+        let differences = before.fails().zip(after.fails());
         let number = |fails: Option<bool>| fails.map(|fails| f64::from(u8::from(fails)));
         let differences =
-            differences.filter_map(|(one, other)| Some(number(other)? - number(one)?));
+            differences.filter_map(|(before, after)| Some(number(after)? - number(before)?));
         let rise = Estimate::of(&differences.collect::<Vec<_>>())?;
-        rise.is_clear().then_some((one, other))
+        rise.is_clear().then_some((before, after))
     }
 
     /// The inconclusive runs so far. They count neither as failures nor as passes.
     pub fn inconclusive(&self) -> InconclusiveRuns {
-        let mut all = InconclusiveRuns::default();
+        let mut runs = InconclusiveRuns::default();
         for result in self.turns.iter().flat_map(Turn::inconclusive_results) {
-            all.add(result.inconclusive.iter().cloned());
+            runs.add(result.inconclusive.iter().cloned());
         }
-        all
+        runs
     }
 
     /// The conclusion as text, with the number of inconclusive runs if there are any.
     pub fn says(&self) -> String {
-        let all = self.turns.len() as u64 * u64::from(self.extent.lucks);
+        let total = self.turns.len() as u64 * u64::from(self.extent.lucks);
         match (self.conclusion(), self.inconclusive().runs) {
             (conclusion, 0) => conclusion.unwrap_or_default(),
             (Some(conclusion), runs) => {
                 format!(
-                    "{conclusion} This result excludes {runs} of {all} runs, which were inconclusive."
+                    "{conclusion} This result excludes {runs} of {total} runs, which were inconclusive."
                 )
             }
             (None, runs) => {
-                format!("The analysis is inconclusive: {runs} of {all} runs could not be checked.")
+                format!(
+                    "The analysis is inconclusive: {runs} of {total} runs could not be checked."
+                )
             }
         }
     }
@@ -220,11 +228,11 @@ impl Inquest {
         let first = self.turns.first().filter(|turn| turn.chance().runs > 0)?;
         let last = *turns.last()?;
         let share = |turn: &Turn| format!("{:.0} %", turn.chance().share() * 100.0);
-        Some(if let Some((one, other)) = self.jump() {
-            let [from, to] = [one, other].map(|turn| turn.at.as_secs());
-            let (before, behind) = (share(one), share(other));
+        Some(if let Some((earlier, later)) = self.jump() {
+            let [from, to] = [earlier, later].map(|turn| turn.at.as_secs());
+            let (before, after) = (share(earlier), share(later));
             format!(
-                "The failure was determined between {from:.3} s and {to:.3} s. When the run is replayed to the start of that interval and continued with new seeds, {before} of continuations fail; from the end of the interval, {behind} fail."
+                "The failure was determined between {from:.3} s and {to:.3} s. When the run is replayed to the start of that interval and continued with new seeds, {before} of continuations fail; from the end of the interval, {after} fail."
             )
         } else if first.chance().share() >= LIKELY && first.at > Instant::ZERO {
             format!(
@@ -237,13 +245,13 @@ impl Inquest {
                 "The failure does not depend on the seed: {} of runs with other seeds fail too. The failure is caused by the design and its injected faults.",
                 share(first)
             )
-        } else if last.chance().share() - first.chance().share() < RISE {
+        } else if last.chance().share() - first.chance().share() < MIN_RISE {
             let shares = turns.iter().map(|turn| turn.chance().share() * 100.0);
-            let (least, most) = shares.fold((100.0, 0.0), |(least, most), share| {
-                (f64::min(least, share), f64::max(most, share))
+            let (min, max) = shares.fold((100.0, 0.0), |(min, max), share| {
+                (f64::min(min, share), f64::max(max, share))
             });
             format!(
-                "No single moment determined the failure: {least:.0} to {most:.0} % of replayed runs fail, regardless of when they switch to a new seed."
+                "No single moment determined the failure: {min:.0} to {max:.0} % of replayed runs fail, regardless of when they switch to a new seed."
             )
         } else {
             let level = |turn: &Turn| turn.chance().share();
@@ -251,45 +259,46 @@ impl Inquest {
             let rises = rises.unwrap_or_default();
             let mut later = turns[rises..].iter().copied();
             let ends = later.find(|turn| level(turn) >= level(last));
-            let [(from, before), (to, behind)] =
+            let [(from, before), (to, after)] =
                 [turns[rises], ends.unwrap_or(last)].map(|turn| (turn.at.as_secs(), share(turn)));
             format!(
-                "The failure became more likely over time: {before} of runs fail when replayed to {from:.3} s and continued with a new seed, and {behind} fail when replayed to {to:.3} s."
+                "The failure became more likely over time: {before} of runs fail when replayed to {from:.3} s and continued with a new seed, and {after} fail when replayed to {to:.3} s."
             )
         })
     }
 
     /// The original run's log lines in the interval where the failure probability rises most ([`Self::jump`]); empty if there is no such interval.
     pub fn events(&self) -> Vec<LogLine> {
-        let Some((one, other)) = self.jump() else {
+        let Some((before, after)) = self.jump() else {
             return Vec::new();
         };
         let recording = Arc::new(record(&self.plan, self.seed, Level::Full));
-        Replay::new(Arc::clone(&self.plan), recording).events(one.at, other.at)
+        Replay::new(Arc::clone(&self.plan), recording).events(before.at, after.at)
     }
 
-    /// The adjacent branch points with the largest rise in failure probability, if it is at least [`RISE`].
+    /// The adjacent branch points with the largest rise in failure probability, if it is at least [`MIN_RISE`].
     fn steepest(&self) -> Option<(&Turn, &Turn)> {
         let turns = self.measured();
         let pairs = turns.windows(2).map(|pair| (pair[0], pair[1]));
-        let rise = |(one, other): &(&Turn, &Turn)| other.chance().share() - one.chance().share();
-        let steepest = pairs.max_by(|one, other| rise(one).total_cmp(&rise(other)));
-        steepest.filter(|pair| rise(pair) >= RISE)
+        let rise =
+            |(before, after): &(&Turn, &Turn)| after.chance().share() - before.chance().share();
+        let steepest = pairs.max_by(|left, right| rise(left).total_cmp(&rise(right)));
+        steepest.filter(|pair| rise(pair) >= MIN_RISE)
     }
 
     /// The next branch point: the midpoint of the interval with the largest rise.
-    fn next_moment(&self) -> Option<Instant> {
-        let (one, other) = self.steepest()?;
-        let middle = whole(one.at + Span((other.at - one.at).0 / 2));
+    fn next_branch_point(&self) -> Option<Instant> {
+        let (before, after) = self.steepest()?;
+        let middle = ceil_to_millis(before.at + Span((after.at - before.at).0 / 2));
         let is_known = self.turns.iter().any(|turn| turn.at == middle);
-        let is_new = one.at < middle && middle < other.at && !is_known;
+        let is_new = before.at < middle && middle < after.at && !is_known;
         (is_new && (self.turns.len() as u32) < self.extent.moments).then_some(middle)
     }
 }
 
 impl Experiment for Inquest {
     fn next_trial(&mut self) -> Option<(TrialNumber, Trial)> {
-        let place = self.given;
+        let place = self.issued;
         let turn = self.open.get((place / self.extent.lucks) as usize)?;
         let other_luck = OtherLuck {
             from: turn.at,
@@ -301,7 +310,7 @@ impl Experiment for Inquest {
             other_luck: Some(other_luck),
             wants: vec![self.want.clone()],
         };
-        self.given += 1;
+        self.issued += 1;
         Some((
             TrialNumber {
                 round: self.turns.len() as u32,
@@ -325,8 +334,8 @@ impl Experiment for Inquest {
         if answers.all(Option::is_some) {
             self.turns.append(&mut self.open);
             sort::by_key(&mut self.turns, |turn| turn.at);
-            self.given = 0;
-            let next = self.next_moment().map(|at| Turn::open(at, lucks));
+            self.issued = 0;
+            let next = self.next_branch_point().map(|at| Turn::open(at, lucks));
             self.open = next.into_iter().collect();
         }
     }
@@ -338,7 +347,7 @@ impl Experiment for Inquest {
 
 /// The arrival and completion times of a request that misses its goal. Reseeding before the arrival would give its number to another
 /// request.
-fn way_of(goal: RequestGoal, plan: &Arc<Plan>, seed: u32) -> Result<[Instant; 2], Issue> {
+fn request_lifetime(goal: RequestGoal, plan: &Arc<Plan>, seed: u32) -> Result<[Instant; 2], Issue> {
     let recording = record(plan, seed, Level::Totals);
     let (request, count) = (goal.request, recording.operations.len());
     let unknown = || {
@@ -346,8 +355,8 @@ fn way_of(goal: RequestGoal, plan: &Arc<Plan>, seed: u32) -> Result<[Instant; 2]
             "expected a request number below {count}, found {request}"
         ))
     };
-    let own = goal.find(&recording).ok_or_else(unknown)?;
-    let way = [own.arrived, own.completed.min(recording.end)];
+    let request = goal.find(&recording).ok_or_else(unknown)?;
+    let way = [request.arrived, request.completed.min(recording.end)];
     let result = evaluate(plan, &recording, &[goal.text()]);
     if result.violated.is_empty() {
         return Err(no_failure(plan, Some(&goal.text()), seed, &result));
@@ -356,8 +365,8 @@ fn way_of(goal: RequestGoal, plan: &Arc<Plan>, seed: u32) -> Result<[Instant; 2]
 }
 
 /// Rounds an instant up to a whole millisecond.
-fn whole(at: Instant) -> Instant {
-    Instant(at.0.div_ceil(STEP.0) * STEP.0)
+fn ceil_to_millis(at: Instant) -> Instant {
+    Instant(at.0.div_ceil(RESOLUTION.0) * RESOLUTION.0)
 }
 
 impl Turn {
@@ -409,21 +418,21 @@ fn outcome(result: &TrialResult) -> Holds {
 /// The error for a run that passed or is inconclusive, and so has no failure to analyse.
 fn no_failure(plan: &Plan, want: Option<&str>, seed: u32, result: &TrialResult) -> Issue {
     let is_required =
-        |own: &String| want.is_some() || plan.goals.iter().any(|(goal, _)| goal == own);
+        |check: &String| want.is_some() || plan.goals.iter().any(|(goal, _)| goal == check);
     let mut reasons = result.inconclusive.iter();
-    let found = match reasons.find(|reason| reason.want.as_ref().is_none_or(is_required)) {
+    let explanation = match reasons.find(|reason| reason.want.as_ref().is_none_or(is_required)) {
         Some(reason) => {
             let says = reason.says.trim_end_matches('.');
             format!("the run on seed {seed} is inconclusive. {says}")
         }
         None if result.inconclusive.is_empty() => {
-            let what = want.unwrap_or("every SLO and verdict");
-            format!("{what} passes on seed {seed}")
+            let subject = want.unwrap_or("every SLO and verdict");
+            format!("{subject} passes on seed {seed}")
         }
         None => format!("no SLO or verdict fails on seed {seed}"),
     };
     Issue::whole(format!(
-        "this analysis needs a failing run (`netsplit search` can find one), but {found}"
+        "this analysis needs a failing run (`netsplit search` can find one), but {explanation}"
     ))
 }
 
@@ -434,7 +443,7 @@ mod tests {
     use super::*;
 
     /// One request arrives after a second, and a coin decides if it fails.
-    fn coin(share: &str) -> Document {
+    fn coin_toss(share: &str) -> Document {
         let value = json!({
             "v": 1,
             "title": "A coin",
@@ -451,11 +460,15 @@ mod tests {
         Document::from_value(value).unwrap()
     }
 
-    fn asked(document: &Document, seed: u32) -> Result<Inquest, Issues> {
-        asked_for(document, seed, None)
+    fn analyse(document: &Document, seed: u32) -> Result<Inquest, Issues> {
+        analyse_check(document, seed, None)
     }
 
-    fn asked_for(document: &Document, seed: u32, want: Option<&str>) -> Result<Inquest, Issues> {
+    fn analyse_check(
+        document: &Document,
+        seed: u32,
+        want: Option<&str>,
+    ) -> Result<Inquest, Issues> {
         let extent = Extent {
             moments: 14,
             lucks: 20,
@@ -470,23 +483,29 @@ mod tests {
     }
 
     #[test]
-    fn the_moment_at_which_a_coin_falls_is_found() {
-        let mut runs = (1..20).map(|seed| asked(&coin("50%"), seed));
+    fn the_jump_brackets_the_deciding_random_draw() {
+        let mut runs = (1..20).map(|seed| analyse(&coin_toss("50%"), seed));
         let inquest = runs
             .find_map(Result::ok)
             .expect("the coin falls on both sides");
-        let (one, other) = inquest.jump().expect("one moment decides");
-        // It arrives at 1 s, travels for 1 ms, and is worked on for 1 ms.
-        let fell = Instant::from_secs(1.002);
-        assert!(one.at <= fell && fell <= other.at, "{one:?} {other:?}");
-        assert!((other.at - one.at).as_millis() <= 2.0, "{one:?} {other:?}");
-        assert_eq!(other.chance().times, 20);
+        let (before, after) = inquest.jump().expect("one moment decides");
+        // The request arrives at 1 s, spends 1 ms on the network, and takes 1 ms of work.
+        let drawn_at = Instant::from_secs(1.002);
+        assert!(
+            before.at <= drawn_at && drawn_at <= after.at,
+            "{before:?} {after:?}"
+        );
+        assert!(
+            (after.at - before.at).as_millis() <= 2.0,
+            "{before:?} {after:?}"
+        );
+        assert_eq!(after.chance().times, 20);
         assert!(!inquest.events().is_empty());
     }
 
     #[test]
-    fn a_failure_by_design_has_no_moment() {
-        let inquest = asked(&coin("100%"), 1).unwrap();
+    fn a_certain_failure_has_no_jump() {
+        let inquest = analyse(&coin_toss("100%"), 1).unwrap();
         assert_eq!(inquest.jump(), None);
         assert!(
             inquest
@@ -495,31 +514,32 @@ mod tests {
             "{}",
             inquest.says()
         );
-        assert_eq!(inquest.turns().len(), FIRST as usize);
+        assert_eq!(inquest.turns().len(), INITIAL_POINTS as usize);
     }
 
     #[test]
-    fn a_request_is_looked_at_from_its_arrival_on() {
-        let mut runs = (1..20).map(|seed| asked_for(&coin("30%"), seed, Some("request 0")));
+    fn a_request_goal_branches_from_the_request_arrival() {
+        let mut runs =
+            (1..20).map(|seed| analyse_check(&coin_toss("30%"), seed, Some("request 0")));
         let inquest = runs.find_map(Result::ok).unwrap();
         assert_eq!(inquest.turns()[0].at.as_secs(), 1.0);
-        let (one, other) = inquest.jump().unwrap();
-        assert_eq!([one.at.as_secs(), other.at.as_secs()], [1.002, 1.003]);
+        let (before, after) = inquest.jump().unwrap();
+        assert_eq!([before.at.as_secs(), after.at.as_secs()], [1.002, 1.003]);
         for (want, words) in [
             ("request 0 <= 2ms", "when the request started: 100 %"),
             ("request 0 <= 3ms", "passes on seed 1"),
             ("request 7", "expected a request number below 1"),
             ("request 0 <= soon", "expected \"request 42\""),
         ] {
-            let answer = asked_for(&coin("0%"), 1, Some(want));
+            let answer = analyse_check(&coin_toss("0%"), 1, Some(want));
             let says = answer.map_or_else(|issues| issues.to_string(), |inquest| inquest.says());
             assert!(says.contains(words), "{want}: {says}");
         }
     }
 
     #[test]
-    fn a_run_that_holds_is_refused() {
-        let issues = asked(&coin("0%"), 1).unwrap_err().to_string();
+    fn a_passing_run_is_refused() {
+        let issues = analyse(&coin_toss("0%"), 1).unwrap_err().to_string();
         assert!(
             issues.contains(
                 "this analysis needs a failing run (`netsplit search` can find one), but "

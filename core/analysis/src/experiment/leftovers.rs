@@ -11,9 +11,9 @@ const LISTS: [&str; 3] = ["controls", "claims", "story.tries"];
 
 /// Drops every item of [`LISTS`] that fails validation.
 pub(crate) fn drop_leftovers(document: &mut Document) {
-    // Controls are checked before what sets them, so there may be something to drop again.
+    // Dropping a control invalidates the claims and tries that set it, so repeat until nothing is dropped.
     while let Err(issues) = lint(document) {
-        let dropped = LISTS.map(|list| drop_named(document, list, &issues));
+        let dropped = LISTS.map(|list| drop_invalid(document, list, &issues));
         if dropped == [0; 3] {
             break;
         }
@@ -21,7 +21,7 @@ pub(crate) fn drop_leftovers(document: &mut Document) {
 }
 
 /// Drops the items of a list that have a validation error, and returns their number.
-fn drop_named(document: &mut Document, list: &str, issues: &Issues) -> usize {
+fn drop_invalid(document: &mut Document, list: &str, issues: &Issues) -> usize {
     let Some(Value::Array(items)) = document.get(list).cloned() else {
         return 0;
     };
@@ -38,7 +38,7 @@ fn drop_named(document: &mut Document, list: &str, issues: &Issues) -> usize {
     let left: Vec<_> = left.filter(|(place, _)| !is_named(*place)).collect();
     let dropped = before - left.len();
     let left: Value = left.into_iter().map(|(_, item)| item).collect();
-    // The list is where it was found.
+    // Cannot fail: the list was just read from this path.
     let _ = document.set(list, left);
     dropped
 }

@@ -5,11 +5,12 @@
 //! | `trial`, `violated`, `inconclusive`, `chance` | the runs that an experiment asks for, their outcomes, and confidence intervals |
 //! | `seeds`, `sweep`, `space`, `optimize` | one or two designs on many seeds, parameter grids, and the cheapest passing design |
 //! | `backlog` | queues and consumer lag that keep growing |
-//! | `search`, `mishaps` | fault search and shrinking |
+//! | `search`, `applicable_faults` | fault search and shrinking |
 //! | `why`, `inevitable`, `request_goal` | explanations of a latency or a failure |
 //! | `claims`, `improvement`, `tries`, `lint`, `leftovers` | checks of a lab or a scenario |
 //! | `challenge` | the grade of a solution |
 
+mod applicable_faults;
 #[doc(hidden)]
 pub mod challenge;
 mod chance;
@@ -19,7 +20,6 @@ mod inconclusive;
 pub mod inevitable;
 mod leftovers;
 mod lint;
-mod mishaps;
 pub mod optimize;
 mod request_goal;
 pub mod search;
@@ -33,12 +33,12 @@ mod tries;
 mod violated;
 mod why;
 
+pub use applicable_faults::mishaps;
 pub use chance::Chance;
 pub use claims::{ClaimGroup, ClaimResult, ClaimRun, claim_results, validate_claims};
 pub use inconclusive::{Inconclusive, InconclusiveCause, InconclusiveCount, InconclusiveRuns};
 pub(crate) use leftovers::drop_leftovers;
 pub use lint::lint;
-pub use mishaps::mishaps;
 pub(crate) use netsplit_model::internal::backlog;
 use netsplit_model::runner::record;
 pub use netsplit_model::runner::{

@@ -42,9 +42,9 @@ impl RequestGoal {
     }
 
     pub(super) fn is_missed(self, recording: &Recording) -> bool {
-        self.find(recording).is_some_and(|own| {
-            let is_late = |within| own.completed - own.arrived > within;
-            !own.is_success() || self.within.is_some_and(is_late)
+        self.find(recording).is_some_and(|request| {
+            let is_late = |within| request.completed - request.arrived > within;
+            !request.is_success() || self.within.is_some_and(is_late)
         })
     }
 }
@@ -61,8 +61,8 @@ mod tests {
     fn a_request_that_is_declined_has_not_failed() {
         let lab = presets::all().iter().find(|lab| lab.id == "double-spend");
         let run = experiment::run(&lab.unwrap().document(), 1).unwrap();
-        let mut all = run.recording.operations.iter();
-        let declined = all.position(|one| one.outcome == Some(Outcome::Declined));
+        let mut requests = run.recording.operations.iter();
+        let declined = requests.position(|request| request.outcome == Some(Outcome::Declined));
         let (request, within) = (declined.unwrap() as u32, None);
         assert!(!RequestGoal { request, within }.is_missed(&run.recording));
         assert!(!experiment::waterfall(&run, 1, request).unwrap().failed);

@@ -70,7 +70,7 @@ impl Design {
     /// Like [`Self::run`], but computes only `metrics` and the metrics that SLOs need. Verdicts (built-in checks) that no
     /// SLO requires are skipped if an SLO failed.
     pub fn run_for(&self, seed: u32, metrics: &[&str]) -> Answers {
-        self.answer(seed, Some(&self.with_bounded(metrics)))
+        self.answer(seed, Some(&self.with_slo_metrics(metrics)))
     }
 
     /// Like [`Self::run_for`], with the backlog that was still growing at the end of a complete run.
@@ -82,13 +82,13 @@ impl Design {
         let recording = record(&self.0, seed, Level::Totals);
         let is_asked = |id: &str| recording.truncated.is_none() && backlog::CHARTS.contains(&id);
         let charts = evaluation::charts_only(&Facts::new(&self.0, &recording), &is_asked);
-        let answers = self.evaluate(&recording, Some(&self.with_bounded(metrics)));
+        let answers = self.evaluate(&recording, Some(&self.with_slo_metrics(metrics)));
         let overflow = || backlog::overflowing(&self.0, &recording);
         (answers, backlog::growing(&charts).or_else(overflow))
     }
 
-    /// These metrics, and those that an objective bounds.
-    fn with_bounded<'a>(&'a self, metrics: &[&'a str]) -> Vec<&'a str> {
+    /// `metrics`, plus every metric that an SLO limits.
+    fn with_slo_metrics<'a>(&'a self, metrics: &[&'a str]) -> Vec<&'a str> {
         let goals = self.0.goals.iter();
         let mut ids: Vec<_> = goals.filter_map(|(_, goal)| bounded_metric(goal)).collect();
         ids.extend(metrics);
@@ -99,7 +99,10 @@ impl Design {
     pub(super) fn run_for_grade(&self, seed: u32) -> (Answers, Vec<Caveats>) {
         let recording = record(&self.0, seed, Level::Totals);
         let mut answers = self.evaluate(&recording, None);
-        let mut leaders = recording.resolved_targets.iter().flat_map(|one| &one.found);
+        let mut leaders = recording
+            .resolved_targets
+            .iter()
+            .flat_map(|target| &target.found);
         if leaders.any(Vec::is_empty) {
             let missed = (FAULTS_HIT.to_owned(), Holds::Undecided);
             answers.holds.push(missed);
@@ -171,16 +174,16 @@ impl Answers {
 
     /// Outcome of an objective or a verdict.
     pub(crate) fn outcome(&self, name: &str) -> Option<Holds> {
-        let found = self.holds.iter().find(|(known, _)| known == name);
-        found.map(|(_, holds)| *holds)
+        let check = self.holds.iter().find(|(known, _)| known == name);
+        check.map(|(_, holds)| *holds)
     }
 }
 
 /// The distinct names of the SLOs and verdicts that these runs checked.
 pub fn judged(answers: &[Answers]) -> Vec<&str> {
-    let all = answers.first().map_or(&[][..], |answers| &answers.holds);
+    let checks = answers.first().map_or(&[][..], |answers| &answers.holds);
     let mut names: Vec<&str> = Vec::new();
-    for (name, _) in all {
+    for (name, _) in checks {
         if name != COMPLETES && !names.contains(&name.as_str()) {
             names.push(name);
         }
@@ -190,8 +193,8 @@ pub fn judged(answers: &[Answers]) -> Vec<&str> {
 
 /// The number of runs in which the named SLO or verdict had this outcome.
 pub fn count(answers: &[Answers], name: &str, outcome: Holds) -> usize {
-    let all = answers.iter().map(|answers| answers.outcome(name));
-    all.filter(|found| *found == Some(outcome)).count()
+    let outcomes = answers.iter().map(|answers| answers.outcome(name));
+    outcomes.filter(|actual| *actual == Some(outcome)).count()
 }
 
 /// A sample mean with its confidence interval.
@@ -408,7 +411,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_interval_is_that_of_students_t() {
+    fn confidence_intervals_use_students_t() {
         // Tables of the distribution, two-sided 95 %.
         for (freedom, expected) in [
             (1, 12.706),
@@ -418,8 +421,11 @@ mod tests {
             (29, 2.045),
             (99, 1.984),
         ] {
-            let found = students_t(freedom);
-            assert!((found / expected - 1.0).abs() < 2e-3, "{freedom}: {found}");
+            let actual = students_t(freedom);
+            assert!(
+                (actual / expected - 1.0).abs() < 2e-3,
+                "{freedom}: {actual}"
+            );
         }
         let estimate = Estimate::of(&[1.0, 2.0, 3.0]).unwrap();
         assert_eq!(estimate.mean, 2.0);
@@ -446,7 +452,7 @@ mod tests {
 
     #[test]
     #[ignore = "slow: cargo xtask test"]
-    fn two_designs_share_the_luck_of_a_seed() {
+    fn compared_designs_use_common_random_numbers() {
         let mut document = presets::first().document();
         let answers = |document: &Document| -> Vec<_> {
             let design = Design::new(document).unwrap();
@@ -455,12 +461,12 @@ mod tests {
         let same = compare(&answers(&document), &answers(&document));
         assert!(
             same.iter()
-                .all(|one| one.difference.mean == 0.0 && !one.difference.is_clear())
+                .all(|metric| metric.difference.mean == 0.0 && !metric.difference.is_clear())
         );
         let before = answers(&document);
         document.set("workload.users.rate", "300/s".into()).unwrap();
         let after = compare(&before, &answers(&document));
-        let offered = after.iter().find(|one| one.id == "offered").unwrap();
+        let offered = after.iter().find(|metric| metric.id == "offered").unwrap();
         assert!(offered.difference.is_clear() && offered.difference.mean > 0.0);
         assert_eq!((offered.word(), same[0].word()), ("differs", ""));
     }

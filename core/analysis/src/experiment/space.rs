@@ -67,7 +67,7 @@ impl Axis {
             (Ok(quoted), _) if !quoted.is_empty() => quoted,
             (_, Some((from, to))) if from.trim().starts_with('$') => {
                 let amounts = range(&from.replace('$', ""), &to.replace('$', ""), true)?;
-                amounts.iter().map(|own| format!("${own}")).collect()
+                amounts.iter().map(|amount| format!("${amount}")).collect()
             }
             (_, Some((from, to))) => range(from, to, samples_counts)?,
             (_, None) if values.split(',').any(has_open_parenthesis) => {
@@ -108,7 +108,11 @@ fn range(from: &str, to: &str, samples_counts: bool) -> Result<Vec<String>, Stri
     let is_whole = from.fract() == 0.0 && to.fract() == 0.0;
     let is_complete = length < SHORT_RANGE || (unit.is_empty() && !samples_counts);
     let (step, scale) = match step.map(quantity) {
-        Some((Some(step), own)) if step > 0.0 && (own == unit || own.is_empty()) => (step, 1e9),
+        Some((Some(step), step_unit))
+            if step > 0.0 && (step_unit == unit || step_unit.is_empty()) =>
+        {
+            (step, 1e9)
+        }
         Some(_) => {
             let refusal =
                 "expected a positive step in the unit of the range, such as 100ms..900ms:200ms";
@@ -218,8 +222,13 @@ impl Space {
         let scenario = document.scenario()?;
         let mut owners = SortedMap::new();
         for Axis { name, .. } in &self.axes {
-            let control = scenario.controls.iter().find(|own| own.name == *name);
-            let path = control.and_then(|own| own.path.as_ref()).unwrap_or(name);
+            let control = scenario
+                .controls
+                .iter()
+                .find(|control| control.name == *name);
+            let path = control
+                .and_then(|control| control.path.as_ref())
+                .unwrap_or(name);
             if let Some(other) = owners.insert(path, name) {
                 let problem =
                     format!("{other} and {name} both set {path}; put all its values in one list");
@@ -258,27 +267,33 @@ mod tests {
 
     #[test]
     fn lists_and_ranges_give_their_values() {
-        let of = |text| Axis::parse_sampled(text).map(|axis| axis.values.join(" "));
-        assert_eq!(of("a=1..5").unwrap(), "1 2 3 4 5");
-        assert_eq!(of(r#"a="1,6","x..y""#).unwrap(), "1,6 x..y");
-        assert_eq!(of("a=5ms,1s").unwrap(), "5ms 1s");
+        let values_of = |text| Axis::parse_sampled(text).map(|axis| axis.values.join(" "));
+        assert_eq!(values_of("a=1..5").unwrap(), "1 2 3 4 5");
+        assert_eq!(values_of(r#"a="1,6","x..y""#).unwrap(), "1,6 x..y");
+        assert_eq!(values_of("a=5ms,1s").unwrap(), "5ms 1s");
         assert_eq!(
-            of("rate=100/s..1000/s").unwrap(),
+            values_of("rate=100/s..1000/s").unwrap(),
             "100/s 200/s 300/s 400/s 500/s 600/s 700/s 800/s 900/s 1000/s"
         );
-        assert_eq!(of("a=0.5..1.4").unwrap().split(' ').count(), 10);
-        assert_eq!(of("a=0.1s..0.7s:0.2s").unwrap(), "0.1s 0.3s 0.5s 0.7s");
-        assert_eq!(of("a=1..10:4").unwrap(), "1 5 9");
-        assert_eq!(of("a=$10..$50:$20").unwrap(), "$10 $30 $50");
+        assert_eq!(values_of("a=0.5..1.4").unwrap().split(' ').count(), 10);
+        assert_eq!(
+            values_of("a=0.1s..0.7s:0.2s").unwrap(),
+            "0.1s 0.3s 0.5s 0.7s"
+        );
+        assert_eq!(values_of("a=1..10:4").unwrap(), "1 5 9");
+        assert_eq!(values_of("a=$10..$50:$20").unwrap(), "$10 $30 $50");
         assert!(
-            of("a=exp(5ms),uniform(1ms, 9ms)")
+            values_of("a=exp(5ms),uniform(1ms, 9ms)")
                 .unwrap_err()
                 .contains("quote every value")
         );
         let steps = ["a=1..5:0", "a=1s..5s:1ms", "a=1..99999:1"];
         let ranges = ["a=5..1", "a=5ms..1s", "a=x..y", "a=1..", "a=1..inf", "a"];
         for wrong in ranges.into_iter().chain(steps) {
-            assert!(of(wrong).unwrap_err().starts_with("expected "), "{wrong}");
+            assert!(
+                values_of(wrong).unwrap_err().starts_with("expected "),
+                "{wrong}"
+            );
         }
     }
 
@@ -301,8 +316,10 @@ mod tests {
         };
         let small = space(&["a=1,2", "b=x,y,z"]).unwrap();
         let values = |design| small.settings(design).into_iter().map(|(_, value)| value);
-        let all: Vec<String> = (0..small.size()).map(|one| values(one).collect()).collect();
-        assert_eq!(all, ["1x", "1y", "1z", "2x", "2y", "2z"]);
+        let combinations: Vec<String> = (0..small.size())
+            .map(|design| values(design).collect())
+            .collect();
+        assert_eq!(combinations, ["1x", "1y", "1z", "2x", "2y", "2z"]);
         let refusal = |texts: &[&str]| space(texts).unwrap_err().to_string();
         assert!(refusal(&["a=1", "a=2"]).contains("twice"));
         assert!(refusal(&["a=1..9000", "b=1..9000", "c=1..9000"]).contains("9000 x 9000 x 9000"));

@@ -71,11 +71,11 @@ impl Limit {
     /// A sentence that says at which swept values the mean meets the SLO.
     pub fn says(&self, values: &[String], means: &[Option<Estimate>]) -> String {
         let holds = |place: usize| means[place].is_some_and(|mean| self.holds(mean.mean));
-        let tips = self.tips(means).into_iter().map(|(one, other)| {
-            let (yes, no) = if holds(one) {
-                (one, other)
+        let tips = self.tips(means).into_iter().map(|(left, right)| {
+            let (yes, no) = if holds(left) {
+                (left, right)
             } else {
-                (other, one)
+                (right, left)
             };
             format!("at {} but fails at {}", values[yes], values[no])
         });
@@ -116,9 +116,9 @@ mod tests {
                 .to_vec(),
         };
         assert!(Limit::on("goodput", &answers).is_empty());
-        let found = Limit::on("p99", &answers);
-        assert_eq!(found.len(), 1);
-        found[0].clone()
+        let limits = Limit::on("p99", &answers);
+        assert_eq!(limits.len(), 1);
+        limits[0].clone()
     }
 
     fn says(means: &[f64]) -> String {
@@ -128,11 +128,11 @@ mod tests {
     }
 
     #[test]
-    fn an_objective_tips_between_two_values() {
+    fn the_slo_threshold_is_located_between_two_values() {
         let says = |means: &[f64]| {
-            let said = says(means);
-            let said = said.strip_prefix("On average, p99 <= 250ms passes at ");
-            said.unwrap_or_default().to_owned()
+            let sentence = says(means);
+            let sentence = sentence.strip_prefix("On average, p99 <= 250ms passes at ");
+            sentence.unwrap_or_default().to_owned()
         };
         assert_eq!(says(&[0.1, 0.25, 0.3]), "2 but fails at 3.");
         assert_eq!(says(&[0.3, 0.2]), "2 but fails at 1.");
@@ -145,7 +145,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_not_measured_is_passed_over() {
+    fn unmeasured_values_are_skipped() {
         let means = [Estimate::of(&[0.1]), None, Estimate::of(&[0.3])];
         assert_eq!(limit().tips(&means), [(0, 2)]);
     }

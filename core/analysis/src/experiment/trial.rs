@@ -84,7 +84,8 @@ impl TrialResult {
 
     /// The outcome of the SLO or verdict (built-in check) named `want`.
     pub fn holds(&self, want: &str) -> Holds {
-        let concerns = |reason: &Inconclusive| reason.want.as_deref().is_none_or(|own| own == want);
+        let concerns =
+            |reason: &Inconclusive| reason.want.as_deref().is_none_or(|check| check == want);
         if self.violated.iter().any(|violated| violated == want) {
             Holds::No
         } else if self.inconclusive.iter().any(concerns) {
@@ -138,7 +139,7 @@ impl Trial {
         let seed = u64::from(self.seed);
         let mut simulation = Simulation::at_level(Arc::clone(&plan), Seed(seed), Level::Totals);
         if let Some(OtherLuck { from, number }) = self.other_luck {
-            // No run has such a seed from its beginning.
+            // Ordinary seeds have 32 bits, so this seed cannot collide with any of them.
             simulation = simulation.with_luck_from(from, Seed(u64::from(number) << 32 | seed));
         }
         evaluate(&plan, &simulation.run(), &self.wants)

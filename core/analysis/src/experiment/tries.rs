@@ -17,17 +17,17 @@ pub fn validate_tries(document: &Document) -> Result<(), Issues> {
     let mut issues = Issues::default();
     netsplit_model::planner::check_story(document, &mut issues);
     let tries = Path::root().child("story").child("tries");
-    for (index, one) in document.scenario()?.story.tries.0.iter().enumerate() {
+    for (index, step) in document.scenario()?.story.tries.0.iter().enumerate() {
         let path = tries.child(&index.to_string());
         check_lesson(
             document,
             &Lesson::of(document, index),
-            one,
+            step,
             &path,
             &mut issues,
         );
-        match changed(document, &one.set).and_then(|changed| plan(&changed)) {
-            Ok(plan) => check(one, &plan, &path, &mut issues),
+        match changed(document, &step.set).and_then(|changed| plan(&changed)) {
+            Ok(plan) => check(step, &plan, &path, &mut issues),
             Err(problems) => {
                 for issue in problems.0 {
                     issues.add(&path.child("set"), issue.to_string());
@@ -80,15 +80,15 @@ fn check_lesson(
     }
 }
 
-fn check(one: &Try, plan: &Plan, path: &Path, issues: &mut Issues) {
-    if let Some(at) = one.at.filter(|at| *at > plan.duration) {
+fn check(step: &Try, plan: &Plan, path: &Path, issues: &mut Issues) {
+    if let Some(at) = step.at.filter(|at| *at > plan.duration) {
         let problem = format!(
             "expected a time within the run (at most {}), found {at}",
             plan.duration
         );
         issues.add(&path.child("at"), problem);
     }
-    for (index, shown) in one.shows.iter().enumerate() {
+    for (index, shown) in step.shows.iter().enumerate() {
         if let Err(problem) = find(shown, plan) {
             issues.add(&path.child("shows").child(&index.to_string()), problem);
         }

@@ -11,21 +11,24 @@ use netsplit_model::runner::objective_of;
 
 use super::{Inconclusive, RequestGoal, TrialResult, catalogue};
 
-/// The checks to evaluate: `asked` if given, or else every SLO and every applicable verdict.
+/// The checks to evaluate: `requested` if given, or else every SLO and every applicable verdict.
 ///
 /// # Errors
-/// If `asked` is malformed or does not apply to the plan.
-pub(super) fn judged_by(plan: &Plan, asked: Option<&str>) -> Result<Vec<String>, Issue> {
+/// If `requested` is malformed or does not apply to the plan.
+pub(super) fn checks_to_evaluate(
+    plan: &Plan,
+    requested: Option<&str>,
+) -> Result<Vec<String>, Issue> {
     let mut wants: Vec<_> = plan.goals.iter().map(|(want, _)| want.clone()).collect();
     for verdict in evaluation::verdicts().filter(|verdict| (verdict.applies)(plan)) {
         if !wants.iter().any(|want| names_verdict(want, verdict.id)) {
             wants.push(verdict.id.to_owned());
         }
     }
-    let Some(asked) = asked.map(str::trim) else {
+    let Some(requested) = requested.map(str::trim) else {
         return Ok(wants);
     };
-    match Goal::parse(asked, &catalogue()).map_err(Issue::whole)? {
+    match Goal::parse(requested, &catalogue()).map_err(Issue::whole)? {
         Goal::Metric { id, .. } => {
             let types = plan.request_types.iter().map(String::as_str);
             check_type(&id, types).map_err(Issue::whole)?;
@@ -38,7 +41,7 @@ pub(super) fn judged_by(plan: &Plan, asked: Option<&str>) -> Result<Vec<String>,
         }
         Goal::Verdict(_) => {}
     }
-    Ok(vec![asked.to_owned()])
+    Ok(vec![requested.to_owned()])
 }
 
 /// Evaluates objectives, verdicts and request goals. A truncated run can prove a violation, but never a pass.

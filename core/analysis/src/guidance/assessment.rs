@@ -108,7 +108,9 @@ impl Assessment {
 /// Every validation error in the scenario.
 pub fn ranked(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Assessment>, Issues> {
     let advice = advisor::advise(document)?;
-    let assessed = advice.iter().map(|one| assess(document, one, simulator));
+    let assessed = advice
+        .iter()
+        .map(|advice| assess(document, advice, simulator));
     let mut assessed: Vec<_> = assessed.collect();
     assessed.sort_by(Assessment::order);
     Ok(assessed)
@@ -123,14 +125,14 @@ pub fn assess(document: &Document, advice: &Advice, simulator: &Simulator<'_>) -
     }
     let measured = |advice: &Advice| {
         measure(document, advice, simulator).unwrap_or_else(|issues| {
-            let why = issues
+            let reason = issues
                 .0
                 .first()
                 .map(ToString::to_string)
                 .unwrap_or_default();
             Assessment::new(
                 advice,
-                &Effect::unknown(format!("the changed scenario is invalid ({why})")),
+                &Effect::unknown(format!("the changed scenario is invalid ({reason})")),
             )
         })
     };
@@ -139,7 +141,9 @@ pub fn assess(document: &Document, advice: &Advice, simulator: &Simulator<'_>) -
         return first;
     }
     let mut milder = advice.milder().map(|advice| measured(&advice));
-    milder.find(|one| one.rating.is_safe()).unwrap_or(first)
+    milder
+        .find(|assessment| assessment.rating.is_safe())
+        .unwrap_or(first)
 }
 
 fn measure(
@@ -147,19 +151,19 @@ fn measure(
     advice: &Advice,
     simulator: &Simulator<'_>,
 ) -> Result<Assessment, Issues> {
-    let calm = Trial::of(document, advice)?;
-    let troubled = calm.troubled(advice);
-    let mut assessment = run(calm, advice, simulator)?;
-    let Some(troubled) = troubled.filter(|_| assessment.rating == Rating::Neutral) else {
+    let as_written = Trial::of(document, advice)?;
+    let with_fault = as_written.with_fault(advice);
+    let mut assessment = run(as_written, advice, simulator)?;
+    let Some(with_fault) = with_fault.filter(|_| assessment.rating == Rating::Neutral) else {
         return Ok(assessment);
     };
-    let mut faulty = run(troubled, advice, simulator)?;
+    let mut faulty = run(with_fault, advice, simulator)?;
     // The injected fault is hypothetical. Shedding load under it is the purpose of many changes, so only net harm counts against one.
     if faulty.rating == Rating::Harmful {
         assessment.rating = Rating::Harmful;
         assessment.warning = faulty
             .warning
-            .map(|why| format!("under an injected fault, {why}"));
+            .map(|reason| format!("under an injected fault, {reason}"));
     } else if faulty.benefit > 0.0 {
         assessment.rating = Rating::Protects;
     }
@@ -174,7 +178,7 @@ fn run(trial: Trial, advice: &Advice, simulator: &Simulator<'_>) -> Result<Asses
         return Ok(Assessment::new(advice, &Effect::of(&before, &before, &[])));
     }
     let after = simulator.sample(&trial.scenarios[1])?;
-    let effect = Effect::of(&before, &after, advice.tells);
+    let effect = Effect::of(&before, &after, advice.key_metrics);
     let mut assessment = Assessment::new(advice, &effect);
     if !after.is_truncated() {
         let difference = trial.difference(&effect, simulator.seeds());

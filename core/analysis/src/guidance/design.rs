@@ -9,7 +9,7 @@
 //!
 //! A server and the database leader crash in the middle of each run, so that the objectives test fault tolerance.
 
-mod behind;
+mod backends;
 #[cfg(test)]
 mod tests;
 
@@ -91,7 +91,7 @@ struct Cell {
 }
 
 impl Cell {
-    fn one(region: &str, suffix: &str) -> Self {
+    fn regional(region: &str, suffix: &str) -> Self {
         Self {
             suffix: suffix.to_owned(),
             zones: ["a", "b", "c"]
@@ -123,44 +123,45 @@ impl Cell {
         ["a", "b", "c"].map(|zone| format!("{region}/{zone}"))
     }
 
-    fn is_wide(&self) -> bool {
+    fn is_multi_region(&self) -> bool {
         self.users.len() > 1
     }
 }
 
 impl Design<'_> {
-    fn is(&self, topic: &str, choice: &str) -> bool {
+    fn has_choice(&self, topic: &str, choice: &str) -> bool {
         self.choices
             .iter()
-            .any(|(of, own)| *of == topic && own.id == choice)
+            .any(|(id, decision)| *id == topic && decision.id == choice)
     }
 
     /// The scenario fragment of the decision on a topic.
     fn part(&self, topic: &str) -> Option<&Value> {
         let mut choices = self.choices.iter();
-        let (_, choice) = choices.find(|(of, _)| *of == topic)?;
+        let (_, choice) = choices.find(|(id, _)| *id == topic)?;
         choice.part.as_ref()
     }
 
     /// True if the application reaches the database through the cache.
     fn has_inline_cache(&self) -> bool {
-        self.is("cache", "through") || self.is("cache", "behind")
+        self.has_choice("cache", "through") || self.has_choice("cache", "behind")
     }
 
     /// True if the database has a single leader.
     fn has_leader(&self) -> bool {
-        !self.is("replication", "leaders") && !self.is("replication", "quorum")
+        !self.has_choice("replication", "leaders") && !self.has_choice("replication", "quorum")
     }
 
     fn has_read_model(&self) -> bool {
-        self.is("model", "cqrs") || self.is("model", "events-and-views")
+        self.has_choice("model", "cqrs") || self.has_choice("model", "events-and-views")
     }
 
     fn fill(&mut self, place: &str) {
-        let apart = self.is("partitioning", "regions") || self.is("partitioning", "home");
+        let apart =
+            self.has_choice("partitioning", "regions") || self.has_choice("partitioning", "home");
         let cells = match place {
-            "one" => vec![Cell::one("home", "")],
-            _ if apart => vec![Cell::one("eu", "-eu"), Cell::one("us", "-us")],
+            "one" => vec![Cell::regional("home", "")],
+            _ if apart => vec![Cell::regional("eu", "-eu"), Cell::regional("us", "-us")],
             _ => vec![Cell::spread(&["asia", "eu", "us"])],
         };
         for cell in &cells {
@@ -193,16 +194,16 @@ impl Design<'_> {
     /// Adds the clients, the application, and any load balancer between them.
     fn add_front(&mut self, cell: &Cell) {
         let (app, balancer) = (cell.name("app"), cell.name("lb"));
-        let nearest = if cell.is_wide() {
+        let nearest = if cell.is_multi_region() {
             "nearest"
         } else {
             "least-outstanding"
         };
-        let direct = !self.is("discovery", "balancer");
+        let direct = !self.has_choice("discovery", "balancer");
         let entry = if direct { &app } else { &balancer };
-        // A process that refuses connections costs a few requests, then nobody asks it for a while.
-        let careful = json!({
-            "timeout": "3s", "propagate": true, "balance": nearest, "eject": eject(3)
+        // Outlier detection ejects an instance that refuses connections after a few failures.
+        let resilient = json!({
+            "timeout": "3s", "propagate": true, "balance": nearest, "eject": outlier_detection(3)
         });
         // Reports come on top of the other requests.
         let rate = if self.has_read_model() { 180 } else { 90 } / cell.users.len();
@@ -217,12 +218,12 @@ impl Design<'_> {
             let load = json!({ "loop": "open", "to": entry, "rate": format!("{rate}/s"), "mix": { "requests": sent } });
             self.workload.insert(users.clone(), load);
             let mut policies = if direct {
-                careful.clone()
+                resilient.clone()
             } else {
                 // Healthy balancers pass on the failures of a lost server, so it takes more failures to eject one.
-                json!({ "timeout": "4s", "propagate": true, "balance": nearest, "eject": eject(4) })
+                json!({ "timeout": "4s", "propagate": true, "balance": nearest, "eject": outlier_detection(4) })
             };
-            if cell.is_wide() {
+            if cell.is_multi_region() {
                 // DNS failover: users leave a region that stops responding.
                 policies["health_check"] = json!({ "interval": "1s", "fall": 2 });
             }
@@ -236,11 +237,11 @@ impl Design<'_> {
                 node,
                 &label("Load balancers", &cell.suffix),
             );
-            let mut checked = careful;
+            let mut checked = resilient;
             checked["health_check"] = json!({ "check": "http", "interval": "1s", "fall": 2 });
             self.add_call(&balancer, &app, checked);
         }
-        let replicas = if cell.is_wide() { 6 } else { 3 };
+        let replicas = if cell.is_multi_region() { 6 } else { 3 };
         let node = json!({
             "kind": "service", "replicas": replicas, "zones": cell.zones,
             "concurrency": 64, "queue": 128, "handlers": self.handlers(cell),
@@ -259,7 +260,7 @@ impl Design<'_> {
             Some(_) => json!({ "cached": cell.name("cache"), "load": [data] }),
             None => data,
         };
-        let order = if self.is("transactions", "saga") {
+        let order = if self.has_choice("transactions", "saga") {
             "checkout"
         } else {
             "orders"
@@ -281,10 +282,10 @@ impl Design<'_> {
     /// The request types and their weights.
     fn types(&self) -> Vec<(&'static str, u32)> {
         let mut types = vec![("look", 8), ("save", 2)];
-        if !self.is("transactions", "local") {
+        if !self.has_choice("transactions", "local") {
             types.push(("order", 1));
         }
-        if !self.is("model", "state") {
+        if !self.has_choice("model", "state") {
             types.push(("record", 1));
         }
         if self.has_read_model() {
@@ -297,37 +298,39 @@ impl Design<'_> {
         let types = self.types().into_iter();
         let types = types.map(|(name, share)| {
             let is_read = matches!(name, "look" | "report");
-            let does = if is_read { "read" } else { "write" };
-            let one = json!({ "does": does, "share": share, "keys": 300, "skew": 0.6 });
-            (name.to_owned(), one)
+            let verb = if is_read { "read" } else { "write" };
+            let request_type = json!({ "does": verb, "share": share, "keys": 300, "skew": 0.6 });
+            (name.to_owned(), request_type)
         });
         Value::Object(types.collect())
     }
 
     fn objectives(&self, answers: &Answers) -> Vec<&'static str> {
         let wide = answers["place"] == "several";
-        let mut all = vec![
+        let mut slos = vec![
             "availability >= 99%",
             if wide { "p99 <= 1s" } else { "p99 <= 500ms" },
         ];
         let may_be_stale = ["followers", "bounded", "quorum"];
-        let may_be_stale = may_be_stale.iter().any(|mode| self.is("replication", mode));
-        all.push(match () {
-            () if self.is("consistency", "strong") => "linearizable",
-            () if self.is("replication", "leaders") => "converges",
+        let may_be_stale = may_be_stale
+            .iter()
+            .any(|mode| self.has_choice("replication", mode));
+        slos.push(match () {
+            () if self.has_choice("consistency", "strong") => "linearizable",
+            () if self.has_choice("replication", "leaders") => "converges",
             () if may_be_stale => "stale_reads <= 5%",
             () => "stale_reads <= 0%",
         });
-        if self.has_leader() && !self.is("cache", "behind") {
-            all.push("nothing-lost");
+        if self.has_leader() && !self.has_choice("cache", "behind") {
+            slos.push("nothing-lost");
         }
-        if self.is("transactions", "saga") {
-            all.extend(["all-or-compensated", "nothing-stuck"]);
+        if self.has_choice("transactions", "saga") {
+            slos.extend(["all-or-compensated", "nothing-stuck"]);
         }
-        if self.is("transactions", "outbox") {
-            all.extend(["rows-and-events", "no-event-lost"]);
+        if self.has_choice("transactions", "outbox") {
+            slos.extend(["rows-and-events", "no-event-lost"]);
         }
-        all
+        slos
     }
 
     /// The controls of the generated scenario.
@@ -348,7 +351,7 @@ impl Design<'_> {
         ])
     }
 
-    /// What the loss of a zone does. An event store has one process, and so has a cache that writes to the database.
+    /// Describes the effect of a zone outage. An event store has one process, and so has a cache that writes to the database.
     fn zone_loss(&self) -> String {
         let single = self.nodes.iter().filter_map(|(name, node)| {
             let zone = node["zone"].as_str()?;
@@ -383,8 +386,8 @@ impl Design<'_> {
     }
 }
 
-/// Outlier detection after so many consecutive failures. The ejection lasts long, since each return to a lost zone costs requests.
-fn eject(failures: u32) -> Value {
+/// Outlier detection after `failures` consecutive failures. The ejection is long, since each return to a lost zone costs requests.
+fn outlier_detection(failures: u32) -> Value {
     json!({ "failures": failures, "lasts": "30s", "most": "50%" })
 }
 

@@ -52,19 +52,25 @@ pub fn worth(
 ) -> Result<Vec<(Trial, Difference)>, Issues> {
     let measured = |trial: Trial| {
         let (before, after): (Vec<_>, Vec<_>) = run(&trial).into_iter().unzip();
-        let effect = Effect::between(&before, &after, trial.designs[0].plan(), advice.tells);
+        let effect = Effect::between(&before, &after, trial.designs[0].plan(), advice.key_metrics);
         let difference = trial.difference(&effect, after.len() as u32);
         (trial, difference)
     };
-    let calm = measured(Trial::of(document, advice)?);
-    let troubled = calm.0.troubled(advice).filter(|_| calm.1.better.is_empty());
-    Ok([calm].into_iter().chain(troubled.map(measured)).collect())
+    let as_written = measured(Trial::of(document, advice)?);
+    let with_fault = as_written
+        .0
+        .with_fault(advice)
+        .filter(|_| as_written.1.better.is_empty());
+    Ok([as_written]
+        .into_iter()
+        .chain(with_fault.map(measured))
+        .collect())
 }
 
 /// The number of seeds, at most 10, on which a fix can be measured within a budget of `events`. Each seed needs up to four runs.
 pub fn affordable(plan: &Plan, events: f64) -> u32 {
-    const MOST: f64 = 10.0;
-    (events / 4.0 / plan.expected.events.max(1.0)).min(MOST) as u32
+    const MAX_SEEDS: f64 = 10.0;
+    (events / 4.0 / plan.expected.events.max(1.0)).min(MAX_SEEDS) as u32
 }
 
 impl Trial {
@@ -82,10 +88,10 @@ impl Trial {
     }
 
     /// This trial with the fault that exposes the mistake, for a quarter of the measurement window; `None` if there is no such fault.
-    pub(super) fn troubled(&self, advice: &Advice) -> Option<Self> {
+    pub(super) fn with_fault(&self, advice: &Advice) -> Option<Self> {
         let (from, to) = self.designs[0].plan().window;
         let lasts = to.since(from).scaled(0.25);
-        let mut fault = advice.trouble.as_object()?.clone();
+        let mut fault = advice.exposing_fault.as_object()?.clone();
         fault.insert("at".to_owned(), json!(Span((from + lasts).0).to_string()));
         fault.insert("lasts".to_owned(), json!(lasts.to_string()));
         let mut scenarios = self.scenarios.clone();
@@ -105,7 +111,7 @@ impl Trial {
         (before.run(seed), after.run(seed))
     }
 
-    /// An effect that was measured in this trial, in words.
+    /// Describes an effect that was measured in this trial.
     pub(super) fn difference(&self, effect: &Effect, seeds: u32) -> Difference {
         Difference {
             condition: self.condition.clone(),

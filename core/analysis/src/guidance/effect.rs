@@ -57,7 +57,7 @@ const METRICS: [(&str, &str, Class); 26] = [
     ("hit_ratio", "cache hit ratio", Class::Detail),
 ];
 
-/// The most checks, and the most metrics, in a list of improvements or of regressions.
+/// The maximum numbers of checks and of metrics in a list of improvements or regressions.
 const MAX_CHECKS: usize = 2;
 const MAX_METRICS: usize = 3;
 
@@ -80,7 +80,7 @@ pub(super) enum Harm {
     Objective,
 }
 
-/// What a change does.
+/// The measured improvements and regressions of a change.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Effect {
     pub(super) better: Vec<String>,
@@ -129,9 +129,9 @@ impl Effect {
     }
 
     /// An effect that could not be measured.
-    pub(super) fn unknown(why: String) -> Self {
+    pub(super) fn unknown(reason: String) -> Self {
         Self {
-            doubts: vec![why],
+            doubts: vec![reason],
             ..Self::default()
         }
     }
@@ -148,8 +148,8 @@ impl Effect {
         let fails_more = availability
             .as_ref()
             .is_some_and(|shift| shift.gain < 0.0 && shift.is_large());
-        let all = before.iter().chain(after).flat_map(|run| &run.holds);
-        for name in distinct(all.map(|(name, _)| name.as_str())) {
+        let checks = before.iter().chain(after).flat_map(|run| &run.holds);
+        for name in distinct(checks.map(|(name, _)| name.as_str())) {
             let goal = goals.iter().find(|(want, _)| want == name);
             // A latency SLO that passes because requests fail fast is no improvement.
             let is_hollow = fails_more
@@ -306,8 +306,8 @@ fn distinct<'a>(names: impl Iterator<Item = &'a str>) -> Vec<&'a str> {
 }
 
 fn outcome(run: &Answers, name: &str) -> Option<Holds> {
-    let found = run.holds.iter().find(|(known, _)| known == name);
-    found.map(|(_, holds)| *holds)
+    let check = run.holds.iter().find(|(known, _)| known == name);
+    check.map(|(_, holds)| *holds)
 }
 
 fn passes(runs: &[Answers], name: &str) -> usize {
@@ -340,8 +340,8 @@ impl Shift {
             let applies = new.metrics.iter().any(|metric| metric.id == id);
             applies && value(old).is_some() && value(new).is_none()
         });
-        let both = pairs().filter_map(|(old, new)| value(old).zip(value(new)));
-        let (old, new): (Vec<_>, Vec<_>) = both.unzip();
+        let paired = pairs().filter_map(|(old, new)| value(old).zip(value(new)));
+        let (old, new): (Vec<_>, Vec<_>) = paired.unzip();
         let differences: Vec<_> = old.iter().zip(&new).map(|(old, new)| new - old).collect();
         let mean = |values: &[f64]| Estimate::of(values).map_or(0.0, |estimate| estimate.mean);
         Some(Self {
@@ -356,7 +356,7 @@ impl Shift {
                 Better::Neither => 0.0,
             },
             is_significant: Estimate::of(&differences)
-                .is_some_and(|own| own.runs == 1 || own.is_clear()),
+                .is_some_and(|estimate| estimate.runs == 1 || estimate.is_clear()),
             is_lost,
         })
     }

@@ -12,7 +12,7 @@ use super::assessment::{Assessment, assess, ranked};
 use super::effect::Effect;
 use super::simulator::Simulator;
 
-/// The most passes over the cures, and over the advice. A change may expose a mistake, or make another change safe.
+/// The maximum number of passes in each stage. A change may expose a mistake, or make another change safe.
 const MAX_PASSES: usize = 8;
 
 /// The result of [`fix`]: the updated scenario, the applied and skipped changes, and the remaining failures.
@@ -82,7 +82,10 @@ impl Fixed {
     /// Applies the first safe cure.
     fn apply_cure(&mut self, original: &Document, simulator: &Simulator<'_>) -> Result<(), Issues> {
         self.failures = diagnose(&self.document, simulator)?;
-        let cures = self.failures.iter().filter_map(|one| one.cure.clone());
+        let cures = self
+            .failures
+            .iter()
+            .filter_map(|failure| failure.cure.clone());
         for cure in cures.collect::<Vec<_>>() {
             let is_known = |known: &Assessment| known.advice.fix == cure.advice.fix;
             if !self.skipped.iter().any(is_known) && self.apply(cure, original, simulator)? {
@@ -103,7 +106,8 @@ impl Fixed {
             if self.applied.len() > applied {
                 let Advice { rule, path, .. } = &assessment.advice;
                 let mut current = advisor::advise(&self.document)?.into_iter();
-                let Some(advice) = current.find(|one| one.rule == *rule && one.path == *path)
+                let Some(advice) =
+                    current.find(|advice| advice.rule == *rule && advice.path == *path)
                 else {
                     continue;
                 };
@@ -132,8 +136,8 @@ impl Fixed {
             &[],
         );
         let mut total = Assessment::new(&change.advice, &effect);
-        if let Some(why) = &total.warning {
-            total.warning = Some(format!("combined with the fixes already applied, {why}"));
+        if let Some(reason) = &total.warning {
+            total.warning = Some(format!("combined with the fixes already applied, {reason}"));
             self.skipped.push(total);
             return Ok(false);
         }

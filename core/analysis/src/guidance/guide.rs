@@ -125,26 +125,26 @@ impl Guide {
             });
         };
         for (id, answer) in given {
-            let Some(question) = self.questions.iter().find(|one| one.id == *id) else {
+            let Some(question) = self.questions.iter().find(|question| question.id == *id) else {
                 add(
                     id,
                     unknown(
                         "question",
                         id,
-                        self.questions.iter().map(|one| one.id.as_str()),
+                        self.questions.iter().map(|question| question.id.as_str()),
                     ),
                 );
                 continue;
             };
-            let options = question.options.iter().map(|one| one.id.as_str());
+            let options = question.options.iter().map(|option| option.id.as_str());
             if !options.clone().any(|known| known == answer) {
                 add(id, unknown("answer", answer, options));
             }
         }
         let answer = |question: &Question| {
-            let usual = question.options.first().map(|one| one.id.clone());
-            let own = given.get(&question.id).cloned();
-            Some((question.id.clone(), own.or(usual)?))
+            let usual = question.options.first().map(|option| option.id.clone());
+            let chosen = given.get(&question.id).cloned();
+            Some((question.id.clone(), chosen.or(usual)?))
         };
         issues.or(self.questions.iter().filter_map(answer).collect())
     }
@@ -152,7 +152,12 @@ impl Guide {
     /// Selects, for each design topic (such as replication), the first decision whose conditions match `answers`. Fill in unanswered questions
     /// with [`Self::complete`] first.
     pub fn decide(&self, answers: &Answers) -> Vec<(&Topic, &Decision)> {
-        let decision = |topic: &'_ Topic| topic.choices.iter().position(|one| one.follows(answers));
+        let decision = |topic: &'_ Topic| {
+            topic
+                .choices
+                .iter()
+                .position(|decision| decision.matches_answers(answers))
+        };
         let topics = self.topics.iter();
         topics
             .filter_map(|topic| Some((topic, &topic.choices[decision(topic)?])))
@@ -165,8 +170,8 @@ impl Guide {
     /// If the id is unknown. The message lists the valid ids.
     #[doc(alias = "template")]
     pub fn path(&self, id: &str) -> Result<&GoldenPath, Issues> {
-        let found = self.paths.iter().find(|path| path.id == id);
-        found.ok_or_else(|| {
+        let template = self.paths.iter().find(|path| path.id == id);
+        template.ok_or_else(|| {
             let known = listed(self.paths.iter().map(|path| path.id.as_str()));
             let problem = format!("expected one of {known}, found \"{}\"", shorten(id));
             Issue::whole(problem).into()
@@ -175,7 +180,7 @@ impl Guide {
 }
 
 impl Decision {
-    fn follows(&self, answers: &Answers) -> bool {
+    fn matches_answers(&self, answers: &Answers) -> bool {
         let met = |(question, allowed): (&String, &Vec<String>)| {
             answers
                 .get(question)
@@ -195,9 +200,9 @@ pub(super) mod tests {
 
     /// Every way to answer all questions.
     pub(in crate::guidance) fn all_answers(guide: &Guide) -> Vec<Answers> {
-        let mut all = vec![Answers::new()];
+        let mut combinations = vec![Answers::new()];
         for question in &guide.questions {
-            let with = |answers: &Answers| {
+            let extend = |answers: &Answers| {
                 let option = |option: &Answer| {
                     let mut answers = answers.clone();
                     answers.insert(question.id.clone(), option.id.clone());
@@ -205,9 +210,9 @@ pub(super) mod tests {
                 };
                 question.options.iter().map(option).collect::<Vec<_>>()
             };
-            all = all.iter().flat_map(with).collect();
+            combinations = combinations.iter().flat_map(extend).collect();
         }
-        all
+        combinations
     }
 
     #[test]
@@ -218,7 +223,11 @@ pub(super) mod tests {
             assert_eq!(guide.complete(&answers).unwrap(), answers);
             let decisions = guide.decide(&answers);
             assert_eq!(decisions.len(), guide.topics.len(), "{answers:?}");
-            reached.extend(decisions.iter().map(|(topic, one)| (&topic.id, &one.id)));
+            reached.extend(
+                decisions
+                    .iter()
+                    .map(|(topic, decision)| (&topic.id, &decision.id)),
+            );
         }
         for topic in &guide.topics {
             for choice in &topic.choices {
@@ -269,13 +278,16 @@ pub(super) mod tests {
             let pairs = given.split(' ').filter_map(|pair| pair.split_once('='));
             let answers = pairs.map(|(question, answer)| (question.into(), answer.into()));
             let decisions = guide.decide(&guide.complete(&answers.collect()).unwrap());
-            let (_, found) = decisions.iter().find(|(of, _)| of.id == topic).unwrap();
-            assert_eq!((&*found.id, &*found.lab), (id, lab), "{given}");
+            let (_, decision) = decisions
+                .iter()
+                .find(|(decided, _)| decided.id == topic)
+                .unwrap();
+            assert_eq!((&*decision.id, &*decision.lab), (id, lab), "{given}");
         }
     }
 
     #[test]
-    fn conditions_and_paths_name_questions_that_there_are() {
+    fn conditions_and_templates_name_existing_questions() {
         let guide = guide();
         let known = |question: &str, answer: &str| {
             let answers = Answers::from([(question.to_owned(), answer.to_owned())]);

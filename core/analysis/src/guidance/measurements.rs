@@ -20,9 +20,9 @@ pub(super) const QUANTILES: [(&str, f64, u32); 3] =
 pub(super) struct Measurements {
     /// The whole measurement window.
     pub(super) whole: Period,
-    /// Its middle third, in which a stress test injects its fault.
+    /// The middle third of the window, in which a stress test injects its fault.
     pub(super) middle: Period,
-    /// By index of the node.
+    /// The load on each node, by node index.
     pub(super) nodes: Vec<NodeLoad>,
     /// True if the run's failures understate the cost of its faults.
     pub(super) may_cost_more: bool,
@@ -53,7 +53,7 @@ pub(super) struct Endpoint {
 /// The load on a node.
 #[derive(Debug)]
 pub(super) struct NodeLoad {
-    /// True if it exchanged a request or message with another node in the middle third.
+    /// True if the node exchanged a request or message with another node in the middle third.
     pub(super) is_reached: bool,
     /// The thread pool of its busiest instance.
     pub(super) threads: Option<Utilisation>,
@@ -78,7 +78,7 @@ impl Measurements {
         let counts = summary
             .charts
             .iter()
-            .filter(|own| backlog::CHARTS.contains(&&*own.id));
+            .filter(|chart| backlog::CHARTS.contains(&&*chart.id));
         let clipped: Vec<_> = counts.map(|chart| clip(chart, &middle)).collect();
         let overflow = backlog::overflowing(plan, recording);
         let nodes = 0..summary.nodes.len() as u16;
@@ -140,11 +140,13 @@ fn endpoints(plan: &Plan, recording: &Recording, range: &Range<Instant>) -> Vec<
     };
     // A request from the last third may just be in flight when the run ends.
     let recent = thirds(plan)[2].start;
-    let has_failed = |own: &&&ClientRequest| {
-        !own.is_success() && (own.outcome.is_some() || own.arrived < recent)
+    let has_failed = |request: &&&ClientRequest| {
+        !request.is_success() && (request.outcome.is_some() || request.arrived < recent)
     };
     let endpoint = |(group, requests): (usize, &Vec<&ClientRequest>)| {
-        let latencies = requests.iter().map(|own| own.latency_until(recording.end));
+        let latencies = requests
+            .iter()
+            .map(|request| request.latency_until(recording.end));
         let mut latencies: Vec<_> = latencies.collect();
         latencies.sort_unstable();
         let quantile = |rank: f64| latencies[(rank * latencies.len() as f64).ceil() as usize - 1];
@@ -156,7 +158,10 @@ fn endpoints(plan: &Plan, recording: &Recording, range: &Range<Instant>) -> Vec<
             latencies: QUANTILES.map(|(_, rank, _)| quantile(rank).as_secs()),
         }
     };
-    let used = groups.iter().enumerate().filter(|(_, own)| !own.is_empty());
+    let used = groups
+        .iter()
+        .enumerate()
+        .filter(|(_, requests)| !requests.is_empty());
     used.map(endpoint).collect()
 }
 

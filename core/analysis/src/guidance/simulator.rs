@@ -18,7 +18,7 @@ use netsplit_model::scenario::Document;
 use super::measurements::Measurements;
 use crate::experiment::{self, seeds::Answers};
 
-/// Cached summaries beyond which the cache is emptied.
+/// The cache is cleared when it holds more summaries than this.
 const MAX_CACHED: usize = 4000;
 
 /// A scenario as text, and a seed.
@@ -53,15 +53,17 @@ impl std::ops::Deref for Run {
 impl Run {
     /// The text and result of each SLO, if the assumed capacity is taken to be right.
     pub(super) fn slos(&self) -> impl Iterator<Item = (&str, Holds)> {
-        self.objectives.iter().enumerate().map(|(index, own)| {
+        self.objectives.iter().enumerate().map(|(index, slo)| {
             let is_met = self.unconfirmed.contains(&index);
-            (&*own.want, if is_met { Holds::Yes } else { own.holds })
+            (&*slo.want, if is_met { Holds::Yes } else { slo.holds })
         })
     }
 
     /// The value of a metric, or 0 if it has none.
     pub(super) fn value(&self, id: &str) -> f64 {
-        self.metric(id).and_then(|own| own.value).unwrap_or(0.0)
+        self.metric(id)
+            .and_then(|metric| metric.value)
+            .unwrap_or(0.0)
     }
 }
 
@@ -142,9 +144,15 @@ impl<'a> Simulator<'a> {
 
     /// Runs designs on one seed; `None` for each invalid design.
     pub(super) fn probe(&self, documents: &[Document], seed: u32) -> Vec<Option<Sample>> {
-        let planned = documents.iter().map(|one| Sample::planned(one).ok());
+        let planned = documents
+            .iter()
+            .map(|document| Sample::planned(document).ok());
         let mut samples: Vec<_> = planned.collect();
-        let jobs: Vec<_> = samples.iter().flatten().map(|one| (one, seed)).collect();
+        let jobs: Vec<_> = samples
+            .iter()
+            .flatten()
+            .map(|sample| (sample, seed))
+            .collect();
         let summaries = self.summaries(&jobs);
         for (sample, summary) in samples.iter_mut().flatten().zip(summaries) {
             sample.runs.push(summary);
@@ -205,17 +213,18 @@ fn without_series(summary: Summary) -> Summary {
 /// The checks of a run: its objectives, then the verdicts that are not objectives. A truncated run passes none.
 pub(super) fn checks(run: &Summary) -> impl Iterator<Item = (&str, Holds, &str)> {
     let objectives = run.objectives.iter();
-    let objectives = objectives.map(|one| (one.want.as_str(), one.holds, one.says.as_str()));
+    let objectives = objectives.map(|slo| (slo.want.as_str(), slo.holds, slo.says.as_str()));
     let is_objective = |id: &str| {
         run.objectives
             .iter()
-            .any(|one| netsplit_base::internal::names_verdict(&one.want, id))
+            .any(|slo| netsplit_base::internal::names_verdict(&slo.want, id))
     };
     let verdicts = run
         .verdicts
         .iter()
-        .filter(move |one| !is_objective(&one.id));
-    let verdicts = verdicts.map(|one| (one.id.as_str(), one.holds, one.says.as_str()));
+        .filter(move |verdict| !is_objective(&verdict.id));
+    let verdicts =
+        verdicts.map(|verdict| (verdict.id.as_str(), verdict.holds, verdict.says.as_str()));
     objectives.chain(verdicts).map(|(name, holds, says)| {
         let is_unproven = holds == Holds::Yes && run.truncated.is_some();
         (

@@ -26,18 +26,23 @@ impl Magnitude {
     /// # Errors
     /// A message with the expected form and the text found.
     pub fn parse(text: &str) -> Result<Self, String> {
-        let of = |unit| move |value| Self { value, unit };
+        let in_unit = |unit| move |value| Self { value, unit };
         let number = text.parse::<f64>().ok().filter(|number| number.is_finite());
-        let plain = number.map(of(Unit::Count));
+        let plain = number.map(in_unit(Unit::Count));
         plain
-            .or_else(|| text.parse().ok().map(Span::as_secs).map(of(Unit::Seconds)))
+            .or_else(|| {
+                text.parse()
+                    .ok()
+                    .map(Span::as_secs)
+                    .map(in_unit(Unit::Seconds))
+            })
             .or_else(|| {
                 let share = text.parse().ok();
-                share.map(|Share(share)| share).map(of(Unit::Share))
+                share.map(|Share(share)| share).map(in_unit(Unit::Share))
             })
             .or_else(|| {
                 let rate = text.parse().ok();
-                rate.map(|Rate(rate)| rate).map(of(Unit::PerSecond))
+                rate.map(|Rate(rate)| rate).map(in_unit(Unit::PerSecond))
             })
             .ok_or_else(|| format!("expected {ALLOWED}, found \"{}\"", shorten(text)))
     }
@@ -58,7 +63,7 @@ pub(super) struct Scale {
 }
 
 /// Maximum number of decimals in any unit.
-const MOST: usize = 6;
+const MAX_DECIMALS: usize = 6;
 
 impl Scale {
     /// The scale that suits a magnitude.
@@ -78,7 +83,7 @@ impl Scale {
     /// The decimal places that show two significant digits of `finest`; `None` if it is nearly zero.
     pub(super) fn decimals(&self, finest: f64) -> Option<usize> {
         let digits = 1.0 - libm::floor(libm::log10(finest * self.factor));
-        (digits <= MOST as f64).then(|| digits.max(0.0) as usize)
+        (digits <= MAX_DECIMALS as f64).then(|| digits.max(0.0) as usize)
     }
 
     /// Formats a number with this many decimal places, or at full precision for `None`.
@@ -90,7 +95,7 @@ impl Scale {
     }
 
     fn exact(&self, value: f64) -> String {
-        let text = format!("{:.MOST$}", value * self.factor);
+        let text = format!("{:.MAX_DECIMALS$}", value * self.factor);
         let number = text.trim_end_matches('0').trim_end_matches('.');
         format!("{number}{}", self.unit)
     }
@@ -132,7 +137,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_a_source_says_is_shown_whole() {
+    fn published_values_print_at_full_precision() {
         let shown = |text: &str| Magnitude::parse(text).unwrap().to_string();
         assert_eq!(shown("1.2657"), "1.2657");
         assert_eq!(shown("287ms"), "287 ms");

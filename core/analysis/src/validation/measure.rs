@@ -42,15 +42,15 @@ enum Relation {
 }
 
 /// The tolerance for matching a curve's x value: a quarter of a nanosecond.
-const NEAR: f64 = 0.25e-9;
+const X_TOLERANCE: f64 = 0.25e-9;
 
 /// An operand: a measurement or a constant.
 #[derive(Clone, PartialEq, Debug)]
 enum Quantity {
     Constant(f64),
     Metric(String),
-    Node(String, NodeNumber),
-    Route(String, RouteNumber),
+    Node(String, NodeStatistic),
+    Route(String, RouteStatistic),
     Verdict(&'static str),
     /// A quantile of latencies.
     Quantile(f64),
@@ -61,7 +61,7 @@ enum Quantity {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum NodeNumber {
+enum NodeStatistic {
     Utilisation,
     QueueMean,
     QueueMax,
@@ -70,7 +70,7 @@ enum NodeNumber {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum RouteNumber {
+enum RouteStatistic {
     Attempts,
     Originals,
     Ended(Outcome),
@@ -131,8 +131,8 @@ impl Quantity {
         let (group, rest) = text.split_once('.').unwrap_or((text, ""));
         let (name, number) = rest.rsplit_once('.').unwrap_or((rest, ""));
         match group {
-            "nodes" => Ok(Self::Node(name.to_owned(), NodeNumber::parse(number)?)),
-            "routes" => Ok(Self::Route(name.to_owned(), RouteNumber::parse(number)?)),
+            "nodes" => Ok(Self::Node(name.to_owned(), NodeStatistic::parse(number)?)),
+            "routes" => Ok(Self::Route(name.to_owned(), RouteStatistic::parse(number)?)),
             "verdicts" => {
                 let ids = evaluation::verdicts().map(|verdict| (verdict.id, verdict.id));
                 let ids: Vec<_> = ids.collect();
@@ -183,15 +183,15 @@ impl Quantity {
                 }
             }
             Self::Quantile(share) => {
-                let [found] = quantiles(&mut latencies(run), [*share]);
-                let found = found.ok_or("no request in this run got a response")?;
-                Ok(found.as_secs())
+                let [quantile] = quantiles(&mut latencies(run), [*share]);
+                let quantile = quantile.ok_or("no request in this run got a response")?;
+                Ok(quantile.as_secs())
             }
-            Self::Over(bound) => over(&latencies(run), *bound),
+            Self::Over(bound) => fraction_over(&latencies(run), *bound),
             Self::Curve(id, at) => {
                 let curve = summary.curves.iter().find(|curve| curve.id == *id);
                 let curve = curve.ok_or_else(|| missing("curve", id))?;
-                let near = |point: &&(f64, f64)| (point.0 - at).abs() <= NEAR;
+                let near = |point: &&(f64, f64)| (point.0 - at).abs() <= X_TOLERANCE;
                 let point = curve.points.iter().find(near);
                 point
                     .map(|(_, value)| *value)
@@ -201,8 +201,8 @@ impl Quantity {
     }
 }
 
-fn missing(what: &str, name: &str) -> String {
-    format!("this run has no {what} \"{}\"", shorten(name))
+fn missing(kind: &str, name: &str) -> String {
+    format!("this run has no {kind} \"{}\"", shorten(name))
 }
 
 /// Reads the text after `latency.`.
@@ -226,7 +226,7 @@ fn latencies(run: &Run) -> Vec<Span> {
     requests::of_successes(Facts::new(&run.plan, &run.recording).measured())
 }
 
-fn over(latencies: &[Span], bound: Span) -> Result<f64, String> {
+fn fraction_over(latencies: &[Span], bound: Span) -> Result<f64, String> {
     if latencies.is_empty() {
         return Err("no request in this run got a response".to_owned());
     }
@@ -234,7 +234,7 @@ fn over(latencies: &[Span], bound: Span) -> Result<f64, String> {
     Ok(longer as f64 / latencies.len() as f64)
 }
 
-impl NodeNumber {
+impl NodeStatistic {
     const NAMES: [(&'static str, Self); 5] = [
         ("utilisation", Self::Utilisation),
         ("queue_mean", Self::QueueMean),
@@ -258,7 +258,7 @@ impl NodeNumber {
     }
 }
 
-impl RouteNumber {
+impl RouteStatistic {
     fn parse(text: &str) -> Result<Self, String> {
         let counts = [("attempts", Self::Attempts), ("originals", Self::Originals)];
         let ends = Outcome::ALL.map(|outcome| (outcome.word(), Self::Ended(outcome)));
@@ -275,10 +275,10 @@ impl RouteNumber {
 }
 
 /// Finds the item with this name.
-fn named<T: Copy>(text: &str, all: &[(&'static str, T)]) -> Result<T, String> {
-    let found = all.iter().find(|(name, _)| *name == text);
-    found.map(|(_, found)| *found).ok_or_else(|| {
-        let names: Vec<_> = all.iter().map(|(name, _)| *name).collect();
+fn named<T: Copy>(text: &str, choices: &[(&'static str, T)]) -> Result<T, String> {
+    let choice = choices.iter().find(|(name, _)| *name == text);
+    choice.map(|(_, value)| *value).ok_or_else(|| {
+        let names: Vec<_> = choices.iter().map(|(name, _)| *name).collect();
         let found = shorten(text);
         format!("expected one of {}, found \"{found}\"", names.join(", "))
     })

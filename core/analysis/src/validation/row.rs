@@ -107,7 +107,7 @@ mod tests {
     }
 
     #[test]
-    fn numbers_have_the_digits_that_mean_something() {
+    fn precision_follows_the_standard_error() {
         let shown = row(Unit::Seconds, [0.287, 0.275_123, 0.001_2, 0.0574]);
         assert_eq!(
             [

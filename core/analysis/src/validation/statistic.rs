@@ -65,7 +65,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_is_what_its_name_says() {
+    fn statistics_match_their_definitions() {
         let samples = [4.0, 1.0, 3.0, 2.0, 10.0];
         assert_eq!(Statistic::Mean.of(&samples).0, 4.0);
         assert_eq!(Statistic::Median.of(&samples).0, 3.0);
@@ -77,7 +77,7 @@ mod tests {
     /// The numbers 1 to 100 have a standard deviation of 29.0; the error of their median is half the distance from the 45th to
     /// the 56th.
     #[test]
-    fn errors_come_from_the_samples_alone() {
+    fn standard_errors_are_estimated_from_the_samples() {
         let samples: Vec<_> = (1..=100).map(f64::from).collect();
         let error = Statistic::Mean.of(&samples).1.unwrap();
         assert!((error - 2.901).abs() < 0.001, "{error}");

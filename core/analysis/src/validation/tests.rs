@@ -72,7 +72,7 @@ fn read(topic: &Value) -> Topic {
 }
 
 #[test]
-fn figures_are_measured_and_judged() {
+fn figures_are_measured_and_compared_with_expected_values() {
     let topic = read(&topic());
     let reference = &topic.references[0];
     let samples: Vec<_> = (1..=4)
@@ -117,7 +117,7 @@ fn figures_are_measured_and_judged() {
 }
 
 #[test]
-fn a_sweep_goes_from_one_end_to_the_other() {
+fn a_sweep_covers_its_range() {
     let mut value = topic();
     value["references"][0]["sweep"] =
         json!({ "path": "nodes.app.handlers.any.0.work", "from": "1ms", "to": "2ms" });
@@ -140,7 +140,7 @@ fn a_sweep_goes_from_one_end_to_the_other() {
 }
 
 #[test]
-fn what_cannot_be_read_is_refused_with_path_and_sentence() {
+fn an_invalid_topic_is_refused_with_path_and_message() {
     for (path, value, part) in [
         (
             "/title",
@@ -207,7 +207,7 @@ fn what_cannot_be_read_is_refused_with_path_and_sentence() {
 }
 
 #[test]
-fn what_is_not_json_is_refused() {
+fn invalid_json_is_refused() {
     assert!(
         Topic::parse("{")
             .unwrap_err()
@@ -217,14 +217,14 @@ fn what_is_not_json_is_refused() {
 }
 
 #[test]
-fn a_curve_is_read_at_a_number() {
+fn a_curve_is_read_at_an_x_value() {
     assert!(Measure::parse("curves.freshness.52.6ms").is_ok());
     let problem = Measure::parse("curves.freshness.soon").unwrap_err();
     assert!(problem.contains("expected a number"));
 }
 
 #[test]
-fn what_a_run_does_not_have_is_said() {
+fn a_missing_measurement_is_reported() {
     for (path, value, part) in [
         (
             "/references/0/scenario",
@@ -269,7 +269,7 @@ fn what_a_run_does_not_have_is_said() {
 }
 
 #[test]
-fn tolerances_are_what_they_say() {
+fn tolerances_match_their_definitions() {
     let figure = |tolerance: Value| {
         let mut topic = topic();
         topic["references"][0]["figures"][0]["tolerance"] = tolerance;

@@ -26,12 +26,12 @@ pub(super) struct Event {
     pub(super) process: u32,
     /// The sequence that orders this event: its process or, at a client, its user.
     pub(super) chain: u32,
-    pub(super) what: Happened,
+    pub(super) what: EventKind,
 }
 
 /// Kind of an event.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Happened {
+pub(super) enum EventKind {
     /// A message left.
     Sent(u32),
     /// A message arrived.
@@ -64,14 +64,14 @@ pub(super) struct Message {
 pub(super) enum End {
     /// The message arrived: the time, and the index of the receive event.
     Received(Instant, u32),
-    /// It was lost.
+    /// The message was lost at this time.
     Lost(Instant),
     /// The message is in flight at the end of the run, and would arrive at this time.
     Flying(Instant),
 }
 
 impl Message {
-    /// Moment at which it arrived or was lost, or would have arrived.
+    /// The time at which the message arrived or was lost, or would have arrived.
     pub(super) fn until(&self) -> Instant {
         match self.end {
             End::Received(at, _) | End::Lost(at) | End::Flying(at) => at,
@@ -83,7 +83,7 @@ impl Message {
 type Identity = ((u32, u32, u8, u16), Instant);
 
 /// Builds a [`CausalTrace`].
-struct Scribe<'a> {
+struct TraceBuilder<'a> {
     plan: &'a Plan,
     recording: &'a Recording,
     causal_trace: CausalTrace,
@@ -95,7 +95,7 @@ struct Scribe<'a> {
 impl CausalTrace {
     /// The causal trace of a recording of that plan.
     pub(super) fn new(plan: &Plan, recording: &Recording) -> Self {
-        let mut scribe = Scribe {
+        let mut builder = TraceBuilder {
             plan,
             recording,
             causal_trace: Self {
@@ -105,19 +105,19 @@ impl CausalTrace {
             flying: SortedMap::new(),
             users: SortedMap::new(),
         };
-        scribe.write();
-        scribe.causal_trace
+        builder.write();
+        builder.causal_trace
     }
 }
 
-impl Scribe<'_> {
+impl TraceBuilder<'_> {
     fn write(&mut self) {
         let mut observed = 0;
         let observations = &self.recording.observations;
         for moment in self
             .recording
             .entries
-            .chunk_by(|one, next| one.at == next.at)
+            .chunk_by(|entry, next| entry.at == next.at)
         {
             let at = moment[0].at;
             while observations.get(observed).is_some_and(|next| next.at < at) {
@@ -139,12 +139,14 @@ impl Scribe<'_> {
             .map(|index| (self.place(moment, &observations[index]), index))
             .collect();
         let due = |place: usize| {
-            let due = places.iter().filter(move |(own, _)| *own == place);
+            let due = places
+                .iter()
+                .filter(move |(position, _)| *position == place);
             due.map(|(_, index)| *index)
         };
         for (place, entry) in moment.iter().enumerate() {
             due(place).for_each(|index| self.observe(index));
-            self.enter(entry);
+            self.add_entry(entry);
         }
         due(moment.len()).for_each(|index| self.observe(index));
     }
@@ -161,11 +163,11 @@ impl Scribe<'_> {
     fn observe(&mut self, index: usize) {
         let Observation { at, process, what } = self.recording.observations[index];
         if what.says().is_some() {
-            self.push(at, process, process, Happened::Observed(index as u32));
+            self.push(at, process, process, EventKind::Observed(index as u32));
         }
     }
 
-    fn enter(&mut self, entry: &Entry) {
+    fn add_entry(&mut self, entry: &Entry) {
         let at = entry.at;
         match entry.what {
             What::Sent {
@@ -188,7 +190,7 @@ impl Scribe<'_> {
             } => {
                 if let Some(number) = self.receive(((link, request, kind as u8, attempt), at)) {
                     let to = self.plan.shape.topology.links[link as usize].to;
-                    let event = self.push_for(at, to, request, Happened::Received(number));
+                    let event = self.push_for(at, to, request, EventKind::Received(number));
                     self.causal_trace.messages[number as usize].end = End::Received(at, event);
                 }
             }
@@ -197,13 +199,13 @@ impl Scribe<'_> {
                 request,
                 kind,
                 attempt,
-            } => match self.land(((link, request, kind as u8, attempt), at)) {
+            } => match self.take_in_flight(((link, request, kind as u8, attempt), at)) {
                 Some(number) => self.causal_trace.messages[number as usize].end = End::Lost(at),
-                // It did not even leave its host.
+                // The message was dropped before it left its host.
                 None => drop(self.send(at, (link, request, kind, attempt), End::Lost(at))),
             },
             What::Status { process, status } => {
-                self.push(at, process, process, Happened::Status(status));
+                self.push(at, process, process, EventKind::Status(status));
             }
             What::Invoked { request } => {
                 self.causal_trace.requests += 1;
@@ -211,14 +213,14 @@ impl Scribe<'_> {
                     at,
                     self.client(request),
                     request,
-                    Happened::Invoked(request),
+                    EventKind::Invoked(request),
                 );
             }
             What::Completed { request, outcome } => {
-                let what = Happened::Completed(request, outcome);
+                let what = EventKind::Completed(request, outcome);
                 self.push_for(at, self.client(request), request, what);
             }
-            // What a breaker does is observed too; load and reports cause nothing.
+            // Breaker transitions arrive as observations. Load samples and reports have no causal effect.
             _ => {}
         }
     }
@@ -231,7 +233,7 @@ impl Scribe<'_> {
     ) -> u32 {
         let number = self.causal_trace.messages.len() as u32;
         let from = self.plan.shape.topology.links[link as usize].from;
-        let source = self.push_for(sent, from, request, Happened::Sent(number));
+        let source = self.push_for(sent, from, request, EventKind::Sent(number));
         self.causal_trace.messages.push(Message {
             link,
             request,
@@ -248,11 +250,11 @@ impl Scribe<'_> {
     fn receive(&mut self, (header, now): Identity) -> Option<u32> {
         let mut arrived = self.flying.range((header, Instant::ZERO)..=(header, now));
         let identity = *arrived.next_back()?.0;
-        self.land(identity)
+        self.take_in_flight(identity)
     }
 
     /// Takes the in-flight message that arrives or is lost now. Among identical messages, it takes the first sent.
-    fn land(&mut self, identity: Identity) -> Option<u32> {
+    fn take_in_flight(&mut self, identity: Identity) -> Option<u32> {
         let flying = self.flying.get_mut(&identity)?;
         let number = flying.pop_front();
         if flying.is_empty() {
@@ -267,7 +269,7 @@ impl Scribe<'_> {
     }
 
     /// Adds an event about a request. Each user of a client has a chain, because users know nothing of each other.
-    fn push_for(&mut self, at: Instant, process: u32, request: u32, what: Happened) -> u32 {
+    fn push_for(&mut self, at: Instant, process: u32, request: u32, what: EventKind) -> u32 {
         let node = self.plan.shape.processes[process as usize].node;
         let is_client = self.plan.shape.is_client(node);
         let chain = if is_client && request != NO_REQUEST {
@@ -283,7 +285,7 @@ impl Scribe<'_> {
         self.push(at, process, chain, what)
     }
 
-    fn push(&mut self, at: Instant, process: u32, chain: u32, what: Happened) -> u32 {
+    fn push(&mut self, at: Instant, process: u32, chain: u32, what: EventKind) -> u32 {
         let number = self.causal_trace.events.len() as u32;
         self.causal_trace.events.push(Event {
             at,

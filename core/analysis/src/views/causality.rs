@@ -6,10 +6,10 @@
 
 use netsplit_engine::vocabulary::NO_REQUEST;
 
-use super::causal_trace::{CausalTrace, End, Happened};
+use super::causal_trace::{CausalTrace, End, EventKind};
 
 /// The maximum number of messages in a causal chain.
-const LONGEST: usize = 24;
+const MAX_CHAIN: usize = 24;
 
 /// The causes and effects of a selected event, as flags indexed by event.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -31,7 +31,7 @@ impl CausalTrace {
 
     /// The receipt, if the event is the sending of a message that arrived; else the event itself.
     fn effect_of(&self, event: u32) -> u32 {
-        let Happened::Sent(message) = self.events[event as usize].what else {
+        let EventKind::Sent(message) = self.events[event as usize].what else {
             return event;
         };
         match self.messages[message as usize].end {
@@ -46,10 +46,10 @@ impl CausalTrace {
         let mut causes = vec![false; self.events.len()];
         causes[event as usize] = true;
         let mut here = event;
-        for _ in 0..LONGEST {
+        for _ in 0..MAX_CHAIN {
             let Some(cause) = self.cause(here) else { break };
             causes[cause as usize] = true;
-            let Happened::Received(message) = self.events[cause as usize].what else {
+            let EventKind::Received(message) = self.events[cause as usize].what else {
                 break;
             };
             here = self.messages[message as usize].source;
@@ -60,16 +60,16 @@ impl CausalTrace {
 
     /// The direct cause of an event within its process: the latest receive or invocation for the same request, or else for any request.
     fn cause(&self, event: u32) -> Option<u32> {
-        let own = &self.events[event as usize];
-        let request = self.request_of(own.what);
-        if let Happened::Invoked(_) = own.what {
+        let effect = &self.events[event as usize];
+        let request = self.request_of(effect.what);
+        if let EventKind::Invoked(_) = effect.what {
             return None;
         }
         let mut last = None;
         for index in (0..event).rev() {
             let before = &self.events[index as usize];
-            let is_cause = matches!(before.what, Happened::Received(_) | Happened::Invoked(_));
-            if before.chain != own.chain || !is_cause {
+            let is_cause = matches!(before.what, EventKind::Received(_) | EventKind::Invoked(_));
+            if before.chain != effect.chain || !is_cause {
                 continue;
             }
             last = last.or(Some(index));
@@ -80,13 +80,13 @@ impl CausalTrace {
         last
     }
 
-    fn request_of(&self, what: Happened) -> u32 {
+    fn request_of(&self, what: EventKind) -> u32 {
         match what {
-            Happened::Sent(message) | Happened::Received(message) => {
+            EventKind::Sent(message) | EventKind::Received(message) => {
                 self.messages[message as usize].request
             }
-            Happened::Invoked(request) | Happened::Completed(request, _) => request,
-            Happened::Status(_) | Happened::Observed(_) => NO_REQUEST,
+            EventKind::Invoked(request) | EventKind::Completed(request, _) => request,
+            EventKind::Status(_) | EventKind::Observed(_) => NO_REQUEST,
         }
     }
 
@@ -96,7 +96,7 @@ impl CausalTrace {
         effects[event as usize] = true;
         for index in event as usize..self.events.len() {
             let here = &self.events[index];
-            if let Happened::Received(message) = here.what {
+            if let EventKind::Received(message) = here.what {
                 let source = self.messages[message as usize].source;
                 effects[index] |= effects[source as usize];
             }

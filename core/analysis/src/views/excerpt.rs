@@ -13,13 +13,13 @@ use serde::{Deserialize, Serialize};
 use super::{Bar, Lane};
 
 /// The maximum number of evidence operations.
-const PROOF: usize = 16;
+const MAX_EVIDENCE: usize = 16;
 /// The maximum number of context operations around the evidence.
-const AROUND: usize = 7;
+const MAX_CONTEXT: usize = 7;
 /// The maximum number of operations for a history without a violation.
-const FIRST: usize = 14;
+const MAX_WITHOUT_VIOLATION: usize = 14;
 /// The maximum number of lines in a transaction's label.
-const LINES: usize = 4;
+const MAX_LABEL_LINES: usize = 4;
 
 /// The part of a history to draw: the operations that prove a violation, and a few around them.
 ///
@@ -55,7 +55,7 @@ pub struct Because {
 }
 
 /// An operation that is shown.
-struct Seen<'a> {
+struct ShownOperation<'a> {
     process: &'a str,
     from: Moment,
     to: Option<Moment>,
@@ -74,7 +74,7 @@ fn of_keys(judged: &JudgedKeys) -> Excerpt {
     let history = &judged.history;
     let violation = judged.finding.violation.as_ref();
     let proof = violation.map_or_else(Vec::new, |violation| violation.with_writes(history));
-    let proof = &proof[proof.len().saturating_sub(PROOF)..];
+    let proof = &proof[proof.len().saturating_sub(MAX_EVIDENCE)..];
     let key = |index: &usize| history.operations[*index].key;
     let keys: SortedSet<u32> = proof.iter().map(key).collect();
     let operations = history.operations.iter().enumerate();
@@ -85,7 +85,7 @@ fn of_keys(judged: &JudgedKeys) -> Excerpt {
     let seen = chosen.iter().map(|index| {
         let operation = &history.operations[*index];
         let process = &history.processes[operation.process as usize];
-        Seen {
+        ShownOperation {
             process,
             from: operation.invoked,
             to: operation.known(),
@@ -99,7 +99,7 @@ fn of_keys(judged: &JudgedKeys) -> Excerpt {
     };
     Excerpt {
         last: violation.map(|violation| violation.last as u32),
-        ..arranged(seen.collect(), proof, related.len(), place, false)
+        ..lay_out(seen.collect(), proof, related.len(), place, false)
     }
 }
 
@@ -108,11 +108,11 @@ fn of_workload(judged: &JudgedWorkload) -> Excerpt {
     let circle = fault.map_or(&[][..], |fault| &fault.circle);
     let place = |turn: &u32| judged.steps.partition_point(|step| step.turns.0 < *turn);
     let turns = fault.into_iter().flat_map(|fault| &fault.turns);
-    let proof: Vec<usize> = turns.take(PROOF).map(place).collect();
-    let all: Vec<usize> = (0..judged.steps.len()).collect();
-    let seen = around(&all, &proof).into_iter().map(|index| {
+    let proof: Vec<usize> = turns.take(MAX_EVIDENCE).map(place).collect();
+    let indices: Vec<usize> = (0..judged.steps.len()).collect();
+    let seen = around(&indices, &proof).into_iter().map(|index| {
         let step = &judged.steps[index];
-        Seen {
+        ShownOperation {
             process: &step.process,
             from: Moment::nanos(u64::from(step.turns.0)),
             to: (step.end != End::Unknown).then(|| Moment::nanos(u64::from(step.turns.1))),
@@ -126,7 +126,13 @@ fn of_workload(judged: &JudgedWorkload) -> Excerpt {
     };
     Excerpt {
         circle: circle.iter().map(because).collect(),
-        ..arranged(seen.collect(), &proof, all.len(), "", !circle.is_empty())
+        ..lay_out(
+            seen.collect(),
+            &proof,
+            indices.len(),
+            "",
+            !circle.is_empty(),
+        )
     }
 }
 
@@ -136,20 +142,20 @@ fn around(related: &[usize], proof: &[usize]) -> Vec<usize> {
         .iter()
         .filter_map(|index| related.binary_search(index).ok());
     let places: Vec<usize> = places.collect();
-    let most = if places.is_empty() {
-        FIRST
+    let limit = if places.is_empty() {
+        MAX_WITHOUT_VIOLATION
     } else {
-        places.len() + AROUND
+        places.len() + MAX_CONTEXT
     };
-    let most = most.min(related.len());
+    let limit = limit.min(related.len());
     let mut chosen: SortedSet<usize> = places.iter().copied().collect();
     let mut distance = 1;
-    while chosen.len() < most && !places.is_empty() {
+    while chosen.len() < limit && !places.is_empty() {
         for place in &places {
-            let both = [place.checked_sub(distance), Some(place + distance)];
-            let both = both.into_iter().flatten();
-            for near in both.filter(|near| *near < related.len()) {
-                if chosen.len() < most {
+            let neighbours = [place.checked_sub(distance), Some(place + distance)];
+            let neighbours = neighbours.into_iter().flatten();
+            for near in neighbours.filter(|near| *near < related.len()) {
+                if chosen.len() < limit {
                     chosen.insert(near);
                 }
             }
@@ -157,42 +163,47 @@ fn around(related: &[usize], proof: &[usize]) -> Vec<usize> {
         distance += 1;
     }
     if places.is_empty() {
-        chosen.extend(0..most);
+        chosen.extend(0..limit);
     }
     chosen.into_iter().map(|place| related[place]).collect()
 }
 
 /// Puts operations into lanes, and replaces their times with ranks.
-fn arranged(
-    mut seen: Vec<Seen<'_>>,
+fn lay_out(
+    mut seen: Vec<ShownOperation<'_>>,
     proof: &[usize],
     related: usize,
     which: &str,
-    is_circle: bool,
+    is_cycle: bool,
 ) -> Excerpt {
     let proof: Vec<u32> = proof.iter().map(|index| *index as u32).collect();
-    let is_proof = |one: &Seen<'_>| proof.contains(&one.bar.request);
-    let is_aside = |one: &Seen<'_>| is_circle && !is_proof(one);
-    sort::by(&mut seen, |one, other| {
-        let ranks = is_aside(one).cmp(&is_aside(other));
-        let names = (one.process.len(), one.process).cmp(&(other.process.len(), other.process));
+    let is_proof = |operation: &ShownOperation<'_>| proof.contains(&operation.bar.request);
+    let is_context = |operation: &ShownOperation<'_>| is_cycle && !is_proof(operation);
+    sort::by(&mut seen, |left, right| {
+        let ranks = is_context(left).cmp(&is_context(right));
+        let names = (left.process.len(), left.process).cmp(&(right.process.len(), right.process));
         ranks.then(names)
     });
     // At the same moment an invocation comes before a completion.
-    let ends = |one: &Seen<'_>| [Some((one.from, false)), one.to.map(|to| (to, true))];
+    let ends = |operation: &ShownOperation<'_>| {
+        [
+            Some((operation.from, false)),
+            operation.to.map(|to| (to, true)),
+        ]
+    };
     let mut moments: Vec<(Moment, bool)> = seen.iter().flat_map(ends).flatten().collect();
     sort::ascending(&mut moments);
     moments.dedup();
     let place = |moment| moments.partition_point(|other| *other < moment) as f64;
     let mut lanes: Vec<Lane> = Vec::new();
     let shown = seen.len();
-    for one in seen {
+    for operation in seen {
         let bar = Bar {
-            from: place((one.from, false)),
-            to: one.to.map(|to| place((to, true))),
-            ..one.bar
+            from: place((operation.from, false)),
+            to: operation.to.map(|to| place((to, true))),
+            ..operation.bar
         };
-        let node = client(one.process);
+        let node = client(operation.process);
         match lanes.iter_mut().find(|lane| lane.node == node) {
             Some(lane) => lane.bars.push(bar),
             None => lanes.push(Lane {
@@ -203,7 +214,9 @@ fn arranged(
         }
     }
     for lane in &mut lanes {
-        sort::by(&mut lane.bars, |one, other| one.from.total_cmp(&other.from));
+        sort::by(&mut lane.bars, |left, right| {
+            left.from.total_cmp(&right.from)
+        });
     }
     Excerpt {
         lanes,
@@ -216,21 +229,21 @@ fn arranged(
 }
 
 fn note(proof: usize, shown: usize, related: usize, which: &str) -> String {
-    let (others, all) = (shown - proof, related - proof);
-    let rest = match (proof, others) {
+    let (others, total) = (shown - proof, related - proof);
+    let context = match (proof, others) {
         (0, _) if shown == related => "All operations are shown".to_owned(),
         (0, _) => format!("The first {shown} of {related} operations are shown"),
         (_, 0) => "Only the operations that prove the violation are shown".to_owned(),
-        (_, _) if others == all => {
+        (_, _) if others == total => {
             format!(
                 "All operations{which} are shown, and those that prove the violation are highlighted"
             )
         }
         (_, _) => format!(
-            "Operations that prove the violation are highlighted; the nearest {others} of {all} other operations{which} are dimmed"
+            "Operations that prove the violation are highlighted; the nearest {others} of {total} other operations{which} are dimmed"
         ),
     };
-    format!("{rest}. Events are drawn in order, but the time axis is not to scale.")
+    format!("{context}. Events are drawn in order, but the time axis is not to scale.")
 }
 
 /// The bar of an operation. With `names_key`, its label includes the key.
@@ -243,23 +256,27 @@ fn bar(
 ) -> Bar {
     let key = &judged.history.keys[operation.key as usize];
     let key = if names_key {
-        format!(" {}", short(key))
+        format!(" {}", format_value(key))
     } else {
         String::new()
     };
     let label = match (&operation.call, &operation.outcome) {
         (Call::Read, Completion::Returned(value)) => {
-            format!("read{key} \u{2192} {}", short(value))
+            format!("read{key} \u{2192} {}", format_value(value))
         }
         (Call::Read, _) => format!("read{key}"),
-        (Call::Write(value), _) => format!("write{key} {}", short(value)),
-        (Call::Append(value), _) => format!("append{key} {}", short(value)),
+        (Call::Write(value), _) => format!("write{key} {}", format_value(value)),
+        (Call::Append(value), _) => format!("append{key} {}", format_value(value)),
         (call @ (Call::Acquire | Call::Release), _) => format!("{call}{key}"),
         (Call::CompareAndSet { expected, new }, _) => {
-            format!("cas{key} {} \u{2192} {}", short(expected), short(new))
+            format!(
+                "cas{key} {} \u{2192} {}",
+                format_value(expected),
+                format_value(new)
+            )
         }
     };
-    let (asked, told) = (&operation.call, told(&judged.options, operation));
+    let (call, response) = (&operation.call, told(&judged.options, operation));
     let line = operation.source;
     Bar {
         request: index as u32,
@@ -267,7 +284,7 @@ fn bar(
         from: 0.0,
         to: None,
         open: operation.known().is_none(),
-        says: format!("{client} invoked {asked} on line {line}; result: {told}"),
+        says: format!("{client} invoked {call} on line {line}; result: {response}"),
         label,
         tone: match operation.outcome {
             Completion::Failed | Completion::Mismatch => Tone::Bad,
@@ -278,7 +295,7 @@ fn bar(
 }
 
 /// Formats a value for a bar's label, without quotes.
-fn short(value: &Value) -> String {
+fn format_value(value: &Value) -> String {
     match value {
         Value::Text(text) if !text.is_empty() => text.clone(),
         other => other.to_string(),
@@ -326,20 +343,20 @@ fn label(step: &Step, circle: &[Link]) -> String {
         let key = key.and_then(Tree::leaf).map(Value::to_string);
         circle.iter().any(|link| Some(&link.key) == key.as_ref())
     };
-    let mut lines: Vec<String> = parts.iter().filter(is_about).map(small).collect();
+    let mut lines: Vec<String> = parts.iter().filter(is_about).map(format_micro_op).collect();
     if lines.is_empty() {
-        lines = parts.iter().map(small).collect();
+        lines = parts.iter().map(format_micro_op).collect();
     }
-    let more = parts.len() - lines.len().min(LINES);
-    lines.truncate(LINES);
-    if more > 0 {
-        lines.push(format!("\u{2026} {more} more"));
+    let omitted = parts.len() - lines.len().min(MAX_LABEL_LINES);
+    lines.truncate(MAX_LABEL_LINES);
+    if omitted > 0 {
+        lines.push(format!("\u{2026} {omitted} more"));
     }
     lines.join("\n")
 }
 
 /// Formats a micro-operation of a transaction.
-fn small(part: &Tree) -> String {
+fn format_micro_op(part: &Tree) -> String {
     match part.list() {
         Some([word, key, value]) => match word.to_string().as_str() {
             "r" => format!("read {key} \u{2192} {value}"),
@@ -374,9 +391,9 @@ mod tests {
     }
 
     /// Operations of client 7 that follow one another.
-    fn others(count: usize) -> Vec<(u32, &'static str, &'static str, &'static str)> {
-        let one = [(7, "invoke", "read", "nil"), (7, "ok", "read", "2")];
-        std::iter::repeat_n(one, count).flatten().collect()
+    fn unrelated_reads(count: usize) -> Vec<(u32, &'static str, &'static str, &'static str)> {
+        let read = [(7, "invoke", "read", "nil"), (7, "ok", "read", "2")];
+        std::iter::repeat_n(read, count).flatten().collect()
     }
 
     #[test]
@@ -387,40 +404,40 @@ mod tests {
             (0, "invoke", "write", "2"),
             (0, "ok", "write", "2"),
         ];
-        events.extend(others(20));
+        events.extend(unrelated_reads(20));
         events.extend([(1, "invoke", "read", "nil"), (1, "ok", "read", "1")]);
-        let found = excerpt_of(&events);
-        let lanes = labels(&found);
+        let excerpt = excerpt_of(&events);
+        let lanes = labels(&excerpt);
         assert_eq!(lanes[0].0, "client 0");
         assert!(lanes[0].1.contains(&"write 2"), "{lanes:?}");
         assert_eq!(lanes[1], ("client 1", vec!["read \u{2192} 1"]));
-        assert_eq!(found.proof, [0, 1, 22]);
-        assert_eq!(found.last, Some(22));
+        assert_eq!(excerpt.proof, [0, 1, 22]);
+        assert_eq!(excerpt.last, Some(22));
         assert!(
-            found.note.starts_with(
+            excerpt.note.starts_with(
                 "Operations that prove the violation are highlighted; the nearest 7 of 20 other operations are dimmed."
             ),
             "{}",
-            found.note
+            excerpt.note
         );
     }
 
     #[test]
-    fn without_evidence_it_is_the_beginning() {
-        let found = excerpt_of(&[(0, "invoke", "write", "1"), (1, "invoke", "read", "nil")]);
-        assert!(found.proof.is_empty());
+    fn a_valid_history_shows_its_first_operations() {
+        let excerpt = excerpt_of(&[(0, "invoke", "write", "1"), (1, "invoke", "read", "nil")]);
+        assert!(excerpt.proof.is_empty());
         assert!(
-            found.note.starts_with("All operations are shown."),
+            excerpt.note.starts_with("All operations are shown."),
             "{}",
-            found.note
+            excerpt.note
         );
-        assert_eq!(found.places, 2);
-        assert!(found.lanes[0].bars[0].open);
+        assert_eq!(excerpt.places, 2);
+        assert!(excerpt.lanes[0].bars[0].open);
     }
 
     #[test]
-    fn a_circle_of_transactions_has_its_reasons() {
-        let found = excerpt_of(&[
+    fn a_dependency_cycle_has_labelled_edges() {
+        let excerpt = excerpt_of(&[
             (
                 0,
                 "invoke",
@@ -433,10 +450,10 @@ mod tests {
             (2, "invoke", "txn", "[[:r x nil] [:r y nil]]"),
             (2, "ok", "txn", "[[:r x [2]] [:r y [1]]]"),
         ]);
-        assert_eq!(found.proof, [0, 1]);
-        let codes = found.circle.iter().map(|because| because.code.as_str());
+        assert_eq!(excerpt.proof, [0, 1]);
+        let codes = excerpt.circle.iter().map(|because| because.code.as_str());
         assert_eq!(codes.collect::<Vec<_>>(), ["rw", "rw"]);
-        let first = found.lanes[0].bars[0].label.as_str();
+        let first = excerpt.lanes[0].bars[0].label.as_str();
         assert_eq!(first, "read x \u{2192} []\nappend y 1\n\u{2026} 1 more");
     }
 }

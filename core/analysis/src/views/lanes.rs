@@ -4,9 +4,9 @@ pub use netsplit_base::internal::Lanes;
 
 /// Operations with their rows, in order of start time.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Assigned {
+pub(super) struct LaneAssignment {
     /// Each operation's index in its source, and its row.
-    pub(super) things: Vec<(u32, Row)>,
+    pub(super) operations: Vec<(u32, Row)>,
 }
 
 /// A row: a group, and a lane in it.

@@ -10,9 +10,9 @@ mod lanes;
 mod operations;
 mod sample;
 mod space_time;
-mod stretch;
 #[cfg(test)]
 mod tests;
+mod time_range;
 pub(crate) mod why;
 
 use std::sync::Arc;
@@ -21,7 +21,7 @@ pub use excerpt::{Because, Excerpt, excerpt};
 pub use netsplit_base::internal::csv_cell;
 pub use operations::{Bar, Lane, Operations, Source, WantedOperations};
 pub use space_time::{Arrow, Chosen, Fate, Happening, SpaceTime, StatusSpan, Tie, WantedSpaceTime};
-pub use stretch::Stretch;
+pub use time_range::Stretch;
 pub use why::{
     EventDelays, EventPart, EventStage, Explanation, FailureCause, Failures, Group, Groups, Part,
     Row, Spent, WantedRequests, Waterfall, Why,
@@ -32,7 +32,7 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 
 use causal_trace::CausalTrace;
-use lanes::Assigned;
+use lanes::LaneAssignment;
 #[doc(hidden)]
 pub use lanes::Lanes;
 
@@ -43,7 +43,7 @@ pub struct Viewer {
     recording: Arc<Recording>,
     causal_trace: Option<CausalTrace>,
     /// Lanes of the operations of a source, on one key or on all keys.
-    lanes: SortedMap<(Option<u32>, Option<u32>), Assigned>,
+    lanes: SortedMap<(Option<u32>, Option<u32>), LaneAssignment>,
 }
 
 impl Viewer {

@@ -9,8 +9,8 @@ use netsplit_engine::recording::{ClientRequest, StoreCall};
 use netsplit_engine::vocabulary::{Outcome, Verb};
 use serde::{Deserialize, Serialize};
 
-use super::lanes::{Assigned, Lanes, Row};
-use super::stretch::{self, Limits};
+use super::lanes::{LaneAssignment, Lanes, Row};
+use super::time_range::{self, TimeRange};
 use super::{Stretch, Viewer};
 
 /// A query for an operation timeline.
@@ -97,7 +97,7 @@ pub struct Bar {
 
 /// A client request or a call to a store.
 #[derive(Clone, Copy)]
-struct Seen {
+struct TimelineOperation {
     request: u32,
     kind: Verb,
     key: u32,
@@ -112,14 +112,14 @@ struct Seen {
 }
 
 /// Formats a value that may be absent.
-fn none_or(value: u32) -> String {
+fn format_optional(value: u32) -> String {
     match value {
         0 => "none".to_owned(),
         value => value.to_string(),
     }
 }
 
-impl Seen {
+impl TimelineOperation {
     fn request(number: u32, operation: &ClientRequest) -> Self {
         Self {
             request: number,
@@ -148,7 +148,7 @@ impl Seen {
         }
     }
 
-    fn touches(&self, (from, to): Limits) -> bool {
+    fn overlaps(&self, (from, to): TimeRange) -> bool {
         self.from <= to && self.to >= from
     }
 
@@ -176,7 +176,7 @@ impl Seen {
         match (self.kind, read, value) {
             (Verb::Write | Verb::Event, ..) => format!("w k{key}={value}"),
             (Verb::CompareAndSet, ..) => {
-                format!("c k{key}: {}>{value}", none_or(self.expected))
+                format!("c k{key}: {}>{value}", format_optional(self.expected))
             }
             (Verb::Read, true, 0) => format!("r k{key}: none"),
             (Verb::Read, true, _) => format!("r k{key}: {value}"),
@@ -184,11 +184,11 @@ impl Seen {
         }
     }
 
-    fn says(&self, who: &str) -> String {
+    fn says(&self, caller: &str) -> String {
         let Self {
             key, value, from, ..
         } = self;
-        let what = match self.kind {
+        let action = match self.kind {
             Verb::Write | Verb::Event => format!("writes value {value} to key {key}"),
             Verb::CompareAndSet => {
                 format!(
@@ -201,7 +201,7 @@ impl Seen {
             }
             Verb::Read => format!("reads key {key}"),
         };
-        let found = match (self.kind, self.outcome, value) {
+        let result = match (self.kind, self.outcome, value) {
             (Verb::Read, Some(Outcome::Success), 0) => ", found no value".to_owned(),
             (Verb::Read, Some(Outcome::Success), _) => format!(", returned value {value}"),
             _ => String::new(),
@@ -210,7 +210,7 @@ impl Seen {
             None => "still in flight at the end of the run".to_owned(),
             Some(outcome) => {
                 let took = Unit::Seconds.print((self.to - *from).as_secs());
-                format!("{}{found}, after {took}", outcome.word())
+                format!("{}{result}, after {took}", outcome.word())
             }
         };
         let open = if self.is_open() {
@@ -218,7 +218,7 @@ impl Seen {
         } else {
             ""
         };
-        format!("{who} {what} at {:.6} s: {end}{open}.", from.as_secs())
+        format!("{caller} {action} at {:.6} s: {end}{open}.", from.as_secs())
     }
 }
 
@@ -227,8 +227,8 @@ impl Viewer {
     pub fn operations(&mut self, wanted: &WantedOperations) -> Operations {
         let traits = &self.plan.shape.traits;
         let is_store = |node: &u32| {
-            let own = traits.get(*node as usize);
-            own.is_some_and(|traits| traits.is_store)
+            let node_traits = traits.get(*node as usize);
+            node_traits.is_some_and(|traits| traits.is_store)
         };
         let store = wanted.store.filter(is_store);
         let key = wanted.key.or_else(|| self.key_of(wanted.key_of?));
@@ -237,11 +237,11 @@ impl Viewer {
             let assigned = self.assign(store, key);
             self.lanes.insert(place, assigned);
         }
-        let things = &self.lanes[&place].things;
-        let limits = self.limits(&wanted.stretch, store, things);
-        let mut inside: Vec<(u32, Row)> = things
+        let operations = &self.lanes[&place].operations;
+        let limits = self.limits(&wanted.stretch, store, operations);
+        let mut inside: Vec<(u32, Row)> = operations
             .iter()
-            .filter(|(number, _)| self.seen(store, *number).touches(limits))
+            .filter(|(number, _)| self.seen(store, *number).overlaps(limits))
             .copied()
             .collect();
         let total = inside.len();
@@ -255,7 +255,7 @@ impl Viewer {
         Operations {
             from: limits.0.as_secs(),
             to: limits.1.as_secs(),
-            lanes: self.drawn(store, &rows, &inside),
+            lanes: self.build_lanes(store, &rows, &inside),
             key,
             store,
             sources: self.sources(),
@@ -273,23 +273,23 @@ impl Viewer {
     }
 
     /// Looks up an operation by its index among a store's calls, or among the client requests.
-    fn seen(&self, store: Option<u32>, number: u32) -> Seen {
+    fn seen(&self, store: Option<u32>, number: u32) -> TimelineOperation {
         let index = number as usize;
         match store {
-            None => Seen::request(number, &self.recording.operations[index]),
-            Some(_) => Seen::call(&self.recording.store_calls[index]),
+            None => TimelineOperation::request(number, &self.recording.operations[index]),
+            Some(_) => TimelineOperation::call(&self.recording.store_calls[index]),
         }
     }
 
     /// The row of every operation of a source, on one key or on all.
-    fn assign(&self, store: Option<u32>, key: Option<u32>) -> Assigned {
+    fn assign(&self, store: Option<u32>, key: Option<u32>) -> LaneAssignment {
         let recording = &self.recording;
         let count = match store {
             None => recording.operations.len(),
             Some(_) => recording.store_calls.len(),
         } as u32;
         let mut lanes = Lanes::default();
-        let mut things = Vec::new();
+        let mut operations = Vec::new();
         for number in 0..count {
             let seen = self.seen(store, number);
             let group = match store {
@@ -300,53 +300,53 @@ impl Viewer {
             if apart || key.is_some_and(|key| key != seen.key) {
                 continue;
             }
-            let lane = if store.is_none() && self.is_closed(group) {
+            let lane = if store.is_none() && self.is_closed_loop(group) {
                 recording.operations[number as usize].user
             } else {
                 lanes.give(group, seen.from, seen.to)
             };
-            things.push((number, (group, lane)));
+            operations.push((number, (group, lane)));
         }
-        Assigned { things }
+        LaneAssignment { operations }
     }
 
     /// True if the users of a client wait for their responses; then each user has a row.
-    fn is_closed(&self, client: u16) -> bool {
+    fn is_closed_loop(&self, client: u16) -> bool {
         let workload = &self.plan.settings[0].nodes[client as usize].workload;
         let load = workload.as_ref().map(|workload| &workload.load);
         matches!(load, Some(Load::Closed { .. }))
     }
 
-    fn limits(&self, wanted: &Stretch, store: Option<u32>, things: &[(u32, Row)]) -> Limits {
+    fn limits(&self, wanted: &Stretch, store: Option<u32>, operations: &[(u32, Row)]) -> TimeRange {
         let end = self.recording.end;
         let seen = |number: u32| self.seen(store, number);
         match wanted {
             Stretch::Between { from, to } => {
-                stretch::within(Instant::from_secs(*from), Instant::from_secs(*to), end)
+                time_range::within(Instant::from_secs(*from), Instant::from_secs(*to), end)
             }
             Stretch::Around { at, about } => {
-                let starts: Vec<_> = things
+                let starts: Vec<_> = operations
                     .iter()
                     .map(|(number, _)| seen(*number).from)
                     .collect();
-                stretch::around(&starts, *at, *about, end)
+                time_range::around(&starts, *at, *about, end)
             }
             Stretch::Of { requests } => {
-                let own = things.iter().map(|(number, _)| seen(*number));
-                let own = own.filter(|seen| requests.contains(&seen.request));
-                let spans = own.map(|seen| (seen.from, seen.to));
-                stretch::enclosing(spans, end).unwrap_or((Instant::ZERO, end))
+                let operations = operations.iter().map(|(number, _)| seen(*number));
+                let operations = operations.filter(|seen| requests.contains(&seen.request));
+                let spans = operations.map(|seen| (seen.from, seen.to));
+                time_range::enclosing(spans, end).unwrap_or((Instant::ZERO, end))
             }
         }
     }
 
-    fn drawn(&self, store: Option<u32>, rows: &[Row], inside: &[(u32, Row)]) -> Vec<Lane> {
+    fn build_lanes(&self, store: Option<u32>, rows: &[Row], inside: &[(u32, Row)]) -> Vec<Lane> {
         let nodes = &self.plan.shape.topology.nodes;
         let mut lanes: Vec<Lane> = rows
             .iter()
             .map(|(group, lane)| Lane {
                 node: nodes[*group as usize].label.clone(),
-                user: (store.is_none() && self.is_closed(*group)).then_some(lane + 1),
+                user: (store.is_none() && self.is_closed_loop(*group)).then_some(lane + 1),
                 bars: Vec::new(),
             })
             .collect();
@@ -360,7 +360,7 @@ impl Viewer {
 
     pub(super) fn bar(&self, store: Option<u32>, number: u32) -> Bar {
         let seen = self.seen(store, number);
-        let who = self.caller(seen.request);
+        let caller = self.caller(seen.request);
         Bar {
             request: seen.request,
             key: seen.key,
@@ -368,7 +368,7 @@ impl Viewer {
             to: (seen.to != Instant::NEVER).then(|| seen.to.as_secs()),
             open: seen.is_open(),
             label: seen.label(),
-            says: seen.says(&who),
+            says: seen.says(&caller),
             tone: seen.tone(),
         }
     }
@@ -379,7 +379,7 @@ impl Viewer {
             return "A background task".to_owned();
         };
         let client = &self.plan.shape.topology.nodes[operation.client as usize].label;
-        if self.is_closed(operation.client) {
+        if self.is_closed_loop(operation.client) {
             format!(
                 "Request #{request} from {client} (user {})",
                 operation.user + 1
@@ -405,13 +405,13 @@ impl Viewer {
     }
 }
 
-/// Keeps the marked operations and the earliest others, up to `most` in total.
-fn keep_first(inside: &mut Vec<(u32, Row)>, most: usize, marked: &impl Fn(u32) -> bool) {
-    if inside.len() <= most {
+/// Keeps the marked operations and the earliest others, up to `max` in total.
+fn keep_first(inside: &mut Vec<(u32, Row)>, max: usize, marked: &impl Fn(u32) -> bool) {
+    if inside.len() <= max {
         return;
     }
-    let must = inside.iter().filter(|(number, _)| marked(*number)).count();
-    let mut room = most.saturating_sub(must);
+    let marked_count = inside.iter().filter(|(number, _)| marked(*number)).count();
+    let mut room = max.saturating_sub(marked_count);
     inside.retain(|(number, _)| {
         let kept = marked(*number) || room > 0;
         room = room.saturating_sub(usize::from(kept && !marked(*number)));
@@ -420,7 +420,7 @@ fn keep_first(inside: &mut Vec<(u32, Row)>, most: usize, marked: &impl Fn(u32) -
 }
 
 /// The rows to draw, in order. Empty rows between used rows are included only if they fit.
-fn rows(inside: &[(u32, Row)], most: usize, marked: &impl Fn(u32) -> bool) -> Vec<Row> {
+fn rows(inside: &[(u32, Row)], max: usize, marked: &impl Fn(u32) -> bool) -> Vec<Row> {
     let mut used: Vec<Row> = inside.iter().map(|(_, row)| *row).collect();
     sort::ascending(&mut used);
     used.dedup();
@@ -431,25 +431,25 @@ fn rows(inside: &[(u32, Row)], most: usize, marked: &impl Fn(u32) -> bool) -> Ve
     };
     let mut groups: Vec<u16> = used.iter().map(|row| row.0).collect();
     groups.dedup();
-    let all: usize = groups
+    let row_count: usize = groups
         .iter()
         .map(|group| last_of(*group) as usize + 1)
         .sum();
-    if all <= most {
+    if row_count <= max {
         let rows = groups.iter().map(|group| (*group, last_of(*group)));
         return rows
             .flat_map(|(group, last)| (0..=last).map(move |lane| (group, lane)))
             .collect();
     }
-    let must = |row: &Row| {
-        let mut own = inside.iter().filter(|(_, other)| other == row);
-        own.any(|(number, _)| marked(*number))
+    let has_marked = |row: &Row| {
+        let mut in_row = inside.iter().filter(|(_, other)| other == row);
+        in_row.any(|(number, _)| marked(*number))
     };
-    let needed = used.iter().filter(|row| must(row)).count();
-    let mut room = most.saturating_sub(needed);
+    let needed = used.iter().filter(|row| has_marked(row)).count();
+    let mut room = max.saturating_sub(needed);
     used.retain(|row| {
-        let kept = must(row) || room > 0;
-        room = room.saturating_sub(usize::from(kept && !must(row)));
+        let kept = has_marked(row) || room > 0;
+        room = room.saturating_sub(usize::from(kept && !has_marked(row)));
         kept
     });
     used

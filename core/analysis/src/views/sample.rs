@@ -3,30 +3,34 @@
 /// Keeps at most `room` items, in their original order.
 ///
 /// Lower ranks take priority. A rank that does not fit is sampled at regular intervals, which preserves the relative density over time.
-pub(super) fn evenly<T>(all: Vec<T>, room: usize, rank: impl Fn(&T) -> Rank) -> Vec<T> {
-    let mut found = [0; RANKS];
-    for one in &all {
-        found[rank(one) as usize] += 1;
+pub(super) fn evenly<T>(elements: Vec<T>, room: usize, rank: impl Fn(&T) -> Rank) -> Vec<T> {
+    let mut counts = [0; RANKS];
+    for element in &elements {
+        counts[rank(element) as usize] += 1;
     }
     let mut left = room;
-    let rooms = found.map(|count: usize| {
+    let rooms = counts.map(|count: usize| {
         let room = count.min(left);
         left -= room;
         room
     });
     let mut seen = [0; RANKS];
-    let mut kept = |one: &T| {
-        let rank = rank(one) as usize;
+    let mut kept = |element: &T| {
+        let rank = rank(element) as usize;
         let place = seen[rank];
         seen[rank] += 1;
-        share(place + 1, rooms[rank], found[rank]) > share(place, rooms[rank], found[rank])
+        kept_count(place + 1, rooms[rank], counts[rank])
+            > kept_count(place, rooms[rank], counts[rank])
     };
-    all.into_iter().filter(|one| kept(one)).collect()
+    elements
+        .into_iter()
+        .filter(|element| kept(element))
+        .collect()
 }
 
-/// The number of items kept among the first `first`, when `room` of `all` items are kept.
-fn share(first: usize, room: usize, all: usize) -> u64 {
-    first as u64 * room as u64 / all.max(1) as u64
+/// The number of items kept among the first `first`, when `room` of `total` items are kept.
+fn kept_count(first: usize, room: usize, total: usize) -> u64 {
+    first as u64 * room as u64 / total.max(1) as u64
 }
 
 /// Number of ranks.
@@ -60,14 +64,14 @@ mod tests {
     }
 
     #[test]
-    fn every_part_of_the_list_has_its_share() {
+    fn the_sample_covers_the_list_evenly() {
         let kept = evenly((0..1000).collect(), 112, rank);
         assert_eq!(kept.len(), 112);
         assert!(kept.is_sorted());
         for part in 0..10 {
-            let own = kept.iter().filter(|number| **number / 100 == part);
+            let in_part = kept.iter().filter(|number| **number / 100 == part);
             let expected = if part == 5 { 13 } else { 11 };
-            assert!(own.count().abs_diff(expected) <= 1, "part {part}");
+            assert!(in_part.count().abs_diff(expected) <= 1, "part {part}");
         }
     }
 

@@ -6,10 +6,10 @@ use netsplit_base::unit::Unit;
 use netsplit_engine::vocabulary::{NO_REQUEST, Status, Verb};
 use serde::{Deserialize, Serialize};
 
-use super::causal_trace::{CausalTrace, End, Event, Happened, Message};
+use super::causal_trace::{CausalTrace, End, Event, EventKind, Message};
 use super::causality::Cone;
 use super::sample::{Rank, evenly};
-use super::stretch::{self, Limits};
+use super::time_range::{self, TimeRange};
 use super::{Stretch, Viewer};
 
 /// A query for a space-time diagram.
@@ -162,17 +162,17 @@ impl Viewer {
             .causal_trace
             .take()
             .unwrap_or_else(|| CausalTrace::new(&self.plan, &self.recording));
-        let seen = self.seen_of(&causal_trace, wanted);
+        let seen = self.build_diagram(&causal_trace, wanted);
         self.causal_trace = Some(causal_trace);
         seen
     }
 
-    fn seen_of(&self, causal_trace: &CausalTrace, wanted: &WantedSpaceTime) -> SpaceTime {
-        let limits = self.stretch_of(causal_trace, &wanted.stretch);
+    fn build_diagram(&self, causal_trace: &CausalTrace, wanted: &WantedSpaceTime) -> SpaceTime {
+        let limits = self.time_range(causal_trace, &wanted.stretch);
         let known = |event: &u32| (*event as usize) < causal_trace.events.len();
         let chosen = wanted.chosen.filter(known);
         let cone = chosen.map(|event| causal_trace.cone(event));
-        let ties = Ties {
+        let ties = CausalRelations {
             causal_trace,
             chosen,
             cone: cone.as_ref(),
@@ -188,17 +188,17 @@ impl Viewer {
             .filter(|(_, event)| (limits.0..=limits.1).contains(&event.at) && is_shown(event.what))
             .map(|(number, event)| (number, event, ties.of_event(number)))
             .collect();
-        let most = (wanted.messages as usize, wanted.events as usize);
+        let caps = (wanted.messages as usize, wanted.events as usize);
         SpaceTime {
             from: limits.0.as_secs(),
             to: limits.1.as_secs(),
-            notes: self.notes(causal_trace, (messages.len(), events.len()), most),
-            traffic: traffic(&messages, limits, most.0),
-            messages: evenly(messages, most.0, |(_, tie)| rank_of(*tie, false))
+            notes: self.notes(causal_trace, (messages.len(), events.len()), caps),
+            traffic: traffic(&messages, limits, caps.0),
+            messages: evenly(messages, caps.0, |(_, tie)| rank_of(*tie, false))
                 .into_iter()
                 .map(|(message, tie)| self.arrow(message, tie))
                 .collect(),
-            events: evenly(events, most.1, |(_, event, tie)| {
+            events: evenly(events, caps.1, |(_, event, tie)| {
                 rank_of(*tie, is_rare(event.what))
             })
             .into_iter()
@@ -209,22 +209,22 @@ impl Viewer {
         }
     }
 
-    fn stretch_of(&self, causal_trace: &CausalTrace, wanted: &Stretch) -> Limits {
+    fn time_range(&self, causal_trace: &CausalTrace, wanted: &Stretch) -> TimeRange {
         let end = self.recording.end;
         match wanted {
             Stretch::Between { from, to } => {
-                stretch::within(Instant::from_secs(*from), Instant::from_secs(*to), end)
+                time_range::within(Instant::from_secs(*from), Instant::from_secs(*to), end)
             }
             Stretch::Around { at, about } => {
                 let sent = causal_trace.messages.iter().map(|message| message.sent);
-                stretch::around(&sent.collect::<Vec<_>>(), *at, *about, end)
+                time_range::around(&sent.collect::<Vec<_>>(), *at, *about, end)
             }
             Stretch::Of { requests } => {
-                let own = requests
+                let selected = requests
                     .iter()
                     .filter_map(|request| self.recording.operations.get(*request as usize));
-                let spans = own.map(|operation| (operation.arrived, operation.completed));
-                stretch::enclosing(spans, end).unwrap_or((Instant::ZERO, end))
+                let spans = selected.map(|operation| (operation.arrived, operation.completed));
+                time_range::enclosing(spans, end).unwrap_or((Instant::ZERO, end))
             }
         }
     }
@@ -232,26 +232,26 @@ impl Viewer {
     fn notes(
         &self,
         causal_trace: &CausalTrace,
-        found: (usize, usize),
-        most: (usize, usize),
+        totals: (usize, usize),
+        caps: (usize, usize),
     ) -> Vec<String> {
         let print = |count: usize| Unit::Count.print(count as f64);
-        let part = |what: &str, found: usize, most: usize, rest: &str| {
-            let [shown, all] = [print(most), print(found)];
-            (found > most).then(|| format!("Showing {shown} of {all} {what}, {rest}"))
+        let part = |noun: &str, total: usize, max: usize, reason: &str| {
+            let [shown, all] = [print(max), print(total)];
+            (total > max).then(|| format!("Showing {shown} of {all} {noun}, {reason}"))
         };
-        let all = self.recording.operations.len();
+        let total = self.recording.operations.len();
         let traced = causal_trace.requests;
-        let sampled = ((traced as usize) < all).then(|| {
-            let [traced, all] = [print(traced as usize), print(all)];
+        let sampled = ((traced as usize) < total).then(|| {
+            let [traced, total] = [print(traced as usize), print(total)];
             format!(
-                "The trace is sampled: it covers {traced} of {all} requests. When you select an event, its causes and effects are highlighted only if they belong to a sampled request."
+                "The trace is sampled: it covers {traced} of {total} requests. When you select an event, its causes and effects are highlighted only if they belong to a sampled request."
             )
         });
-        let rest = "sampled at regular intervals. The histogram at the top counts all messages; zoom in to see individual messages.";
-        let messages = part("messages", found.0, most.0, rest);
-        let rest = "because not all fit. Request starts and completions are hidden first; zoom in to see them.";
-        let events = part("events", found.1, most.1, rest);
+        let reason = "sampled at regular intervals. The histogram at the top counts all messages; zoom in to see individual messages.";
+        let messages = part("messages", totals.0, caps.0, reason);
+        let reason = "because not all fit. Request starts and completions are hidden first; zoom in to see them.";
+        let events = part("events", totals.1, caps.1, reason);
         messages.into_iter().chain(events).chain(sampled).collect()
     }
 
@@ -308,19 +308,19 @@ impl Viewer {
 
     fn event_says(&self, event: &Event) -> (String, Tone) {
         match event.what {
-            Happened::Sent(message) => (format!("sends message #{message}"), Tone::Plain),
-            Happened::Received(message) => (format!("receives message #{message}"), Tone::Plain),
-            Happened::Invoked(request) => {
+            EventKind::Sent(message) => (format!("sends message #{message}"), Tone::Plain),
+            EventKind::Received(message) => (format!("receives message #{message}"), Tone::Plain),
+            EventKind::Invoked(request) => {
                 let operation = &self.recording.operations[request as usize];
-                let what = match operation.kind {
+                let action = match operation.kind {
                     Verb::Read => format!("reads key {}", operation.key),
                     Verb::Write | Verb::CompareAndSet | Verb::Event => {
                         format!("writes value {} to key {}", operation.value, operation.key)
                     }
                 };
-                (format!("request #{request} {what}"), Tone::Plain)
+                (format!("request #{request} {action}"), Tone::Plain)
             }
-            Happened::Completed(request, outcome) => {
+            EventKind::Completed(request, outcome) => {
                 let tone = if outcome.is_success() {
                     Tone::Good
                 } else {
@@ -331,7 +331,7 @@ impl Viewer {
                     tone,
                 )
             }
-            Happened::Status(status) => {
+            EventKind::Status(status) => {
                 let tone = match status {
                     Status::Up => Tone::Good,
                     Status::Starting | Status::Terminating | Status::Absent => Tone::Busy,
@@ -339,7 +339,7 @@ impl Viewer {
                 };
                 (format!("is {}", status.word()), tone)
             }
-            Happened::Observed(index) => {
+            EventKind::Observed(index) => {
                 let observed = &self.recording.observations[index as usize].what;
                 (observed.says().unwrap_or_default(), Tone::Busy)
             }
@@ -347,12 +347,12 @@ impl Viewer {
     }
 
     /// The intervals within a time range during which processes were not up.
-    fn statuses(&self, causal_trace: &CausalTrace, (from, to): Limits) -> Vec<StatusSpan> {
+    fn statuses(&self, causal_trace: &CausalTrace, (from, to): TimeRange) -> Vec<StatusSpan> {
         let changes = causal_trace
             .events
             .iter()
             .filter_map(|event| match event.what {
-                Happened::Status(status) => Some((event.process, event.at, status)),
+                EventKind::Status(status) => Some((event.process, event.at, status)),
                 _ => None,
             });
         let mut next = vec![self.recording.end; self.plan.shape.topology.processes.len()];
@@ -372,16 +372,16 @@ impl Viewer {
         spans
     }
 
-    fn chosen(&self, ties: &Ties<'_>, number: u32) -> Chosen {
+    fn chosen(&self, ties: &CausalRelations<'_>, number: u32) -> Chosen {
         let event = &ties.causal_trace.events[number as usize];
         let says = match event.what {
-            Happened::Sent(message) | Happened::Received(message) => {
+            EventKind::Sent(message) | EventKind::Received(message) => {
                 self.message_says(&ties.causal_trace.messages[message as usize])
             }
-            Happened::Invoked(_)
-            | Happened::Completed(..)
-            | Happened::Status(_)
-            | Happened::Observed(_) => {
+            EventKind::Invoked(_)
+            | EventKind::Completed(..)
+            | EventKind::Status(_)
+            | EventKind::Observed(_) => {
                 let (process, at) = (self.plan.process_label(event.process), event.at.as_secs());
                 format!("{process} at {at:.6} s: {}", self.event_says(event).0)
             }
@@ -395,31 +395,31 @@ impl Viewer {
     }
 
     /// The messages that led to an event, the last one first.
-    fn causes(&self, ties: &Ties<'_>, number: u32) -> String {
+    fn causes(&self, ties: &CausalRelations<'_>, number: u32) -> String {
         let trace = ties.causal_trace;
         let past = (0..number)
             .rev()
             .filter(|event| ties.of_event(*event) == Tie::Past);
         let received = past.filter_map(|event| match trace.events[event as usize].what {
-            Happened::Received(message) => Some(&trace.messages[message as usize]),
+            EventKind::Received(message) => Some(&trace.messages[message as usize]),
             _ => None,
         });
-        let said = |message: &Message| {
+        let describe = |message: &Message| {
             let way = self.plan.shape.topology.way(message.link);
             let (kind, at) = (message.kind.word(), message.until().as_secs());
             format!("{kind} from {way} at {at:.6} s")
         };
-        let mut named: Vec<String> = received.map(said).collect();
-        let more = named.len().saturating_sub(NAMED);
-        named.truncate(NAMED);
-        match (named.is_empty(), more) {
+        let mut named: Vec<String> = received.map(describe).collect();
+        let omitted = named.len().saturating_sub(MAX_NAMED_CAUSES);
+        named.truncate(MAX_NAMED_CAUSES);
+        match (named.is_empty(), omitted) {
             (true, _) => "No earlier message caused this event.".to_owned(),
             (false, 0) => format!(
                 "Causal chain of this event, most recent first: {}.",
                 named.join("; ")
             ),
             (false, _) => format!(
-                "Causal chain of this event, most recent first: {}; earlier messages not shown: {more}.",
+                "Causal chain of this event, most recent first: {}; earlier messages not shown: {omitted}.",
                 named.join("; ")
             ),
         }
@@ -427,21 +427,21 @@ impl Viewer {
 }
 
 /// The maximum number of messages that a description lists as causes.
-const NAMED: usize = 4;
+const MAX_NAMED_CAUSES: usize = 4;
 
 /// False for sends and receives, which are drawn as the ends of an arrow instead of as events.
-fn is_shown(what: Happened) -> bool {
-    !matches!(what, Happened::Sent(_) | Happened::Received(_))
+fn is_shown(kind: EventKind) -> bool {
+    !matches!(kind, EventKind::Sent(_) | EventKind::Received(_))
 }
 
 /// Relations of events and messages to the chosen one.
-struct Ties<'a> {
+struct CausalRelations<'a> {
     causal_trace: &'a CausalTrace,
     chosen: Option<u32>,
     cone: Option<&'a Cone>,
 }
 
-impl Ties<'_> {
+impl CausalRelations<'_> {
     fn of_event(&self, event: u32) -> Tie {
         let Some(cone) = self.cone else {
             return Tie::Apart;
@@ -475,19 +475,19 @@ impl Ties<'_> {
 }
 
 /// The number of bins in the traffic histogram.
-const PARTS: u64 = 120;
+const TRAFFIC_BINS: u64 = 120;
 
-/// A histogram of send times; empty if there are at most `most` messages.
-fn traffic(messages: &[(&Message, Tie)], (from, to): Limits, most: usize) -> Vec<u32> {
-    if messages.len() <= most {
+/// A histogram of send times; empty if there are at most `max` messages.
+fn traffic(messages: &[(&Message, Tie)], (from, to): TimeRange, max: usize) -> Vec<u32> {
+    if messages.len() <= max {
         return Vec::new();
     }
-    let mut counts = vec![0; PARTS as usize];
+    let mut counts = vec![0; TRAFFIC_BINS as usize];
     let whole = (to - from).0.max(1);
     let sent = messages.iter().map(|(message, _)| message.sent);
     for sent in sent.filter(|sent| *sent >= from) {
-        let part = u128::from((sent - from).0) * u128::from(PARTS) / u128::from(whole);
-        counts[part.min(u128::from(PARTS - 1)) as usize] += 1;
+        let part = u128::from((sent - from).0) * u128::from(TRAFFIC_BINS) / u128::from(whole);
+        counts[part.min(u128::from(TRAFFIC_BINS - 1)) as usize] += 1;
     }
     counts
 }
@@ -502,6 +502,6 @@ fn rank_of(tie: Tie, rare: bool) -> Rank {
 }
 
 /// True for status changes and state machine events, which are much rarer than request events.
-fn is_rare(what: Happened) -> bool {
-    matches!(what, Happened::Status(_) | Happened::Observed(_))
+fn is_rare(kind: EventKind) -> bool {
+    matches!(kind, EventKind::Status(_) | EventKind::Observed(_))
 }

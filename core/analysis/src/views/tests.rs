@@ -6,7 +6,7 @@ use netsplit_base::summary::Holds;
 use netsplit_engine::recording::What;
 use netsplit_model::scenario::Document;
 
-use super::causal_trace::{CausalTrace, End, Happened};
+use super::causal_trace::{CausalTrace, End, EventKind};
 use super::*;
 use crate::experiment::{self, Run};
 
@@ -39,7 +39,7 @@ fn viewer(run: &Run) -> Viewer {
     Viewer::new(Arc::clone(&run.plan), Arc::clone(&run.recording))
 }
 
-fn whole() -> Stretch {
+fn whole_run() -> Stretch {
     Stretch::Between { from: 0.0, to: 1e9 }
 }
 
@@ -73,13 +73,13 @@ fn closure(causal_trace: &CausalTrace) -> Vec<Vec<bool>> {
         let mut causes: Vec<usize> = (0..later)
             .filter(|earlier| causal_trace.events[*earlier].chain == event.chain)
             .collect();
-        if let Happened::Received(message) = event.what {
+        if let EventKind::Received(message) = event.what {
             causes.push(causal_trace.messages[message as usize].source as usize);
         }
         for cause in causes {
             let inherited = before[cause].clone();
-            let own = before[later].iter_mut().zip(inherited);
-            own.for_each(|(own, inherited)| *own |= inherited);
+            let flags = before[later].iter_mut().zip(inherited);
+            flags.for_each(|(precedes, inherited)| *precedes |= inherited);
             before[later][cause] = true;
         }
     }
@@ -98,7 +98,7 @@ fn effects_are_the_transitive_closure_and_causes_a_part_of_it() {
         for event in (0..count).step_by(7) {
             let cone = causal_trace.cone(event as u32);
             let effect = match causal_trace.events[event].what {
-                Happened::Sent(message) => match causal_trace.messages[message as usize].end {
+                EventKind::Sent(message) => match causal_trace.messages[message as usize].end {
                     End::Received(_, receipt) => receipt as usize,
                     End::Lost(_) | End::Flying(_) => event,
                 },
@@ -120,15 +120,15 @@ fn events_of_a_chain_stay_at_one_process_and_in_the_order_of_time() {
     let causal_trace = CausalTrace::new(&run.plan, &run.recording);
     assert!(causal_trace.events.is_sorted_by_key(|event| event.at));
     for chain in 0..causal_trace.chains {
-        let own = causal_trace
+        let chain_events = causal_trace
             .events
             .iter()
             .filter(|event| event.chain == chain);
-        let places: BTreeSet<u32> = own.map(|event| event.process).collect();
+        let places: BTreeSet<u32> = chain_events.map(|event| event.process).collect();
         assert!(places.len() <= 1, "chain {chain} is at {places:?}");
     }
     for event in &causal_trace.events {
-        if let Happened::Received(message) = event.what {
+        if let EventKind::Received(message) = event.what {
             let message = &causal_trace.messages[message as usize];
             let link = &run.plan.shape.topology.links[message.link as usize];
             assert_eq!(link.to, event.process);
@@ -141,109 +141,112 @@ fn events_of_a_chain_stay_at_one_process_and_in_the_order_of_time() {
 }
 
 #[test]
-fn every_message_of_a_window_is_there() {
+fn a_time_range_shows_all_its_messages() {
     for seed in 1..=5 {
         let run = run(seed);
         let count = |wanted: fn(&What) -> bool| {
             let entries = run.recording.entries.iter();
             entries.filter(|entry| wanted(&entry.what)).count()
         };
-        let sent = count(|what| matches!(what, What::Sent { .. }));
-        let received = count(|what| matches!(what, What::Received { .. }));
-        let lost = count(|what| matches!(what, What::Lost { .. }));
-        let all = viewer(&run)
-            .space_time(&all_messages(whole(), None))
+        let sent = count(|entry| matches!(entry, What::Sent { .. }));
+        let received = count(|entry| matches!(entry, What::Received { .. }));
+        let lost = count(|entry| matches!(entry, What::Lost { .. }));
+        let arrows = viewer(&run)
+            .space_time(&all_messages(whole_run(), None))
             .messages;
-        let fates = |wanted: fn(&Arrow) -> bool| all.iter().filter(|one| wanted(one)).count();
-        let never_left = fates(|one| one.fate == Fate::Lost { at: one.sent });
+        let fates =
+            |wanted: fn(&Arrow) -> bool| arrows.iter().filter(|arrow| wanted(arrow)).count();
+        let never_left = fates(|arrow| arrow.fate == Fate::Lost { at: arrow.sent });
         assert!(received > 100 && lost > 5 && never_left > 0);
         assert_eq!(
-            fates(|one| matches!(one.fate, Fate::Received { .. })),
+            fates(|arrow| matches!(arrow.fate, Fate::Received { .. })),
             received
         );
-        assert_eq!(fates(|one| matches!(one.fate, Fate::Lost { .. })), lost);
-        assert_eq!(all.len(), sent + never_left);
+        assert_eq!(fates(|arrow| matches!(arrow.fate, Fate::Lost { .. })), lost);
+        assert_eq!(arrows.len(), sent + never_left);
         let window = Stretch::Between {
             from: 0.1,
             to: 0.15,
         };
         let part = viewer(&run).space_time(&all_messages(window, None));
-        let until = |one: &Arrow| match one.fate {
+        let until = |arrow: &Arrow| match arrow.fate {
             Fate::Received { at } | Fate::Lost { at } => at,
             Fate::Flying { until } => until,
         };
-        let inside = all
+        let inside = arrows
             .iter()
-            .filter(|one| one.sent <= 0.15 && until(one) >= 0.1);
+            .filter(|arrow| arrow.sent <= 0.15 && until(arrow) >= 0.1);
         assert!(inside.eq(&part.messages), "seed {seed}");
     }
 }
 
 #[test]
-fn what_is_chosen_is_tied_to_the_same_in_every_window() {
+fn causal_relations_do_not_depend_on_the_time_range() {
     let run = run(2);
     let mut viewer = viewer(&run);
-    let all = viewer.space_time(&all_messages(whole(), None));
-    let middle = &all.messages[all.messages.len() / 2];
+    let complete = viewer.space_time(&all_messages(whole_run(), None));
+    let middle = &complete.messages[complete.messages.len() / 2];
     let chosen = Some(middle.number);
-    let all = viewer.space_time(&all_messages(whole(), chosen));
+    let complete = viewer.space_time(&all_messages(whole_run(), chosen));
     let around = Stretch::Between {
         from: middle.sent - 0.02,
         to: middle.sent + 0.02,
     };
     let part = viewer.space_time(&all_messages(around, chosen));
-    assert_eq!(part.chosen, all.chosen);
-    let ties: BTreeSet<u8> = part.messages.iter().map(|one| one.tie as u8).collect();
+    assert_eq!(part.chosen, complete.chosen);
+    let ties: BTreeSet<u8> = part.messages.iter().map(|arrow| arrow.tie as u8).collect();
     assert_eq!(
         ties.len(),
         4,
         "past, future, chosen and apart are all there"
     );
     for message in &part.messages {
-        assert!(all.messages.contains(message));
+        assert!(complete.messages.contains(message));
     }
 }
 
 #[test]
-fn messages_left_out_are_noted_and_tied_ones_stay() {
+fn downsampling_is_noted_and_keeps_causally_related_messages() {
     let run = run(2);
     let mut viewer = viewer(&run);
-    let chosen = viewer.space_time(&all_messages(whole(), None)).messages[40].number;
+    let chosen = viewer.space_time(&all_messages(whole_run(), None)).messages[40].number;
     let few = viewer.space_time(&WantedSpaceTime {
         messages: 30,
         events: 30,
-        ..all_messages(whole(), Some(chosen))
+        ..all_messages(whole_run(), Some(chosen))
     });
     assert_eq!(few.messages.len(), 30);
     assert_eq!(few.notes.len(), 2, "{:?}", few.notes);
-    assert!(few.messages.iter().all(|one| one.tie != Tie::Apart));
+    assert!(few.messages.iter().all(|arrow| arrow.tie != Tie::Apart));
 }
 
 #[test]
-fn a_part_of_the_messages_stands_for_all_of_them() {
+fn downsampling_preserves_message_density() {
     let run = run(2);
     let mut viewer = viewer(&run);
-    let all = viewer.space_time(&all_messages(whole(), None));
-    assert!(all.traffic.is_empty(), "all are drawn");
+    let complete = viewer.space_time(&all_messages(whole_run(), None));
+    assert!(complete.traffic.is_empty(), "all are drawn");
     let few = viewer.space_time(&WantedSpaceTime {
         messages: 60,
-        ..all_messages(whole(), None)
+        ..all_messages(whole_run(), None)
     });
     assert_eq!(few.messages.len(), 60);
-    // In each quarter of the run as large a share as everywhere.
+    // Each quarter of the run keeps the same fraction of its messages.
     let quarter = |messages: &[Arrow], quarter: f64| {
         let (from, to) = (few.to * quarter / 4.0, few.to * (quarter + 1.0) / 4.0);
-        let own = messages.iter().filter(|one| (from..to).contains(&one.sent));
-        own.count() as f64
+        let in_quarter = messages
+            .iter()
+            .filter(|arrow| (from..to).contains(&arrow.sent));
+        in_quarter.count() as f64
     };
-    let share = few.messages.len() as f64 / all.messages.len() as f64;
+    let share = few.messages.len() as f64 / complete.messages.len() as f64;
     for part in 0..4 {
         let part = f64::from(part);
-        let expected = quarter(&all.messages, part) * share;
+        let expected = quarter(&complete.messages, part) * share;
         assert!((quarter(&few.messages, part) - expected).abs() <= 1.0);
     }
     let counted: u32 = few.traffic.iter().sum();
-    assert_eq!(counted as usize, all.messages.len());
+    assert_eq!(counted as usize, complete.messages.len());
     assert!(few.notes[0].contains("60 of "), "{:?}", few.notes);
 }
 
@@ -252,10 +255,12 @@ fn bars_of_a_lane_never_overlap_and_every_operation_has_one() {
     for seed in 1..=5 {
         let run = run(seed);
         let mut viewer = viewer(&run);
-        let sources = viewer.operations(&all_operations(whole(), None)).sources;
+        let sources = viewer
+            .operations(&all_operations(whole_run(), None))
+            .sources;
         assert_eq!(sources.len(), 2);
         for source in sources {
-            let view = viewer.operations(&all_operations(whole(), source.store));
+            let view = viewer.operations(&all_operations(whole_run(), source.store));
             let bars: usize = view.lanes.iter().map(|lane| lane.bars.len()).sum();
             assert_eq!(bars as u64, view.total);
             assert_eq!(view.note, None);
@@ -268,17 +273,17 @@ fn bars_of_a_lane_never_overlap_and_every_operation_has_one() {
         }
         let expected = run.recording.operations.len() as u64;
         assert_eq!(
-            viewer.operations(&all_operations(whole(), None)).total,
+            viewer.operations(&all_operations(whole_run(), None)).total,
             expected
         );
     }
 }
 
 #[test]
-fn an_operation_keeps_its_lane_when_another_stretch_is_looked_at() {
+fn an_operation_keeps_its_lane_across_time_ranges() {
     let run = run(1);
     let mut viewer = viewer(&run);
-    let all = viewer.operations(&all_operations(whole(), None));
+    let complete = viewer.operations(&all_operations(whole_run(), None));
     let lane_in = |view: &Operations, request: u32| {
         let mut lanes = view.lanes.iter();
         lanes.position(|lane| lane.bars.iter().any(|bar| bar.request == request))
@@ -292,13 +297,13 @@ fn an_operation_keeps_its_lane_when_another_stretch_is_looked_at() {
         let part = viewer.operations(&all_operations(stretch, None));
         let strangers = part.lanes.iter().filter(|lane| lane.user.is_none());
         for bar in strangers.flat_map(|lane| &lane.bars) {
-            assert_eq!(lane_in(&part, bar.request), lane_in(&all, bar.request));
+            assert_eq!(lane_in(&part, bar.request), lane_in(&complete, bar.request));
         }
     }
 }
 
 #[test]
-fn what_is_marked_is_drawn_whatever_is_left_out() {
+fn marked_operations_survive_the_display_limits() {
     let run = run(1);
     let mut viewer = viewer(&run);
     let last = run.recording.operations.len() as u32 - 1;
@@ -306,7 +311,7 @@ fn what_is_marked_is_drawn_whatever_is_left_out() {
         marked: vec![last],
         bars: 5,
         rows: 2,
-        ..all_operations(whole(), None)
+        ..all_operations(whole_run(), None)
     });
     let bars: Vec<u32> = view
         .lanes
@@ -320,18 +325,21 @@ fn what_is_marked_is_drawn_whatever_is_left_out() {
 }
 
 #[test]
-fn the_evidence_of_a_stale_read_lies_in_its_stretch() {
+fn the_time_range_of_a_stale_read_contains_its_evidence() {
     let violated = (1..60).map(run).find_map(|run| {
         let verdicts = run.summary.verdicts.iter();
-        let found = verdicts
+        let violation = verdicts
             .clone()
             .find(|verdict| verdict.id == "linearizable" && verdict.holds == Holds::No);
-        found.cloned().map(|verdict| (run, verdict))
+        violation.cloned().map(|verdict| (run, verdict))
     });
     let (run, verdict) = violated.expect("a leader that was cut off answers from its own state");
     let evidence = verdict.evidence.unwrap();
     let mut viewer = viewer(&run);
-    let store = viewer.operations(&all_operations(whole(), None)).sources[1].store;
+    let store = viewer
+        .operations(&all_operations(whole_run(), None))
+        .sources[1]
+        .store;
     let view = viewer.operations(&WantedOperations {
         key_of: evidence.requests.first().copied(),
         marked: evidence.requests.clone(),

@@ -15,7 +15,7 @@ const MIN_PAIRS: u32 = 3;
 /// A design and its runs so far.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(super) struct Candidate {
-    /// Its number in the space.
+    /// The design's index in the parameter space.
     pub(super) design: u32,
     /// Runs on the shared seeds.
     pub(super) screening: Vec<Sample>,
@@ -23,7 +23,7 @@ pub(super) struct Candidate {
     pub(super) confirmation: Vec<Sample>,
     /// Mean cost on the shared seeds.
     pub(super) cost: Option<f64>,
-    /// Set once it cannot win.
+    /// Set once the design can no longer win.
     pub(super) rejection: Option<Status>,
     /// Why the design is invalid.
     pub(super) error: Option<String>,
@@ -62,27 +62,32 @@ impl Candidate {
         self.screening.iter().chain(&self.confirmation)
     }
 
-    /// False if it is known to cost more than the leader, or to cost the same and come later.
+    /// False if this design is known to cost more than the leader, or to cost the same and come later.
     pub(super) fn may_beat(&self, leader: &Self) -> bool {
-        let is_cheaper = cheaper(self, leader).is_lt();
+        let is_cheaper = compare_cost(self, leader).is_lt();
         if self.screening.iter().any(|run| run.is_cost_fixed) {
             return is_cheaper;
         }
-        let differences = self.screening.iter().filter_map(|own| {
-            let other = leader.screening.iter().find(|run| run.seed == own.seed)?;
-            Some(own.cost? - other.cost?)
+        let differences = self.screening.iter().filter_map(|sample| {
+            let paired = leader
+                .screening
+                .iter()
+                .find(|run| run.seed == sample.seed)?;
+            Some(sample.cost? - paired.cost?)
         });
         let difference = Estimate::of(&differences.collect::<Vec<_>>());
-        !difference.is_some_and(|one| one.runs >= MIN_PAIRS && one.mean > 0.0 && one.is_clear())
+        !difference.is_some_and(|estimate| {
+            estimate.runs >= MIN_PAIRS && estimate.mean > 0.0 && estimate.is_clear()
+        })
     }
 }
 
 /// Orders by cost, then by position in the space. An unknown cost comes last.
-pub(super) fn cheaper(one: &Candidate, other: &Candidate) -> Ordering {
+pub(super) fn compare_cost(left: &Candidate, right: &Candidate) -> Ordering {
     // Sums of equal prices differ in their last bits, which must not break a tie.
     let key = |candidate: &Candidate| candidate.cost.map_or(f32::INFINITY, |cost| cost as f32);
-    let by_cost = key(one).total_cmp(&key(other));
-    by_cost.then(one.design.cmp(&other.design))
+    let by_cost = key(left).total_cmp(&key(right));
+    by_cost.then(left.design.cmp(&right.design))
 }
 
 /// The mean of some values; exact if they are all equal.

@@ -30,7 +30,7 @@ use serde::{Deserialize, Serialize};
 
 use super::TrialNumber;
 pub use super::space::{Axis, Space};
-use candidate::{Candidate, cheaper};
+use candidate::{Candidate, compare_cost};
 pub use outcome::{Confirmation, DesignResult, Outcome, RunCounts, Status};
 pub use trial::{DesignTrial, Measurement};
 
@@ -145,8 +145,8 @@ impl Optimizer {
             finished: 0,
             runs: 0,
         };
-        let all = optimizer.candidates.iter();
-        let survey = all.flat_map(|candidate| optimizer.batch(candidate, 0..1, 1));
+        let candidates = optimizer.candidates.iter();
+        let survey = candidates.flat_map(|candidate| optimizer.batch(candidate, 0..1, 1));
         optimizer.slots = survey.collect();
         Ok(optimizer)
     }
@@ -235,12 +235,14 @@ impl Optimizer {
             let done = candidate.screening.len() as u32;
             self.batch(candidate, 0..seeds, done.max(SCREENING_BATCH))
         };
-        let unscreened = self.survivors().filter(|one| !self.is_screened(one));
+        let unscreened = self
+            .survivors()
+            .filter(|candidate| !self.is_screened(candidate));
         let Some(leader) = self.leader() else {
-            let cheapest = unscreened.min_by(|one, other| cheaper(one, other));
+            let cheapest = unscreened.min_by(|left, right| compare_cost(left, right));
             return (Phase::Screening, cheapest.map(screen).unwrap_or_default());
         };
-        let rivals = unscreened.filter(|one| one.may_beat(leader));
+        let rivals = unscreened.filter(|candidate| candidate.may_beat(leader));
         let slots: Vec<_> = rivals.flat_map(screen).collect();
         if !slots.is_empty() {
             return (Phase::Screening, slots);
@@ -270,8 +272,8 @@ impl Optimizer {
     }
 
     fn survivors(&self) -> impl Iterator<Item = &Candidate> {
-        let all = self.candidates.iter();
-        all.filter(|candidate| candidate.rejection.is_none())
+        let candidates = self.candidates.iter();
+        candidates.filter(|candidate| candidate.rejection.is_none())
     }
 
     fn is_screened(&self, candidate: &Candidate) -> bool {
@@ -280,7 +282,9 @@ impl Optimizer {
 
     /// The cheapest design that passed on the shared seeds and has not failed its confirmation.
     fn leader(&self) -> Option<&Candidate> {
-        let screened = self.survivors().filter(|one| self.is_screened(one));
-        screened.min_by(|one, other| cheaper(one, other))
+        let screened = self
+            .survivors()
+            .filter(|candidate| self.is_screened(candidate));
+        screened.min_by(|left, right| compare_cost(left, right))
     }
 }

@@ -8,7 +8,7 @@ use netsplit_model::assumptions::{Assumptions, is_cost};
 use serde::{Deserialize, Serialize};
 
 use super::Optimizer;
-use super::candidate::{Candidate, cheaper, mean};
+use super::candidate::{Candidate, compare_cost, mean};
 use crate::experiment::seeds::Design;
 use crate::experiment::{Chance, catalogue, space};
 
@@ -158,7 +158,7 @@ impl Outcome {
     pub fn frontier_with_winner(&self) -> Vec<&DesignResult> {
         let mut designs: Vec<_> = self.frontier.iter().collect();
         let best = self.winner.as_ref().or(self.closest.as_ref());
-        if let Some(best) = best.filter(|own| !designs.contains(own)) {
+        if let Some(best) = best.filter(|best| !designs.contains(best)) {
             let index = designs.partition_point(|design| design.cost < best.cost);
             designs.insert(index, best);
         }
@@ -168,7 +168,11 @@ impl Outcome {
     /// True if at least two designs have a measured cost and all those costs are equal. The winner is then the first passing design in
     /// enumeration order.
     pub fn has_equal_costs(&self) -> bool {
-        let costs: Vec<_> = self.designs.iter().filter_map(|one| one.cost).collect();
+        let costs: Vec<_> = self
+            .designs
+            .iter()
+            .filter_map(|design| design.cost)
+            .collect();
         costs.len() > 1 && costs.iter().all(|cost| cost.total_cmp(&costs[0]).is_eq())
     }
 }
@@ -194,12 +198,17 @@ impl Optimizer {
         let mut inconclusive: Vec<_> = self
             .candidates
             .iter()
-            .filter(|one| one.rejection == Some(Status::Inconclusive))
-            .filter(|one| winner.is_none_or(|own| one.cost.is_none() || cheaper(one, own).is_lt()))
+            .filter(|candidate| candidate.rejection == Some(Status::Inconclusive))
+            .filter(|candidate| {
+                winner.is_none_or(|winner| {
+                    candidate.cost.is_none() || compare_cost(candidate, winner).is_lt()
+                })
+            })
             .collect();
-        sort::by(&mut inconclusive, |one, other| cheaper(one, other));
-        let all = self.candidates.iter();
-        let known = all.filter(|one| one.error.is_some() || !one.screening.is_empty());
+        sort::by(&mut inconclusive, |left, right| compare_cost(left, right));
+        let candidates = self.candidates.iter();
+        let known = candidates
+            .filter(|candidate| candidate.error.is_some() || !candidate.screening.is_empty());
         let designs: Vec<_> = known.map(result).collect();
         let catalogue = catalogue();
         let metric = |id: &str| (id.to_owned(), catalogue.unit_of(id).unwrap_or(Unit::Count));
@@ -224,29 +233,30 @@ impl Optimizer {
 
     /// The assumptions of the cheapest design that has not failed, or else of the closest.
     fn assumptions(&self, cheapest: Option<&Candidate>) -> Vec<String> {
-        let plan =
-            |own: &Candidate| Design::with(&self.document, &self.space.settings(own.design)).ok();
+        let plan = |candidate: &Candidate| {
+            Design::with(&self.document, &self.space.settings(candidate.design)).ok()
+        };
         let Some(design) = cheapest.or_else(|| self.closest()).and_then(plan) else {
             return Vec::new();
         };
         let assumptions = Assumptions::of(design.plan());
-        let mut all = assumptions.caveats();
+        let mut caveats = assumptions.caveats();
         if is_cost(&self.options.minimize)
             || is_cost(&self.latency)
             || design.plan().wants(super::COST)
         {
-            all.extend(assumptions.prices.clone());
+            caveats.extend(assumptions.prices.clone());
         }
         let limits_failures = ["availability", "goodput"].map(|id| design.plan().wants(id));
         let runs = cheapest.into_iter().flat_map(Candidate::runs);
         let lowest = runs.filter_map(|run| run.availability).fold(1.0, f64::min);
         if lowest < LOW_AVAILABILITY && !limits_failures.contains(&true) {
-            all.push(format!(
+            caveats.push(format!(
                 "No SLO limits failures, and this design's availability is as low as {}. It may meet a latency SLO by failing fast; add an SLO such as `availability >= 99%`.",
                 Unit::Share.print(lowest)
             ));
         }
-        all
+        caveats
     }
 
     fn result(&self, candidate: &Candidate, winner: Option<&Candidate>) -> DesignResult {
@@ -272,8 +282,10 @@ impl Optimizer {
     }
 
     fn confirmation(&self, winner: &Candidate) -> Confirmation {
-        let all = self.candidates.iter();
-        let attempts = all.filter(|one| !one.confirmation.is_empty()).count() as u32;
+        let candidates = self.candidates.iter();
+        let attempts = candidates
+            .filter(|candidate| !candidate.confirmation.is_empty())
+            .count() as u32;
         let fresh = winner.confirmation.iter();
         let chance = Chance {
             runs: fresh.len() as u32,
@@ -299,9 +311,12 @@ impl Optimizer {
         if self.survivors().next().is_some() {
             return None;
         }
-        let all = self.candidates.iter();
-        let all = all.filter_map(|one| Some((mean(one.runs().map(|run| run.shortfall))?, one)));
-        let closest = all.min_by(|a, b| a.0.total_cmp(&b.0).then_with(|| cheaper(a.1, b.1)));
+        let candidates = self.candidates.iter();
+        let shortfalls = candidates.filter_map(|candidate| {
+            Some((mean(candidate.runs().map(|run| run.shortfall))?, candidate))
+        });
+        let closest =
+            shortfalls.min_by(|a, b| a.0.total_cmp(&b.0).then_with(|| compare_cost(a.1, b.1)));
         closest.map(|(_, candidate)| candidate)
     }
 
@@ -309,30 +324,38 @@ impl Optimizer {
         let sum = |count: fn(&Candidate) -> usize| {
             self.candidates.iter().map(count).sum::<usize>() as u32
         };
-        let screening = sum(|one| one.screening.len());
-        let confirmation = sum(|one| one.confirmation.len());
+        let screening = sum(|candidate| candidate.screening.len());
+        let confirmation = sum(|candidate| candidate.confirmation.len());
         RunCounts {
             screening,
             confirmation,
             total: screening + confirmation,
-            exhaustive: sum(|one| usize::from(one.error.is_none())) * self.options.seeds,
+            exhaustive: sum(|candidate| usize::from(candidate.error.is_none()))
+                * self.options.seeds,
         }
     }
 }
 
 /// See [`Outcome::frontier`].
 fn frontier(designs: &[DesignResult]) -> Vec<DesignResult> {
-    let all = designs.iter();
-    let (rejected, survivors): (Vec<_>, Vec<_>) = all.partition(|one| one.status.is_rejected());
+    let designs = designs.iter();
+    let (rejected, survivors): (Vec<_>, Vec<_>) =
+        designs.partition(|design| design.status.is_rejected());
     let survivors = pareto(&survivors);
     let mut frontier = pareto(&rejected);
-    frontier.retain(|one| survivors.first().is_none_or(|first| one.cost < first.cost));
+    frontier.retain(|design| {
+        survivors
+            .first()
+            .is_none_or(|first| design.cost < first.cost)
+    });
     frontier.into_iter().chain(survivors).cloned().collect()
 }
 
 /// The designs that are faster than every cheaper one, cheapest first.
 fn pareto<'a>(designs: &[&'a DesignResult]) -> Vec<&'a DesignResult> {
-    let points = designs.iter().filter_map(|one| Some((one.point()?, *one)));
+    let points = designs
+        .iter()
+        .filter_map(|design| Some((design.point()?, *design)));
     let mut points: Vec<_> = points.collect();
     sort::by(&mut points, |(a, _), (b, _)| {
         a.0.total_cmp(&b.0).then(a.1.total_cmp(&b.1))

@@ -8,7 +8,7 @@ use netsplit_model::scenario::Document;
 use serde::{Deserialize, Serialize};
 
 use super::COST;
-use super::validate::facing_its_faults;
+use super::validate::require_fault_targets;
 use crate::experiment::backlog::Backlog;
 use crate::experiment::seeds::{Answers, Design};
 
@@ -49,7 +49,7 @@ pub(super) struct Sample {
 impl DesignTrial {
     /// Validates and simulates the design, and returns its measurements.
     pub fn evaluate(&self) -> Measurement {
-        let design = Design::with(&self.document, &self.settings).and_then(facing_its_faults);
+        let design = Design::with(&self.document, &self.settings).and_then(require_fault_targets);
         let sample = design.map(|design| self.sample(&design));
         Measurement(sample.map_err(|issues| issues.to_string()))
     }

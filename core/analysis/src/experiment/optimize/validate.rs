@@ -24,8 +24,8 @@ pub(super) fn options(options: &Options) -> Result<(), Issue> {
         }
     }
     if !Options::PASS_RATES.contains(&options.pass_rate) {
-        let found = options.pass_rate * 100.0;
-        let problem = format!("expected a pass rate from 1% to 100%, found {found}%");
+        let percent = options.pass_rate * 100.0;
+        let problem = format!("expected a pass rate from 1% to 100%, found {percent}%");
         return Err(Issue::whole(problem));
     }
     let catalogue = catalogue();
@@ -75,7 +75,9 @@ pub(super) fn space(
         for value in &axis.values {
             let setting = (axis.name.clone(), value.clone());
             if !valid.contains(&setting) {
-                valid.extend(first_valid(document, space, |all| all.contains(&setting))?.0);
+                valid.extend(
+                    first_valid(document, space, |settings| settings.contains(&setting))?.0,
+                );
             }
         }
     }
@@ -87,7 +89,7 @@ pub(super) fn space(
 }
 
 /// Refuses a design that lacks the target of a fault, because it would pass without facing that fault.
-pub(crate) fn facing_its_faults(design: Design) -> Result<Design, Issues> {
+pub(crate) fn require_fault_targets(design: Design) -> Result<Design, Issues> {
     match netsplit_model::planner::missing_target(design.plan()) {
         Some(notice) => {
             let (path, problem) = (notice.path.clone(), notice.problem.clone());
@@ -99,8 +101,8 @@ pub(crate) fn facing_its_faults(design: Design) -> Result<Design, Issues> {
 
 /// Refuses a space in which no design faces the faults.
 fn has_fault_targets(document: &Document, space: &Space) -> Result<(), Issues> {
-    let all = (0..space.size()).map(|design| Design::with(document, &space.settings(design)));
-    let mut checked = all.flatten().map(facing_its_faults);
+    let designs = (0..space.size()).map(|design| Design::with(document, &space.settings(design)));
+    let mut checked = designs.flatten().map(require_fault_targets);
     match checked.next() {
         Some(Err(issues)) if checked.all(|other| other.is_err()) => Err(issues),
         Some(_) | None => Ok(()),
@@ -114,8 +116,8 @@ fn first_valid(
     is_selected: impl Fn(&[(String, String)]) -> bool,
 ) -> Result<(Vec<(String, String)>, Design), Issues> {
     let mut refusal = None;
-    let all = (0..space.size()).map(|design| space.settings(design));
-    for settings in all.filter(|settings| is_selected(settings)) {
+    let combinations = (0..space.size()).map(|design| space.settings(design));
+    for settings in combinations.filter(|settings| is_selected(settings)) {
         match Design::with(document, &settings) {
             Ok(design) => return Ok((settings, design)),
             Err(issues) => refusal = refusal.or(Some(issues)),
@@ -126,10 +128,15 @@ fn first_valid(
 
 /// Refuses a space in which every design is free.
 fn has_prices(document: &Document, space: &Space) -> Result<(), Issue> {
-    let all = (0..space.size()).map(|design| Design::with(document, &space.settings(design)));
-    let is_priced =
-        |plan: &Plan| plan.price > 0.0 || plan.deployments.iter().any(|one| one.price > 0.0);
-    if all.flatten().any(|design| is_priced(design.plan())) {
+    let designs = (0..space.size()).map(|design| Design::with(document, &space.settings(design)));
+    let is_priced = |plan: &Plan| {
+        plan.price > 0.0
+            || plan
+                .deployments
+                .iter()
+                .any(|deployment| deployment.price > 0.0)
+    };
+    if designs.flatten().any(|design| is_priced(design.plan())) {
         return Ok(());
     }
     Err(Issue::whole(

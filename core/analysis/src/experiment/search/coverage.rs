@@ -6,7 +6,7 @@ use serde::Serialize;
 use super::timeouts::Timeout;
 
 /// The most names that a sentence lists.
-const LISTED: usize = 6;
+const MAX_LISTED: usize = 6;
 
 /// A description of the faults that a search can inject: their number, kinds, targets and durations.
 #[derive(Clone, PartialEq, Debug, Default, Serialize)]
@@ -76,7 +76,7 @@ impl Coverage {
             format!("Fault kinds: {}.", self.kinds.join(", ")),
             format!(
                 "Faults are injected into individual instances of {}.",
-                listed(&self.nodes)
+                format_list(&self.nodes)
             ),
             format!(
                 "Each temporary fault lasts between {} and {}.",
@@ -85,16 +85,18 @@ impl Coverage {
             ),
         ];
         let mut add = |label: &str, names: &[String], otherwise: Option<&str>| {
-            let text = (!names.is_empty()).then(|| listed(names));
+            let text = (!names.is_empty()).then(|| format_list(names));
             lines.extend(
                 text.as_deref()
                     .or(otherwise)
                     .map(|text| format!("{label}: {text}.")),
             );
         };
-        let times = |all: &[TimeParameter]| -> Vec<String> {
-            let named = |one: &TimeParameter| format!("{} ({})", one.path, time(one.seconds));
-            all.iter().map(named).collect()
+        let times = |parameters: &[TimeParameter]| -> Vec<String> {
+            let named = |parameter: &TimeParameter| {
+                format!("{} ({})", parameter.path, time(parameter.seconds))
+            };
+            parameters.iter().map(named).collect()
         };
         add(
             "Timeouts that an injected fault can trigger (shorter than the longest fault)",
@@ -126,9 +128,9 @@ impl Coverage {
     }
 }
 
-fn listed(names: &[String]) -> String {
-    let shown = names[..names.len().min(LISTED)].join(", ");
-    match names.len().saturating_sub(LISTED) {
+fn format_list(names: &[String]) -> String {
+    let shown = names[..names.len().min(MAX_LISTED)].join(", ");
+    match names.len().saturating_sub(MAX_LISTED) {
         0 => shown,
         more => format!("{shown} and {more} more"),
     }

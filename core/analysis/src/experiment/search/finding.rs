@@ -60,10 +60,10 @@ impl Finding {
         let verdict = summary.verdict(&self.want);
         let evidence = verdict.and_then(|verdict| verdict.evidence.as_ref());
         let at = evidence.map_or_else(
-            || self.disturbed(&summary, &scenario),
+            || self.first_fault_midpoint(&summary, &scenario),
             |evidence| evidence.at,
         );
-        // The cursor stands behind what happened, on a whole millisecond.
+        // Round up to a whole millisecond, so that the link opens just after the violation.
         let at = (at * 1e3).ceil() / 1e3;
         let says = self.says(&summary)?;
         let evidence = evidence.map(|evidence| evidence.says.clone());
@@ -79,7 +79,7 @@ impl Finding {
             violated: self.want.clone(),
             evidence: evidence.filter(|evidence| !says.contains(evidence)),
             says,
-            without: self.without()?,
+            without: self.control_result()?,
             at,
             faults: self.faults(),
             seed: self.link.seed,
@@ -93,7 +93,7 @@ impl Finding {
     }
 
     /// The check's result without the reproducing faults, which shows whether it was already close to failing.
-    fn without(&self) -> Result<Option<String>, Issues> {
+    fn control_result(&self) -> Result<Option<String>, Issues> {
         let mut faults = faults(&self.link.document);
         if faults.len() <= self.spared {
             return Ok(None);
@@ -107,10 +107,10 @@ impl Finding {
     }
 
     /// The middle of the first reproducing fault. It serves as the time of a failed SLO, which has no evidence.
-    fn disturbed(&self, summary: &Summary, scenario: &Scenario) -> f64 {
+    fn first_fault_midpoint(&self, summary: &Summary, scenario: &Scenario) -> f64 {
         let spans = summary.faults.iter();
         let taken = spans.filter(|span| span.origin as usize >= self.spared);
-        let first = taken.min_by(|one, other| one.from.total_cmp(&other.from));
+        let first = taken.min_by(|left, right| left.from.total_cmp(&right.from));
         first.map_or_else(
             || scenario.first_moment(),
             |span| f64::midpoint(span.from, span.to),
@@ -129,7 +129,7 @@ impl Finding {
 
     /// The faults needed to reproduce the failure, one sentence each, in order of start time.
     pub fn faults(&self) -> Vec<String> {
-        // What was run can be read.
+        // The scenario has already run, so it parses.
         let scenario = self.link.document.scenario();
         let scenario = scenario.as_deref().ok().into_iter();
         let taken = scenario.flat_map(|scenario| scenario.faults.iter().skip(self.spared));

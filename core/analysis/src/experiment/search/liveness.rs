@@ -42,7 +42,7 @@ pub(super) enum Needs {
 }
 
 impl Needs {
-    /// What an objective or a verdict needs.
+    /// The precondition for checking the named SLO or verdict.
     pub(super) fn of(want: &str) -> Self {
         match Goal::parse(want, &catalogue()) {
             Ok(Goal::Metric { id, .. } | Goal::Verdict(id))
@@ -59,9 +59,9 @@ impl Needs {
         }
     }
 
-    /// True if a run with these faults meets the need. The scenario's `own` faults are its author's choice, and always do.
-    pub(super) fn is_met(self, faults: &[Value], own: &[Value], duration: Span) -> bool {
-        let mut added = faults.iter().filter(|fault| !own.contains(fault));
+    /// True if a run with these faults meets the precondition. The scenario's `original` faults are its author's choice, and always do.
+    pub(super) fn is_met(self, faults: &[Value], original: &[Value], duration: Span) -> bool {
+        let mut added = faults.iter().filter(|fault| !original.contains(fault));
         let recovers = added.all(|fault| leaves_time(fault, duration));
         match self {
             Self::Nothing => true,

@@ -3,8 +3,8 @@
 mod coverage;
 mod finding;
 mod liveness;
-mod race;
-mod smaller;
+mod reorder;
+mod shrink;
 mod space;
 mod tally;
 #[cfg(test)]
@@ -22,16 +22,16 @@ use netsplit_model::scenario::Document;
 use serde_json::Value;
 
 use super::trial::{Experiment, Trial, TrialNumber, TrialResult};
-use super::violated::judged_by;
+use super::violated::checks_to_evaluate;
 use super::{Chance, InconclusiveRuns, plan};
 use liveness::Needs;
-use race::Race;
-use smaller::{Case, Limits, WAYS};
+use reorder::ReorderBuffer;
+use shrink::{Case, Limits, STRATEGIES};
 use space::Space;
 use tally::Tally;
 
 /// The maximum number of runs for shrinking.
-const SHRINKING: u32 = 300;
+const MAX_SHRINK_RUNS: u32 = 300;
 
 /// The options of a [`Search`].
 #[doc(alias = "SearchOptions")]
@@ -61,8 +61,10 @@ pub struct Search {
     link: Link,
     bounds: Bounds,
     space: Space,
-    /// The scenario's own faults, and the number of leading faults that shrinking must keep.
-    own: (Vec<Value>, usize),
+    /// The scenario's faults before the search adds any.
+    original_faults: Vec<Value>,
+    /// The number of leading faults that shrinking must keep.
+    spared: usize,
     wants: Vec<String>,
     /// The checks that a run must decide: [`Bounds::want`], or else the scenario's SLOs.
     required: Vec<String>,
@@ -70,7 +72,7 @@ pub struct Search {
     fails_unchanged: bool,
     /// Objectives and verdicts that are violated without any change.
     violated_before: Vec<String>,
-    race: Race,
+    reorder: ReorderBuffer,
     tried: u32,
     tally: Tally,
     stage: Stage,
@@ -78,8 +80,8 @@ pub struct Search {
 
 #[derive(Debug)]
 enum Stage {
-    Searches,
-    Shrinks(Shrinking),
+    Searching,
+    Shrinking(Shrinking),
     Ended(Option<Finding>),
 }
 
@@ -93,9 +95,9 @@ struct Shrinking {
     next: Vec<Case>,
     /// The cases that did not reproduce the failure.
     refuted: Vec<Case>,
-    way: usize,
+    strategy: usize,
     /// True if the current pass over the shrinking strategies has made progress.
-    got_smaller: bool,
+    has_progressed: bool,
     runs: u32,
 }
 
@@ -108,7 +110,7 @@ impl Search {
     /// If the scenario is invalid, the requested check does not apply, or faults are required but have no target.
     pub fn new(link: Link, bounds: Bounds) -> Result<Self, Issues> {
         let plan = plan(&link.document)?;
-        let wants = judged_by(&plan, bounds.want.as_deref())?;
+        let wants = checks_to_evaluate(&plan, bounds.want.as_deref())?;
         let required = match bounds.want {
             Some(_) => wants.clone(),
             None => plan.goals.iter().map(|(want, _)| want.clone()).collect(),
@@ -123,7 +125,8 @@ impl Search {
             .as_ref()
             .map_or(0, |_| faults(&link.original).len());
         Ok(Self {
-            own: (faults(&link.document), spared),
+            original_faults: faults(&link.document),
+            spared,
             link,
             bounds,
             space,
@@ -131,23 +134,23 @@ impl Search {
             required,
             fails_unchanged: false,
             violated_before: Vec::new(),
-            race: Race::default(),
+            reorder: ReorderBuffer::default(),
             tried: 0,
             tally: Tally::default(),
-            stage: Stage::Searches,
+            stage: Stage::Searching,
         })
     }
 
     /// True while the search is shrinking a failure.
     pub fn shrinks(&self) -> bool {
-        matches!(self.stage, Stage::Shrinks(_))
+        matches!(self.stage, Stage::Shrinking(_))
     }
 
     /// The shrunk failure, if the search is over and found one.
     pub fn finding(&self) -> Option<&Finding> {
         match &self.stage {
             Stage::Ended(finding) => finding.as_ref(),
-            Stage::Searches | Stage::Shrinks(_) => None,
+            Stage::Searching | Stage::Shrinking(_) => None,
         }
     }
 
@@ -217,22 +220,23 @@ impl Search {
     }
 
     /// The objectives and verdicts that can be checked in a case.
-    fn wants_of(&self, case: &Case) -> Vec<String> {
-        let applies =
-            |want: &&String| Needs::of(want).is_met(&case.faults, &self.own.0, self.space.duration);
+    fn applicable_checks(&self, case: &Case) -> Vec<String> {
+        let applies = |want: &&String| {
+            Needs::of(want).is_met(&case.faults, &self.original_faults, self.space.duration)
+        };
         self.wants.iter().filter(applies).cloned().collect()
     }
 
     /// The case for a run index. Run 0 is the unchanged scenario; later runs use successive seeds and cycle through the fault counts.
     fn case(&self, place: u32) -> Case {
-        let (fewest, most) = self.bounds.faults;
-        let more = match place.checked_sub(1) {
-            Some(place) => fewest + place % (most.saturating_sub(fewest) + 1),
+        let (min, max) = self.bounds.faults;
+        let added = match place.checked_sub(1) {
+            Some(place) => min + place % (max.saturating_sub(min) + 1),
             None => 0,
         };
         Case {
             seed: self.link.seed.wrapping_add(place),
-            faults: [self.own.0.clone(), self.space.draw(place, more)].concat(),
+            faults: [self.original_faults.clone(), self.space.draw(place, added)].concat(),
         }
     }
 
@@ -243,16 +247,16 @@ impl Search {
         } else {
             Value::Array(case.faults.clone())
         };
-        // A scenario is an object: there is room for its faults.
+        // Cannot fail: a scenario is a JSON object.
         let _ = document.set("faults", faults);
-        if !case.faults.starts_with(&self.own.0) {
+        if !case.faults.starts_with(&self.original_faults) {
             // A control or a claim may name a fault that shrinking has removed.
             super::drop_leftovers(&mut document);
         }
         document
     }
 
-    fn searched(&mut self, place: u32, first: Option<String>, result: TrialResult) {
+    fn record_search_run(&mut self, place: u32, first: Option<String>, result: TrialResult) {
         self.tried = place + 1;
         let case = self.case(place);
         match first {
@@ -267,7 +271,7 @@ impl Search {
             None => {}
         }
         self.tally
-            .add(result, &self.wants_of(&case), &self.required);
+            .add(result, &self.applicable_checks(&case), &self.required);
         if self.tried >= self.bounds.runs || self.wants.is_empty() {
             self.stage = Stage::Ended(None);
         }
@@ -275,70 +279,70 @@ impl Search {
 
     fn shrink(&mut self, case: Case, want: String) {
         self.wants = vec![want.clone()];
-        self.stage = Stage::Shrinks(Shrinking {
-            faults_at_first: case.faults.len() - self.own.1,
+        self.stage = Stage::Shrinking(Shrinking {
+            faults_at_first: case.faults.len() - self.spared,
             smallest: case,
             want,
             next: Vec::new(),
             refuted: Vec::new(),
-            way: 0,
-            got_smaller: false,
+            strategy: 0,
+            has_progressed: false,
             runs: 0,
         });
-        self.go_on();
+        self.plan_shrink_round();
     }
 
     /// Records whether a smaller case reproduced the failure.
-    fn shrunk(&mut self, place: u32, breaks: bool) {
-        let Stage::Shrinks(shrinking) = &mut self.stage else {
+    fn record_shrink_run(&mut self, place: u32, reproduces: bool) {
+        let Stage::Shrinking(shrinking) = &mut self.stage else {
             return;
         };
         shrinking.runs += 1;
         let case = shrinking.next[place as usize].clone();
-        if breaks {
+        if reproduces {
             shrinking.smallest = case;
-            shrinking.got_smaller = true;
+            shrinking.has_progressed = true;
         } else {
             shrinking.refuted.push(case);
         }
         let is_last = place as usize + 1 == shrinking.next.len();
-        if shrinking.runs == SHRINKING {
+        if shrinking.runs == MAX_SHRINK_RUNS {
             self.end();
-        } else if breaks || is_last {
-            self.go_on();
+        } else if reproduces || is_last {
+            self.plan_shrink_round();
         }
     }
 
     /// Chooses the next smaller cases. It exhausts each strategy in turn, and ends after a pass without progress.
-    fn go_on(&mut self) {
-        let Stage::Shrinks(shrinking) = &mut self.stage else {
+    fn plan_shrink_round(&mut self) {
+        let Stage::Shrinking(shrinking) = &mut self.stage else {
             return;
         };
         let limits = Limits {
             seed: self.link.seed,
-            spared: self.own.1,
+            spared: self.spared,
             space: &self.space,
         };
-        self.race.restart();
+        self.reorder.restart();
         loop {
-            if shrinking.way == WAYS.len() {
-                if !std::mem::take(&mut shrinking.got_smaller) {
+            if shrinking.strategy == STRATEGIES.len() {
+                if !std::mem::take(&mut shrinking.has_progressed) {
                     return self.end();
                 }
-                shrinking.way = 0;
+                shrinking.strategy = 0;
             }
-            let mut next = WAYS[shrinking.way](&shrinking.smallest, &limits);
+            let mut next = STRATEGIES[shrinking.strategy](&shrinking.smallest, &limits);
             next.retain(|case| !shrinking.refuted.contains(case));
             shrinking.next = next;
             if !shrinking.next.is_empty() {
                 return;
             }
-            shrinking.way += 1;
+            shrinking.strategy += 1;
         }
     }
 
     fn end(&mut self) {
-        if let Stage::Shrinks(shrinking) = &self.stage {
+        if let Stage::Shrinking(shrinking) = &self.stage {
             let finding = Finding {
                 want: shrinking.want.clone(),
                 link: Link {
@@ -346,7 +350,7 @@ impl Search {
                     seed: shrinking.smallest.seed,
                     ..self.link.clone()
                 },
-                spared: self.own.1,
+                spared: self.spared,
                 faults_at_first: shrinking.faults_at_first,
                 runs: shrinking.runs,
             };
@@ -358,12 +362,12 @@ impl Search {
 impl Experiment for Search {
     fn next_trial(&mut self) -> Option<(TrialNumber, Trial)> {
         let (number, case) = match &self.stage {
-            Stage::Searches => {
-                let number = self.race.give(self.bounds.runs.max(1))?;
+            Stage::Searching => {
+                let number = self.reorder.issue(self.bounds.runs.max(1))?;
                 (number, self.case(number.place))
             }
-            Stage::Shrinks(shrinking) => {
-                let number = self.race.give(shrinking.next.len() as u32)?;
+            Stage::Shrinking(shrinking) => {
+                let number = self.reorder.issue(shrinking.next.len() as u32)?;
                 (number, shrinking.next[number.place as usize].clone())
             }
             Stage::Ended(_) => return None,
@@ -372,7 +376,7 @@ impl Experiment for Search {
             document: self.document(&case),
             seed: case.seed,
             other_luck: None,
-            wants: self.wants_of(&case),
+            wants: self.applicable_checks(&case),
         };
         Some((number, trial))
     }
@@ -382,16 +386,16 @@ impl Experiment for Search {
     }
 
     fn record(&mut self, number: TrialNumber, result: TrialResult) {
-        self.race.keep(number, result);
-        while let Some((place, result)) = self.race.take() {
+        self.reorder.insert(number, result);
+        while let Some((place, result)) = self.reorder.take() {
             let first = self
                 .wants
                 .iter()
                 .find(|want| result.violated.contains(want));
             let first = first.cloned();
             match &mut self.stage {
-                Stage::Searches => self.searched(place, first, result),
-                Stage::Shrinks(_) => self.shrunk(place, first.is_some()),
+                Stage::Searching => self.record_search_run(place, first, result),
+                Stage::Shrinking(_) => self.record_shrink_run(place, first.is_some()),
                 Stage::Ended(_) => return,
             }
         }
@@ -402,7 +406,6 @@ impl Experiment for Search {
     }
 }
 
-/// The faults that a document has.
 fn faults(document: &Document) -> Vec<Value> {
     let faults = document.get("faults").and_then(Value::as_array);
     faults.cloned().unwrap_or_default()

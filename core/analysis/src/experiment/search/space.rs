@@ -22,10 +22,10 @@ const DURATIONS: [u64; 12] = [
 pub const MOST_FAULTS: u32 = 20;
 
 /// Faults end by this fraction of the run, unless they are permanent or take more than half of it.
-const LAST: f64 = 0.75;
+const LATEST_END: f64 = 0.75;
 
 /// The longest temporary fault, as a fraction of the run.
-const LONGEST: f64 = 0.9;
+const MAX_LENGTH: f64 = 0.9;
 
 /// Kinds of faults that take a process out of service, so that timeouts expire.
 const OUTAGES: [&str; 3] = ["crash", "pause", "cut"];
@@ -57,7 +57,7 @@ const CLASSES: [Class; 9] = [
 ];
 
 /// Each fault type with a severity field and its values, mildest first. A type may have several such fields.
-fn degrees() -> [(&'static str, &'static str, Value); 10] {
+fn severities() -> [(&'static str, &'static str, Value); 10] {
     [
         ("crash", "scope", json!(["process", "host"])),
         ("pause", "", json!([])),
@@ -74,7 +74,7 @@ fn degrees() -> [(&'static str, &'static str, Value); 10] {
 
 /// A node or call, with the faults that can target it.
 #[derive(Debug)]
-struct Part {
+struct Target {
     name: String,
     /// Names of its processes; none for a call.
     processes: Vec<String>,
@@ -84,7 +84,7 @@ struct Part {
 /// All faults that a search may try.
 #[derive(Debug)]
 pub(super) struct Space {
-    parts: Vec<Part>,
+    parts: Vec<Target>,
     /// Time parameters of the design, the longest first.
     timeouts: Vec<Timeout>,
     /// Zones and regions whose loss leaves some server running.
@@ -108,7 +108,7 @@ impl Space {
             .zip(0..)
             .filter(|(_, index)| is_server(*index));
         let servers: Vec<_> = servers.map(|(node, _)| node).collect();
-        // Replicas that may never exist are no targets of their own.
+        // Replicas that may never start cannot be targeted individually.
         let absent: Vec<_> = plan.absent_processes().collect();
         let exists = |process: &u32| absent.binary_search(process).is_err();
         let names = |processes: std::ops::Range<u32>| -> Vec<String> {
@@ -122,12 +122,12 @@ impl Space {
             .map(|node| (&node.name, names(node.processes())));
         let calls = topology.routes.iter().filter(|route| is_server(route.from));
         let calls = calls.map(|route| (&route.name, Vec::new()));
-        let parts = nodes.chain(calls).map(|(name, processes)| Part {
+        let parts = nodes.chain(calls).map(|(name, processes)| Target {
             name: name.clone(),
             processes,
             faults: mishaps(document, name)
                 .into_iter()
-                .filter(is_tried)
+                .filter(is_searched_kind)
                 .collect(),
         });
         let (zones, survivable) = failure_domains(topology, &servers, &exists);
@@ -146,11 +146,11 @@ impl Space {
             duration: plan.duration,
         };
         let derived = space
-            .reachable()
+            .reachable_timeouts()
             .iter()
             .flat_map(|timeout| timeout.lengths(space.longest()));
         let mut lengths: Vec<_> = derived
-            .chain(space.short(Span::ZERO))
+            .chain(space.short_lengths(Span::ZERO))
             .chain([space.fraction(0.5)])
             .collect();
         sort::ascending(&mut lengths);
@@ -179,7 +179,7 @@ impl Space {
             .collect();
         sort::ascending(&mut kinds);
         kinds.dedup();
-        let too_long = &self.timeouts[..self.timeouts.len() - self.reachable().len()];
+        let too_long = &self.timeouts[..self.timeouts.len() - self.reachable_timeouts().len()];
         let seconds = |length: Option<&Span>| length.map_or(0.0, |length| length.as_secs());
         Coverage {
             duration: self.duration.as_secs(),
@@ -187,7 +187,11 @@ impl Space {
             nodes: names(true),
             calls: names(false),
             lengths: (seconds(self.lengths.first()), seconds(self.lengths.last())),
-            timeouts: self.reachable().iter().map(TimeParameter::of).collect(),
+            timeouts: self
+                .reachable_timeouts()
+                .iter()
+                .map(TimeParameter::of)
+                .collect(),
             timeouts_not_reached: too_long.iter().rev().map(TimeParameter::of).collect(),
             zones: self.zones.clone(),
             permanent: self.redundant.concat(),
@@ -197,10 +201,10 @@ impl Space {
 
     /// Draws the random faults of a run. The same run number always gives the same faults.
     pub(super) fn draw(&self, run: u32, faults: u32) -> Vec<Value> {
-        let luck = Luck::new(Seed(0));
+        let random = Luck::new(Seed(0));
         let draw = |fault: u32, choice: u32| {
             let key = u64::from(run) << 32 | u64::from(fault) << 8 | u64::from(choice);
-            luck.draw(
+            random.draw(
                 Entity::named("search"),
                 Purpose::Chaos,
                 DrawKey::ordinal(key),
@@ -221,7 +225,7 @@ impl Space {
             Class::Permanent => self.permanent_loss(draw).filter(|_| is_first),
         };
         let mut fault = fault.or_else(|| self.short_fault(draw))?;
-        let latest = self.latest(&fault).as_millis();
+        let latest = self.latest_start(&fault).as_millis();
         let at = Span::from_millis((draw(6).uniform() * latest) as u64);
         fault["at"] = json!(at.to_string());
         Some(fault)
@@ -231,7 +235,7 @@ impl Space {
         let part = pick(&self.parts, draw(0))?;
         let mut fault = part.vary(pick(&part.faults, draw(1))?, draw)?;
         if fault.get("lasts").is_some() {
-            let lasts = *pick(&self.short(shortest(&fault)), draw(5))?;
+            let lasts = *pick(&self.short_lengths(min_duration(&fault)), draw(5))?;
             fault["lasts"] = json!(lasts.to_string());
         }
         Some(fault)
@@ -240,7 +244,7 @@ impl Space {
     /// An outage that outlasts a timeout, or lasts half of the run. Every second one hits the node of its timeout, the others any node:
     /// a lease is declared by the lock service, but expires when its holder pauses.
     fn long_outage(&self, draw: &impl Fn(u32) -> Draw) -> Option<Value> {
-        let timeouts = self.reachable();
+        let timeouts = self.reachable_timeouts();
         let timeout = timeouts.get(draw(8).below(timeouts.len() as u32 + 1) as usize);
         let lasts = match timeout {
             Some(timeout) => *pick(&timeout.lengths(self.longest()), draw(5))?,
@@ -258,12 +262,12 @@ impl Space {
         let is_outage = |fault: &&Value| OUTAGES.iter().any(|kind| fault["fault"] == *kind);
         let outages: Vec<_> = part.faults.iter().filter(is_outage).collect();
         let fault = part.vary(pick(&outages, draw(1))?, draw)?;
-        Some(with(&fault, "lasts", json!(lasts.to_string())))
+        Some(with_field(&fault, "lasts", json!(lasts.to_string())))
     }
 
     fn zone_loss(&self, draw: &impl Fn(u32) -> Draw) -> Option<Value> {
         let lasts = pick(&self.lengths, draw(5))?.to_string();
-        Some(with(
+        Some(with_field(
             &host_loss(pick(&self.zones, draw(0))?),
             "lasts",
             json!(lasts),
@@ -276,24 +280,25 @@ impl Space {
     }
 
     /// The timeouts that a temporary fault can outlast.
-    fn reachable(&self) -> &[Timeout] {
+    fn reachable_timeouts(&self) -> &[Timeout] {
         let too_long = |timeout: &Timeout| !timeout.is_outlasted_by(self.longest());
         &self.timeouts[self.timeouts.partition_point(too_long)..]
     }
 
     /// Lengths of short faults from `min` on; at least one.
-    fn short(&self, min: Span) -> Vec<Span> {
-        let all = DURATIONS.into_iter().map(Span::from_millis);
-        let mut all: Vec<_> = all.filter(|lasts| *lasts >= min).collect();
-        all.truncate(
-            all.partition_point(|lasts| lasts.0 <= self.duration.0 / 4)
+    fn short_lengths(&self, min: Span) -> Vec<Span> {
+        let lengths = DURATIONS.into_iter().map(Span::from_millis);
+        let mut lengths: Vec<_> = lengths.filter(|lasts| *lasts >= min).collect();
+        lengths.truncate(
+            lengths
+                .partition_point(|lasts| lasts.0 <= self.duration.0 / 4)
                 .max(1),
         );
-        all
+        lengths
     }
 
     fn longest(&self) -> Span {
-        self.fraction(LONGEST)
+        self.fraction(MAX_LENGTH)
     }
 
     /// A fraction of the run, in whole milliseconds.
@@ -302,19 +307,19 @@ impl Space {
     }
 
     /// The last moment at which a fault may begin.
-    pub(super) fn latest(&self, fault: &Value) -> Span {
+    pub(super) fn latest_start(&self, fault: &Value) -> Span {
         let lasts = span(fault, "lasts").unwrap_or(Span::ZERO);
-        (self.duration.scaled(LAST) - lasts).max((self.duration - lasts).scaled(0.5))
+        (self.duration.scaled(LATEST_END) - lasts).max((self.duration - lasts).scaled(0.5))
     }
 
     /// Shorter versions of a fault: with the median of the shorter durations, and with the next shorter duration.
     pub(super) fn shorter(&self, fault: &Value) -> Vec<Value> {
-        let rest = self.duration - span(fault, "at").unwrap_or_default();
-        let allowed = shortest(fault)..span(fault, "lasts").unwrap_or(rest);
+        let remaining = self.duration - span(fault, "at").unwrap_or_default();
+        let allowed = min_duration(fault)..span(fault, "lasts").unwrap_or(remaining);
         let all: Vec<_> = self
             .lengths
             .iter()
-            .filter(|one| allowed.contains(one))
+            .filter(|length| allowed.contains(length))
             .collect();
         let last = all.len().checked_sub(1);
         let mut places = last.map_or(Vec::new(), |last| vec![last / 2, last]);
@@ -322,20 +327,22 @@ impl Space {
         let lengths = places
             .into_iter()
             .map(|place| json!(all[place].to_string()));
-        lengths.map(|lasts| with(fault, "lasts", lasts)).collect()
+        lengths
+            .map(|lasts| with_field(fault, "lasts", lasts))
+            .collect()
     }
 }
 
-impl Part {
-    /// One of its faults with a random severity, on a random process.
+impl Target {
+    /// Gives a fault a random severity, and aims it at a random process of this target.
     fn vary(&self, fault: &Value, draw: &impl Fn(u32) -> Draw) -> Option<Value> {
         let mut fault = fault.clone();
-        let known = degrees();
-        let own: Vec<_> = known
+        let known = severities();
+        let applicable: Vec<_> = known
             .iter()
             .filter(|(kind, ..)| fault["fault"] == *kind)
             .collect();
-        let (_, field, values) = pick(&own, draw(2))?;
+        let (_, field, values) = pick(&applicable, draw(2))?;
         if let Some(value) = values.as_array().and_then(|values| pick(values, draw(3))) {
             fault[*field] = value.clone();
         }
@@ -370,11 +377,11 @@ fn failure_domains(
         .map(|zone| (format!("zone:{zone}"), vec![*zone]))
         .collect();
     let region = |zone: &str| zone.split('/').next().unwrap_or_default().to_owned();
-    let regions = zones.chunk_by(|one, next| region(one) == region(next));
+    let regions = zones.chunk_by(|zone, next| region(zone) == region(next));
     let regions = regions.filter(|zones| zones.len() > 1);
     domains.extend(regions.map(|zones| (format!("region:{}", region(zones[0])), zones.to_vec())));
     domains.retain(|(_, lost)| lost.len() < zones.len());
-    let all = domains.iter().map(|(target, _)| target.clone()).collect();
+    let targets = domains.iter().map(|(target, _)| target.clone()).collect();
     domains.retain(|(_, lost)| {
         let survives = |node: &&NodeShape| {
             node.member_processes()
@@ -383,28 +390,33 @@ fn failure_domains(
         };
         servers.iter().all(survives)
     });
-    (all, domains.into_iter().map(|(target, _)| target).collect())
+    (
+        targets,
+        domains.into_iter().map(|(target, _)| target).collect(),
+    )
 }
 
-/// The hosts of a target go silent until the end of the run.
+/// A permanent crash of the target's hosts.
 fn host_loss(target: &str) -> Value {
     json!({ "fault": "crash", "target": target, "scope": "host" })
 }
 
 /// True if a search tries faults of this kind.
-fn is_tried(fault: &Value) -> bool {
-    degrees().iter().any(|(kind, ..)| fault["fault"] == *kind)
+fn is_searched_kind(fault: &Value) -> bool {
+    severities()
+        .iter()
+        .any(|(kind, ..)| fault["fault"] == *kind)
 }
 
-fn pick<T>(all: &[T], draw: Draw) -> Option<&T> {
-    all.get(draw.below(all.len() as u32) as usize)
+fn pick<T>(choices: &[T], draw: Draw) -> Option<&T> {
+    choices.get(draw.below(choices.len() as u32) as usize)
 }
 
 /// The minimum duration of a generated fault.
 ///
 /// The network decides a message's losses and delay when it is sent. A loss or latency fault that ends before the retransmission would
 /// therefore look worse than it is, so these faults last at least a second.
-fn shortest(fault: &Value) -> Span {
+fn min_duration(fault: &Value) -> Span {
     let is_of_messages = fault["fault"] == "loss" || fault["fault"] == "latency";
     Span::from_millis(if is_of_messages { 1000 } else { 0 })
 }
@@ -416,23 +428,23 @@ pub(super) fn span(fault: &Value, field: &str) -> Option<Span> {
 
 /// Less severe versions of a fault, mildest first.
 pub(super) fn milder(fault: &Value) -> Vec<Value> {
-    let mut all = Vec::new();
-    for (_, field, values) in degrees()
+    let mut variants = Vec::new();
+    for (_, field, values) in severities()
         .iter()
         .filter(|(kind, ..)| fault["fault"] == *kind)
     {
         let values = values.as_array().map_or(&[][..], Vec::as_slice);
-        let own = values
+        let current = values
             .iter()
             .position(|value| fault.get(field) == Some(value));
-        let less = values[..own.unwrap_or(0)].iter();
-        all.extend(less.map(|value| with(fault, field, value.clone())));
+        let milder_values = values[..current.unwrap_or(0)].iter();
+        variants.extend(milder_values.map(|value| with_field(fault, field, value.clone())));
     }
-    all
+    variants
 }
 
 /// A fault with another value of a field.
-pub(super) fn with(fault: &Value, field: &str, value: Value) -> Value {
+pub(super) fn with_field(fault: &Value, field: &str, value: Value) -> Value {
     let mut changed = fault.clone();
     changed[field] = value;
     changed

@@ -1,4 +1,4 @@
-//! Searches that must find what was planted, and nothing where there is nothing.
+//! A search finds planted failures, and finds none in a sound design.
 
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::plan::PlannedFault;
@@ -6,7 +6,7 @@ use serde_json::json;
 
 use super::*;
 
-/// Three servers and a database. Users need all of it.
+/// Three servers and a database, all required to serve users.
 fn scenario(faults: &Value) -> Document {
     let value = json!({
         "v": 1,
@@ -33,8 +33,8 @@ fn bounds(runs: u32, faults: (u32, u32), want: Option<&str>) -> Bounds {
     }
 }
 
-/// Conducts a search so that always so many runs are under way, and the last one answers first.
-fn conducted(document: &Document, bounds: Bounds, at_once: usize) -> Search {
+/// Runs a search with `at_once` trials in flight, and records their results in reverse order.
+fn run_search(document: &Document, bounds: Bounds, at_once: usize) -> Search {
     let mut search = Search::new(Link::to(document.clone()), bounds).unwrap();
     let mut under_way = Vec::new();
     while !search.is_over() {
@@ -52,7 +52,7 @@ fn conducted(document: &Document, bounds: Bounds, at_once: usize) -> Search {
 }
 
 #[test]
-fn of_many_faults_the_one_that_matters_is_left() {
+fn shrinking_keeps_only_the_necessary_fault() {
     let planted = json!([
         { "fault": "latency", "at": "1s", "lasts": "2s", "add": "5ms" },
         { "fault": "crash", "at": "2s", "lasts": "3s", "target": "app/1" },
@@ -61,7 +61,7 @@ fn of_many_faults_the_one_that_matters_is_left() {
         { "fault": "slow", "at": "6s", "lasts": "1s", "target": "app/3", "factor": 2 }
     ]);
     let want = "availability >= 97%";
-    let search = conducted(&scenario(&planted), bounds(1, (0, 0), Some(want)), 1);
+    let search = run_search(&scenario(&planted), bounds(1, (0, 0), Some(want)), 1);
     let finding = search.finding().expect("it breaks as it is");
     let left = faults(&finding.link.document);
     assert_eq!(left.len(), 1, "{left:?}");
@@ -74,18 +74,22 @@ fn of_many_faults_the_one_that_matters_is_left() {
         lasts <= Span::from_millis(1000),
         "shorter is enough: {lasts}"
     );
-    let told = finding.tell().unwrap();
-    assert!(told.says.starts_with("Availability is 9"), "{}", told.says);
+    let report = finding.tell().unwrap();
     assert!(
-        told.faults[0].contains("db crashes and refuses connections for"),
-        "{told:?}"
+        report.says.starts_with("Availability is 9"),
+        "{}",
+        report.says
+    );
+    assert!(
+        report.faults[0].contains("db crashes and refuses connections for"),
+        "{report:?}"
     );
 }
 
 #[test]
-fn a_random_fault_that_breaks_it_is_found_and_is_needed() {
+fn search_finds_a_fault_that_the_failure_requires() {
     let document = scenario(&json!([]));
-    let search = conducted(&document, bounds(200, (1, 3), None), 1);
+    let search = run_search(&document, bounds(200, (1, 3), None), 1);
     let finding = search.finding().expect("one database is not enough");
     assert_eq!(finding.want, "availability >= 97%");
     let left = faults(&finding.link.document);
@@ -107,10 +111,10 @@ fn a_random_fault_that_breaks_it_is_found_and_is_needed() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn the_order_of_answers_changes_nothing() {
+fn result_order_does_not_affect_the_finding() {
     let document = scenario(&json!([]));
     let find = |at_once| {
-        let search = conducted(&document, bounds(200, (1, 3), None), at_once);
+        let search = run_search(&document, bounds(200, (1, 3), None), at_once);
         (search.tried(), search.finding().cloned())
     };
     let one_by_one = find(1);
@@ -119,8 +123,8 @@ fn the_order_of_answers_changes_nothing() {
 }
 
 #[test]
-fn where_nothing_breaks_every_run_is_made() {
-    let search = conducted(
+fn a_search_without_a_failure_uses_all_its_runs() {
+    let search = run_search(
         &scenario(&json!([])),
         bounds(25, (0, 2), Some("conservation")),
         4,
@@ -129,9 +133,9 @@ fn where_nothing_breaks_every_run_is_made() {
 }
 
 #[test]
-fn what_is_violated_anyway_is_left_out() {
+fn checks_that_already_fail_are_ignored() {
     let crash = json!([{ "fault": "crash", "at": "1s", "target": "db" }]);
-    let search = conducted(&scenario(&crash), bounds(3, (0, 0), None), 2);
+    let search = run_search(&scenario(&crash), bounds(3, (0, 0), None), 2);
     assert!(
         search
             .violated_before()
@@ -142,7 +146,7 @@ fn what_is_violated_anyway_is_left_out() {
 }
 
 #[test]
-fn only_what_is_judged_can_be_wanted() {
+fn an_inapplicable_check_is_refused() {
     for (want, part) in [
         ("linearisable", "did you mean `linearizable`?"),
         ("one-majority", "applies to this scenario"),
@@ -164,25 +168,25 @@ fn every_drawn_fault_is_allowed_and_ends_in_time_unless_permanent() {
         );
         let drawn: Vec<_> = (0..40).flat_map(|run| space.draw(run, 5)).collect();
         assert_eq!(drawn.len(), 200, "{lab}");
-        let mut all = document.clone();
+        let mut faulty = document.clone();
         for fault in &drawn {
-            all.intervene(fault.clone());
+            faulty.intervene(fault.clone());
             let lasts = space::span(fault, "lasts").unwrap_or(Span::ZERO);
             assert!(
                 fault["fault"] != "loss" || lasts >= Span::from_millis(1000),
                 "{fault}"
             );
         }
-        let plan = plan(&all).unwrap();
+        let plan = plan(&faulty).unwrap();
         assert_eq!(plan.notices, [], "{lab}");
-        let own = document.scenario().unwrap().faults.len();
+        let original_count = document.scenario().unwrap().faults.len();
         let end = Instant::ZERO + plan.duration;
         let mut added = plan
             .faults
             .iter()
-            .filter(|fault| fault.origin as usize >= own);
+            .filter(|fault| fault.origin as usize >= original_count);
         let is_permanent = |fault: &PlannedFault| {
-            let target = &drawn[fault.origin as usize - own]["target"];
+            let target = &drawn[fault.origin as usize - original_count]["target"];
             let mut allowed = space.coverage().permanent.into_iter();
             fault.to == Instant::NEVER && allowed.any(|allowed| *target == allowed)
         };

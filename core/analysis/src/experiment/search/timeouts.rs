@@ -7,7 +7,7 @@ use netsplit_base::time::Span;
 use netsplit_model::scenario::Scenario;
 
 /// Shorter parameters are outlasted by every fault.
-const SHORTEST: Span = Span::from_millis(10);
+const MIN_TIMEOUT: Span = Span::from_millis(10);
 
 /// A fault lasts this many times its timeout. Larger factors cover retries and timeouts in series.
 const FACTORS: [f64; 3] = [1.25, 2.0, 4.0];
@@ -21,7 +21,7 @@ pub(super) struct Timeout {
     /// Path of the parameter.
     pub(super) path: String,
     pub(super) value: Span,
-    /// The node that declares it, or the callee of the call that does.
+    /// The node that declares the parameter or, for a call policy, the callee.
     pub(super) node: String,
 }
 
@@ -46,16 +46,16 @@ impl Timeout {
             Some(Self { path, value, node })
         });
         timeouts
-            .filter(|timeout| timeout.value >= SHORTEST)
+            .filter(|timeout| timeout.value >= MIN_TIMEOUT)
             .collect()
     }
 
-    /// True if a fault of this length outlasts it.
+    /// True if a fault of this length outlasts the timeout.
     pub(super) fn is_outlasted_by(&self, length: Span) -> bool {
         self.value.scaled(MARGIN) <= length
     }
 
-    /// Fault lengths that outlast it, in whole milliseconds and at most `longest`.
+    /// Fault lengths that outlast the timeout, in whole milliseconds and at most `longest`.
     pub(super) fn lengths(&self, longest: Span) -> [Span; 3] {
         FACTORS.map(|factor| {
             Span::from_millis(self.value.scaled(factor).as_millis() as u64).min(longest)

@@ -1,4 +1,4 @@
-//! Clocks and deadlines: timers follow the clock of their host, and work ends when nobody waits for it.
+//! Clocks and deadlines: timers follow their host's clock, and a propagated deadline cancels work.
 
 use netsplit_engine::vocabulary::{Observed, ReplicaRole};
 use netsplit_model::scenario::Document;
@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use crate::experiment::*;
 
-/// Moment at which a Raft group of three has its first leader, in seconds, if all of its clocks have that fault.
+/// The time in seconds at which three Raft replicas elect their first leader, with `fault` on all clocks.
 fn first_leader(fault: &Value) -> f64 {
     let value = json!({
         "v": 1, "duration": "10s",
@@ -19,9 +19,9 @@ fn first_leader(fault: &Value) -> f64 {
     });
     let run = run(&Document::from_value(value).unwrap(), 1).unwrap();
     let mut observations = run.recording.observations.iter();
-    let leads = |what: &Observed| {
+    let leads = |observed: &Observed| {
         matches!(
-            what,
+            observed,
             Observed::Became {
                 role: ReplicaRole::Leader,
                 ..
@@ -37,21 +37,21 @@ fn clocks(at: &str, rate: f64) -> Value {
 }
 
 #[test]
-fn timers_that_run_follow_a_clock_that_changes_its_rate() {
+fn running_timers_follow_a_clock_rate_change() {
     let usual = first_leader(&clocks("5s", 0.1));
-    // Elections begin after 150 to 300 ms of a clock; messages and disks are not its business.
+    // Elections begin after 150 to 300 ms of local time. The clock rate affects neither messages nor disks.
     assert!((0.15..0.4).contains(&usual), "{usual}");
     let slow = first_leader(&clocks("0s", 0.1));
     assert!((1.5..3.1).contains(&slow), "{slow}");
     let fast = first_leader(&clocks("0s", 10.0));
     assert!((0.015..0.1).contains(&fast), "{fast}");
-    // Halfway to the first election, the other half takes ten times as long.
+    // The clock slows about halfway through the election timeout, so the remainder takes ten times as long.
     let later = first_leader(&clocks("100ms", 0.1));
     assert!((0.6..slow).contains(&later), "{later}");
 }
 
 /// Mean time in a service, in seconds, of requests for half a second of work whose callers wait for 100 ms.
-fn worked(propagate: bool) -> f64 {
+fn mean_service_time(propagate: bool) -> f64 {
     let value = json!({
         "v": 1, "duration": "20s", "cool_down": "0s", "network": { "latency": "0s" },
         "nodes": {
@@ -67,7 +67,11 @@ fn worked(propagate: bool) -> f64 {
 }
 
 #[test]
-fn work_ends_when_the_time_that_the_caller_gave_is_over() {
-    assert!((0.499..0.501).contains(&worked(false)));
-    assert!((0.099..0.101).contains(&worked(true)), "{}", worked(true));
+fn a_propagated_deadline_cancels_work() {
+    assert!((0.499..0.501).contains(&mean_service_time(false)));
+    assert!(
+        (0.099..0.101).contains(&mean_service_time(true)),
+        "{}",
+        mean_service_time(true)
+    );
 }

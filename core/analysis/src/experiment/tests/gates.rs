@@ -1,4 +1,4 @@
-//! Effects of gates: a bulkhead keeps a slow callee from taking every slot, and limits how long attempts wait.
+//! Bulkheads keep a slow callee from taking every thread, and bound the wait for a permit.
 
 use super::Counts;
 use netsplit_base::summary::Holds;
@@ -32,7 +32,7 @@ fn gateway(bulkhead: &Value) -> Run {
 }
 
 #[test]
-fn permits_keep_the_other_callee_well() {
+fn a_bulkhead_protects_calls_to_the_healthy_callee() {
     let (open, guarded) = (gateway(&Value::Null), gateway(&json!({ "permits": 10 })));
     let served = |run: &Run| run.attempts("gateway->b", Outcome::Success);
     assert!(served(&open) < 700, "{}", served(&open));
@@ -42,7 +42,7 @@ fn permits_keep_the_other_callee_well() {
 }
 
 #[test]
-fn an_attempt_waits_for_a_permit_and_only_so_long() {
+fn the_wait_for_a_bulkhead_permit_is_bounded() {
     let waiting = gateway(&json!({ "permits": 10, "queue": 5, "wait": "100ms" }));
     let called = waiting.attempts("gateway->a", Outcome::Success);
     // Ten permits, a second each: a queue keeps them in use.

@@ -1,20 +1,20 @@
-//! A run that keeps its totals alone comes to the same, with less.
+//! Recording only totals, or a sample, gives the same results as a full trace in less memory.
 
 use netsplit_engine::plan::Plan;
 
 use super::*;
 
-fn both(plan: &Arc<Plan>) -> [Recording; 2] {
+fn record_at_both_levels(plan: &Arc<Plan>) -> [Recording; 2] {
     [Level::Full, Level::Totals].map(|level| record(plan, 3, level))
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn totals_come_to_the_same_as_the_whole() {
+fn totals_give_the_same_results_as_a_full_trace() {
     for preset in presets::all() {
         let plan = Arc::new(plan(&preset.document()).unwrap());
-        let [full, totals] = both(&plan);
-        // Values may be no number, which equals nothing: text is compared.
+        let [full, totals] = record_at_both_levels(&plan);
+        // Compare as text, because NaN is not equal to itself.
         let [whole, part] =
             [&full, &totals].map(|recording| format!("{:?}", judge(&plan, recording)));
         assert_eq!(whole, part, "{}", preset.id);
@@ -24,7 +24,7 @@ fn totals_come_to_the_same_as_the_whole() {
 #[test]
 fn totals_take_no_memory_for_the_trace() {
     let plan = Arc::new(plan(&presets::first().document()).unwrap());
-    let [full, totals] = both(&plan);
+    let [full, totals] = record_at_both_levels(&plan);
     assert_eq!(totals.entries.capacity(), 0);
     let trace = (full.entries.len() * size_of::<netsplit_engine::recording::Entry>()) as u64;
     assert!(totals.memory() + trace <= full.memory());
@@ -38,7 +38,7 @@ fn totals_take_no_memory_for_the_trace() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn a_sample_changes_nothing_that_happens() {
+fn sampling_does_not_change_the_run() {
     for preset in presets::all() {
         let plan = Arc::new(plan(&preset.document()).unwrap());
         let [full, sample] = [Level::Full, Level::Sample(7)].map(|level| record(&plan, 3, level));
@@ -58,7 +58,7 @@ fn a_sample_changes_nothing_that_happens() {
 }
 
 #[test]
-fn a_sample_tells_about_the_same_of_requests_in_little_memory() {
+fn sampling_approximates_request_metrics_in_less_memory() {
     let load = |seconds: u32| {
         let value = serde_json::json!({
             "v": 1,
@@ -95,7 +95,7 @@ fn a_sample_tells_about_the_same_of_requests_in_little_memory() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn a_run_is_cut_short_at_the_same_event_at_every_level() {
+fn truncation_is_independent_of_the_recording_level() {
     let value = serde_json::json!({
         "v": 1,
         "nodes": {
@@ -105,7 +105,7 @@ fn a_run_is_cut_short_at_the_same_event_at_every_level() {
         "workload": { "users": { "loop": "open", "to": "app", "rate": "1000000/s" } }
     });
     let plan = Arc::new(plan(&Document::from_value(value).unwrap()).unwrap());
-    let [full, totals] = both(&plan);
+    let [full, totals] = record_at_both_levels(&plan);
     assert!(full.truncated.is_some());
     assert_eq!((full.end, full.events), (totals.end, totals.events));
 }

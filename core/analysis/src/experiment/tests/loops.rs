@@ -19,33 +19,33 @@ fn system(workload: &Value, kinds: &Value) -> Run {
     run(&Document::from_value(value).unwrap(), 1).unwrap()
 }
 
-fn closed(more: &Value) -> Value {
+fn closed_loop(overrides: &Value) -> Value {
     let mut workload = json!({ "loop": "closed", "to": "db", "users": 2, "think": "10ms" });
-    for (name, value) in more.as_object().unwrap() {
+    for (name, value) in overrides.as_object().unwrap() {
         workload[name] = value.clone();
     }
     workload
 }
 
 #[test]
-fn users_make_their_journey_again_and_again() {
+fn closed_loop_users_repeat_their_journey() {
     let journey = json!({ "journey": ["write", "read", "read"], "mix": { "reads": "0%" } });
-    let run = system(&closed(&journey), &json!({}));
+    let run = system(&closed_loop(&journey), &json!({}));
     let kinds = |user| {
-        let own = run.recording.operations.iter();
-        let own = own.filter(move |operation| operation.user == user);
-        own.map(|operation| operation.kind).collect::<Vec<_>>()
+        let requests = run.recording.operations.iter();
+        let requests = requests.filter(move |operation| operation.user == user);
+        requests.map(|operation| operation.kind).collect::<Vec<_>>()
     };
     let (r, w) = (Verb::Read, Verb::Write);
-    let again = [w, r, r, w, r, r, w];
+    let repeated = [w, r, r, w, r, r, w];
     for user in 0..2 {
-        assert_eq!(kinds(user)[..7], again);
+        assert_eq!(kinds(user)[..7], repeated);
     }
 }
 
 #[test]
-fn users_who_send_only_so_many_requests_finish() {
-    let run_of = |requests| system(&closed(&json!({ "requests": requests })), &json!({}));
+fn users_stop_at_their_request_limit() {
+    let run_of = |requests| system(&closed_loop(&json!({ "requests": requests })), &json!({}));
     let run = run_of(25);
     assert_eq!(run.recording.operations.len(), 50);
     let last = run
@@ -59,23 +59,27 @@ fn users_who_send_only_so_many_requests_finish() {
         finished(&run),
         last.map(netsplit_base::time::Instant::as_secs)
     );
-    // Each takes 12 ms, so 10 s are not enough for a thousand.
+    // A request takes 12 ms, so a user cannot send 1,000 in 10 s.
     assert_eq!(finished(&run_of(1000)), None);
-    let endless = system(&closed(&json!({})), &json!({}));
+    let endless = system(&closed_loop(&json!({})), &json!({}));
     assert_eq!(endless.summary.metric("finished"), None);
 }
 
 #[test]
-fn kinds_of_messages_take_longer_on_top_of_the_latency() {
+fn a_message_kind_delay_adds_to_link_latency() {
     let latencies = |kinds: &Value| {
-        let run = system(&closed(&json!({ "journey": ["write", "read"] })), kinds);
+        let run = system(
+            &closed_loop(&json!({ "journey": ["write", "read"] })),
+            kinds,
+        );
         let taken = |kind| {
-            let mut own = run
+            let mut requests = run
                 .recording
                 .operations
                 .iter()
-                .filter(|own| own.kind == kind);
-            own.next()
+                .filter(|request| request.kind == kind);
+            requests
+                .next()
                 .and_then(netsplit_engine::recording::ClientRequest::latency)
         };
         [taken(Verb::Read), taken(Verb::Write)].map(Option::unwrap)
@@ -90,7 +94,7 @@ fn kinds_of_messages_take_longer_on_top_of_the_latency() {
 }
 
 #[test]
-fn a_kind_that_takes_longer_leaves_the_luck_of_the_rest() {
+fn delaying_one_message_kind_keeps_other_random_draws() {
     let run_with = |kinds: &Value| {
         let workload =
             json!({ "loop": "open", "to": "db", "rate": "50/s", "mix": { "reads": "50%" } });
@@ -101,15 +105,21 @@ fn a_kind_that_takes_longer_leaves_the_luck_of_the_rest() {
         run_with(&json!({ "write": "exp(30ms)" })),
     );
     let mut longer = 0;
-    for (one, other) in plain.iter().zip(&slower) {
+    for (original, delayed) in plain.iter().zip(&slower) {
         assert_eq!(
-            (one.arrived, one.kind, one.key),
-            (other.arrived, other.kind, other.key)
+            (original.arrived, original.kind, original.key),
+            (delayed.arrived, delayed.kind, delayed.key)
         );
-        assert_eq!(other.outcome.unwrap_or(Outcome::Success), Outcome::Success);
-        longer += u32::from(one.completed < other.completed);
+        assert_eq!(
+            delayed.outcome.unwrap_or(Outcome::Success),
+            Outcome::Success
+        );
+        longer += u32::from(original.completed < delayed.completed);
     }
-    let writes = plain.iter().filter(|own| own.kind == Verb::Write).count() as u32;
+    let writes = plain
+        .iter()
+        .filter(|request| request.kind == Verb::Write)
+        .count() as u32;
     // A stream keeps its order, so that reads behind a slow write wait for it.
     assert!(
         longer >= writes && longer < plain.len() as u32,

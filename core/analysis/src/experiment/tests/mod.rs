@@ -32,7 +32,7 @@ trait Counts {
 }
 
 impl Counts for Run {
-    /// Clients' requests that ended so.
+    /// The number of client requests with this outcome.
     fn ended(&self, outcome: Outcome) -> usize {
         let requests = self.recording.operations.iter();
         requests
@@ -40,17 +40,17 @@ impl Counts for Run {
             .count()
     }
 
-    /// Attempts on a route that ended so.
+    /// The number of attempts on a route with this outcome.
     fn attempts(&self, route: &str, outcome: Outcome) -> u64 {
         let mut routes = self.summary.routes.iter();
-        let route = routes.find(|one| one.route == route).expect(route);
+        let route = routes.find(|totals| totals.route == route).expect(route);
         route.outcomes[outcome as usize]
     }
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn every_preset_runs_and_keeps_its_verdicts() {
+fn every_preset_runs_and_passes_its_verdicts() {
     for preset in presets::all() {
         let run = run(&preset.document(), 1).unwrap();
         let claims = preset.document().scenario().unwrap().claims.clone();
@@ -59,7 +59,7 @@ fn every_preset_runs_and_keeps_its_verdicts() {
             let is_shown = claims.iter().any(|claim| {
                 claim.set.is_empty() && claim.violates.as_deref() == Some(verdict.id.as_str())
             });
-            // These labs read no store, or publish no event, as they open.
+            // With their default settings, these labs read no store or publish no event.
             let is_empty = [
                 ("paxos", "linearizable"),
                 ("idempotency-keys", "linearizable"),
@@ -86,7 +86,7 @@ fn every_preset_runs_and_keeps_its_verdicts() {
 }
 
 #[test]
-fn only_the_replication_changes_and_the_messages_do_too() {
+fn the_replication_mode_determines_the_messages() {
     let mut document = presets::named("start").unwrap().document();
     let single = run(&document, 1).unwrap();
     let raft = serde_json::json!({ "mode": "raft", "replicas": 3 });
@@ -158,7 +158,7 @@ fn a_raft_store_survives_the_crash_of_two_of_five() {
 }
 
 #[test]
-fn memory_that_crashes_is_not_linearizable() {
+fn a_crashed_in_memory_store_is_not_linearizable() {
     let value = serde_json::json!({
         "v": 1, "duration": "10s",
         "nodes": {
@@ -184,7 +184,7 @@ fn memory_that_crashes_is_not_linearizable() {
 }
 
 #[test]
-fn without_a_majority_nothing_is_confirmed() {
+fn nothing_is_acknowledged_without_a_majority() {
     let faults = serde_json::json!([{ "fault": "cut", "at": "3s", "from": ["db/1"] }, { "fault": "cut", "at": "3s", "from": ["db/2"] }, { "fault": "crash", "at": "3s", "target": "db/3" }]);
     let run = run(&raft_store(&faults), 1).unwrap();
     let late = run
@@ -256,7 +256,7 @@ fn back_off_spreads_retries_over_the_outage() {
 }
 
 #[test]
-fn what_waited_for_a_paused_process_is_refused_when_it_crashes() {
+fn requests_held_by_a_pause_are_refused_after_a_crash() {
     let value = serde_json::json!({
         "v": 1, "duration": "10s",
         "nodes": { "users": { "kind": "client" }, "app": { "kind": "service", "handlers": { "any": [{ "work": "1ms" }] } } },
@@ -282,7 +282,6 @@ fn what_waited_for_a_paused_process_is_refused_when_it_crashes() {
     }
 }
 
-/// Value of a metric.
 fn value(run: &super::Run, id: &str) -> f64 {
     let metric = run.summary.metric(id).and_then(|metric| metric.value);
     metric.unwrap_or_else(|| panic!("{id} was measured"))

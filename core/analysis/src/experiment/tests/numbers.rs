@@ -1,4 +1,4 @@
-//! Numbers that must say what they say: of the window, of all answers, of what is known.
+//! Metrics match their definitions: the measurement window, failed requests, and unfinished requests.
 
 use netsplit_base::summary::{Chart, NodeSummary};
 use netsplit_base::time::Instant;
@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use super::*;
 
-/// Users who send at a rate to one service.
+/// Open-loop users that call one service at `rate`.
 fn scenario(rate: &str, service: &Value, changes: &[(&str, Value)]) -> Document {
     let mut document = Document::from_value(json!({
         "v": 1, "duration": "20s", "warm_up": "5s", "cool_down": "2s",
@@ -38,15 +38,15 @@ fn chart<'a>(summary: &'a Summary, id: &str) -> &'a Chart {
     summary.charts.iter().find(|chart| chart.id == id).unwrap()
 }
 
-fn near(found: f64, expected: f64, share: f64) {
+fn assert_near(actual: f64, expected: f64, share: f64) {
     assert!(
-        (found / expected - 1.0).abs() < share,
-        "{found}, not {expected}"
+        (actual / expected - 1.0).abs() < share,
+        "{actual}, not {expected}"
     );
 }
 
 #[test]
-fn amplification_is_of_the_measured_window() {
+fn amplification_covers_only_the_measurement_window() {
     let errors =
         json!([{ "fault": "errors", "at": "5s", "lasts": "5s", "target": "app", "share": "30%" }]);
     let document = scenario(
@@ -62,7 +62,7 @@ fn amplification_is_of_the_measured_window() {
         ],
     );
     // (1 - 0.3^4) / 0.7: four attempts at most, of which three in ten fail.
-    near(
+    assert_near(
         metric(&run(&document, 1).unwrap().summary, "amplification"),
         1.417,
         0.02,
@@ -70,19 +70,19 @@ fn amplification_is_of_the_measured_window() {
 }
 
 #[test]
-fn a_queue_is_never_longer_in_the_mean_than_at_most() {
+fn mean_queue_length_never_exceeds_the_maximum() {
     let summary = run(&scenario("100/s", &service("100ms", 1, 2), &[]), 1)
         .unwrap()
         .summary;
     let app = node(&summary, "app");
     assert!(app.queue_mean > 700.0, "{}", app.queue_mean);
     assert!(app.queue_mean <= f64::from(app.queue_max));
-    // Eighty a second too many for 18 s, all waiting at the end of the window.
-    near(f64::from(app.queue_max), 80.0 * 18.0, 0.02);
+    // An excess of 80 requests/s for 18 s is still queued at the end of the window.
+    assert_near(f64::from(app.queue_max), 80.0 * 18.0, 0.02);
 }
 
 #[test]
-fn every_column_of_a_node_is_of_the_measured_window() {
+fn node_statistics_cover_only_the_measurement_window() {
     let slow =
         json!([{ "fault": "slow", "at": "1s", "lasts": "1s", "target": "app", "factor": 10 }]);
     let document = scenario(
@@ -92,22 +92,22 @@ fn every_column_of_a_node_is_of_the_measured_window() {
     );
     let summary = run(&document, 1).unwrap().summary;
     let app = node(&summary, "app");
-    near(app.throughput, 100.0, 0.002);
-    near(app.time_in_node.unwrap(), 0.1, 1e-9);
-    near(app.utilisation.unwrap(), 1.0 / 3.0, 0.002);
+    assert_near(app.throughput, 100.0, 0.002);
+    assert_near(app.time_in_node.unwrap(), 0.1, 1e-9);
+    assert_near(app.utilisation.unwrap(), 1.0 / 3.0, 0.002);
     assert_eq!((app.queue_mean, app.queue_max), (0.0, 0));
 }
 
 #[test]
-fn who_has_not_left_makes_no_stay_shorter() {
+fn unfinished_requests_do_not_lower_mean_residence_time() {
     let document = scenario(
         "5/s",
         &service("700ms", 10, 1),
         &[("warm_up", json!("0s")), ("cool_down", json!("0s"))],
     );
     let summary = run(&document, 1).unwrap().summary;
-    near(node(&summary, "app").time_in_node.unwrap(), 0.7, 1e-9);
-    // One that stays for longer than the others makes it longer.
+    assert_near(node(&summary, "app").time_in_node.unwrap(), 0.7, 1e-9);
+    // An unfinished request that is already slower than the rest raises the mean.
     let stands = json!([{ "fault": "slow", "at": "10s", "target": "app", "factor": 1000 }]);
     let document = scenario("5/s", &service("700ms", 1000, 1), &[("faults", stands)]);
     let summary = run(&document, 1).unwrap().summary;
@@ -115,7 +115,7 @@ fn who_has_not_left_makes_no_stay_shorter() {
 }
 
 #[test]
-fn latency_of_all_is_what_users_waited() {
+fn overall_latency_includes_failed_requests() {
     let host = json!([{ "fault": "crash", "at": "10s", "target": "app/1", "scope": "host" }]);
     let changes = [
         ("calls", json!({ "users->app": { "timeout": "1s" } })),
@@ -130,16 +130,16 @@ fn latency_of_all_is_what_users_waited() {
         )
         .unwrap();
     let summary = run(&document, 1).unwrap().summary;
-    near(metric(&summary, "p99"), 1.0, 1e-6);
+    assert_near(metric(&summary, "p99"), 1.0, 1e-6);
     assert!(metric(&summary, "p99_success") < 0.02);
-    let [all, successes] = &summary.objectives[..] else {
+    let [overall, successes] = &summary.objectives[..] else {
         panic!("there are two objectives");
     };
-    assert_eq!((all.holds, successes.holds), (Holds::No, Holds::Yes));
+    assert_eq!((overall.holds, successes.holds), (Holds::No, Holds::Yes));
     assert!(
-        all.says.starts_with("p99 latency is 1.00 s."),
+        overall.says.starts_with("p99 latency is 1.00 s."),
         "{}",
-        all.says
+        overall.says
     );
     assert!(
         successes.says.contains("This latency excludes the"),
@@ -149,7 +149,7 @@ fn latency_of_all_is_what_users_waited() {
 }
 
 #[test]
-fn a_run_that_is_cut_short_judges_what_it_could_know() {
+fn a_truncated_run_is_checked_only_on_observed_data() {
     let document = scenario(
         "1000/s",
         &service("exp(50ms)", 200, 1),
@@ -163,12 +163,12 @@ fn a_run_that_is_cut_short_judges_what_it_could_know() {
     let (whole, cut) = (short(u64::MAX), short(30_000));
     assert!(cut.truncated.is_some() && cut.duration > cut.window.1);
     assert_eq!(metric(&cut, "availability"), 1.0);
-    near(metric(&cut, "mean"), metric(&whole, "mean"), 0.1);
-    near(metric(&cut, "p99"), metric(&whole, "p99"), 0.25);
+    assert_near(metric(&cut, "mean"), metric(&whole, "mean"), 0.1);
+    assert_near(metric(&cut, "p99"), metric(&whole, "p99"), 0.25);
 }
 
 #[test]
-fn nothing_shows_before_it_happens_and_all_say_the_same() {
+fn views_agree_and_show_no_future_events() {
     let crash = json!([{ "fault": "crash", "at": "10s", "lasts": "3s", "target": "app/1" }]);
     let document = scenario("200/s", &service("10ms", 10, 2), &[("faults", crash)]);
     let run = run(&document, 1).unwrap();
@@ -199,12 +199,12 @@ fn nothing_shows_before_it_happens_and_all_say_the_same() {
         }
     }
     let failed = |seconds| replay.frame(Instant::from_secs(seconds)).routes[0].failed;
-    near(failed(11.0), 0.5, 0.1);
+    assert_near(failed(11.0), 0.5, 0.1);
     assert_eq!(failed(14.5), 0.0);
 }
 
 #[test]
-fn availability_does_not_fall_for_what_is_not_known() {
+fn unknown_outcomes_do_not_lower_availability() {
     let document = scenario("100/s", &service("1500ms", 500, 1), &[]);
     let summary = run(&document, 1).unwrap().summary;
     let [line] = &chart(&summary, "availability").lines[..] else {
@@ -244,7 +244,7 @@ fn a_slow_process_is_shown_as_impaired_beside_its_mark() {
 }
 
 #[test]
-fn messages_between_machines_are_no_attempts() {
+fn protocol_messages_do_not_count_as_attempts() {
     let store = json!({ "kind": "store", "replication": { "mode": "raft", "replicas": 3 } });
     let summary = run(&scenario("10/s", &store, &[]), 1).unwrap().summary;
     let (between, calls): (Vec<_>, Vec<_>) = summary

@@ -10,7 +10,7 @@ use super::{Counts, value};
 use crate::experiment::*;
 
 /// Users call A, A calls B, and B has a fault. Ten requests a second for a hundred seconds.
-fn called(call: &Value, fault: &Value) -> Document {
+fn two_tiers(call: &Value, fault: &Value) -> Document {
     let value = json!({
         "v": 1, "duration": "100s", "cool_down": "0s",
         "nodes": {
@@ -26,7 +26,7 @@ fn called(call: &Value, fault: &Value) -> Document {
     Document::from_value(value).unwrap()
 }
 
-fn ran(document: &Document) -> Run {
+fn simulate(document: &Document) -> Run {
     let run = run(document, 1).unwrap();
     for verdict in &run.summary.verdicts {
         assert_eq!(verdict.holds, Holds::Yes, "{}", verdict.says);
@@ -35,16 +35,16 @@ fn ran(document: &Document) -> Run {
 }
 
 /// Half of the calls to B end in an error.
-fn errors(call: &Value) -> Run {
+fn run_with_errors(call: &Value) -> Run {
     let fault = json!({ "fault": "errors", "at": "0s", "target": "b", "share": "50%" });
-    ran(&called(call, &fault))
+    simulate(&two_tiers(call, &fault))
 }
 
 /// B is 1000 times slower between 20 and 40 s.
-fn slow(call: &Value) -> Run {
+fn run_with_slowdown(call: &Value) -> Run {
     let fault =
         json!({ "fault": "slow", "at": "20s", "lasts": "20s", "target": "b", "factor": 1000 });
-    ran(&called(call, &fault))
+    simulate(&two_tiers(call, &fault))
 }
 
 fn route(run: &Run) -> &RouteSummary {
@@ -55,14 +55,14 @@ fn route(run: &Run) -> &RouteSummary {
         .expect("a calls b")
 }
 
-/// Attempts for each call.
-fn load(run: &Run) -> f64 {
+/// The mean number of attempts per call.
+fn amplification(run: &Run) -> f64 {
     route(run).attempts as f64 / route(run).originals as f64
 }
 
-/// Refusal of a call to a store with these policies; empty if it is accepted.
+/// The validation error for a call to a store with these policies; empty if they are valid.
 fn refusal(call: &Value) -> String {
-    let mut document = called(
+    let mut document = two_tiers(
         call,
         &json!({ "fault": "pause", "at": "0s", "target": "b" }),
     );
@@ -74,23 +74,24 @@ fn refusal(call: &Value) -> String {
 
 #[test]
 fn only_the_failures_that_are_named_are_retried() {
-    let retry = |on: Value| errors(&json!({ "retry": { "attempts": 3, "on": on } }));
-    assert_eq!(load(&retry(json!(["timeout", "refused"]))), 1.0);
-    let again = load(&retry(json!(["error"])));
+    let retry = |on: Value| run_with_errors(&json!({ "retry": { "attempts": 3, "on": on } }));
+    assert_eq!(amplification(&retry(json!(["timeout", "refused"]))), 1.0);
+    let retried_load = amplification(&retry(json!(["error"])));
     let expected = netsplit_machines::resilience::expected_attempts(0.5, 3);
     assert!(
-        (again / expected - 1.0).abs() < 0.05,
-        "{again}, expected {expected}"
+        (retried_load / expected - 1.0).abs() < 0.05,
+        "{retried_load}, expected {expected}"
     );
 }
 
 #[test]
-fn what_may_not_be_done_twice_is_not_retried() {
-    let retry =
-        |only: bool| errors(&json!({ "retry": { "attempts": 2, "idempotent_only": only } }));
-    let (all, reads) = (route(&retry(false)).attempts, route(&retry(true)).attempts);
+fn idempotent_only_does_not_retry_writes() {
+    let retry = |only: bool| {
+        run_with_errors(&json!({ "retry": { "attempts": 2, "idempotent_only": only } }))
+    };
+    let (unrestricted, reads) = (route(&retry(false)).attempts, route(&retry(true)).attempts);
     // Half of the requests fail, and half of those are reads.
-    assert!((1450..=1550).contains(&all), "{all}");
+    assert!((1450..=1550).contains(&unrestricted), "{unrestricted}");
     assert!((1200..=1300).contains(&reads), "{reads}");
 }
 
@@ -99,7 +100,7 @@ fn a_budget_caps_retries_at_its_share_when_everything_fails() {
     let fault = json!({ "fault": "errors", "at": "0s", "target": "b", "share": "100%" });
     let load_with = |budget: Value| {
         let call = json!({ "retry": { "attempts": 4, "budget": budget } });
-        load(&ran(&called(&call, &fault)))
+        amplification(&simulate(&two_tiers(&call, &fault)))
     };
     assert_eq!(load_with(Value::Null), 4.0, "n times the load");
     for (ratio, expected) in [("0%", 1.0), ("20%", 1.2), ("50%", 1.5)] {
@@ -116,7 +117,9 @@ fn a_budget_caps_retries_at_its_share_when_everything_fails() {
 #[test]
 fn a_deadline_ends_a_call_with_all_its_attempts() {
     let call = |deadline: Value| {
-        slow(&json!({ "timeout": "1s", "deadline": deadline, "retry": { "attempts": 5 } }))
+        run_with_slowdown(
+            &json!({ "timeout": "1s", "deadline": deadline, "retry": { "attempts": 5 } }),
+        )
     };
     let longest = |run: &Run| {
         let operations = run.recording.operations.iter();
@@ -136,38 +139,41 @@ fn a_deadline_ends_a_call_with_all_its_attempts() {
 }
 
 #[test]
-fn nobody_works_for_those_who_have_gone_if_the_deadline_travels() {
-    // B can do 11 requests a second, 10 come, and a pause leaves it with the requests of ten seconds.
+fn deadline_propagation_prevents_wasted_work() {
+    // B serves 11 requests/s and receives 10. A pause leaves it with a backlog of 10 s.
     let call = |propagate: bool| {
         let policies = json!({ "timeout": "500ms", "propagate": propagate });
         let fault = json!({ "fault": "pause", "at": "20s", "lasts": "10s", "target": "b" });
-        let mut document = called(&policies, &fault);
+        let mut document = two_tiers(&policies, &fault);
         let handlers = json!({ "any": [{ "work": "90ms" }] });
         let one_slot = json!({ "kind": "service", "concurrency": 1, "handlers": handlers });
         document.set("nodes.b", one_slot).unwrap();
-        ran(&document)
+        simulate(&document)
     };
-    let (alone, told) = (call(false), call(true));
+    let (alone, propagated) = (call(false), call(true));
     assert!(
-        value(&told, "wasted") < value(&alone, "wasted") / 2.0,
+        value(&propagated, "wasted") < value(&alone, "wasted") / 2.0,
         "{} and {}",
-        value(&told, "wasted"),
+        value(&propagated, "wasted"),
         value(&alone, "wasted")
     );
-    // Otherwise it works for ever on requests for which nobody waits any more.
-    let (alone, told) = (value(&alone, "availability"), value(&told, "availability"));
-    assert!(alone < 0.4 && told > 0.85, "{alone} and {told}");
+    // Without propagation, B keeps serving requests that have already timed out.
+    let (alone, propagated) = (
+        value(&alone, "availability"),
+        value(&propagated, "availability"),
+    );
+    assert!(alone < 0.4 && propagated > 0.85, "{alone} and {propagated}");
 }
 
 #[test]
-fn a_deadline_bounds_the_calls_further_down() {
-    let mut document = called(
+fn a_deadline_bounds_downstream_calls() {
+    let mut document = two_tiers(
         &json!({ "timeout": "5s" }),
         &json!({ "fault": "pause", "at": "20s", "lasts": "20s", "target": "b" }),
     );
     let first = json!({ "deadline": "300ms", "propagate": true });
     document.set("calls.users->a", first).unwrap();
-    let run = ran(&document);
+    let run = simulate(&document);
     // A gives up on B when the users have given up on A, not after its own five seconds.
     let inside = run.summary.nodes.iter().find(|node| node.node == "a");
     let mean = inside
@@ -178,18 +184,18 @@ fn a_deadline_bounds_the_calls_further_down() {
 }
 
 #[test]
-fn a_fallback_answers_and_is_counted_apart() {
+fn fallback_responses_are_counted_separately() {
     let call = |fallback: &str| {
         let breaker = json!({ "failures": 3, "open": "5s" });
-        slow(&json!({ "timeout": "500ms", "breaker": breaker, "fallback": fallback }))
+        run_with_slowdown(&json!({ "timeout": "500ms", "breaker": breaker, "fallback": fallback }))
     };
-    let (without, with) = (call("none"), call("static"));
+    let (without, with_fallback) = (call("none"), call("static"));
     assert!(value(&without, "availability") < 0.85);
-    assert_eq!(value(&with, "availability"), 1.0);
-    assert_eq!(value(&without, "goodput"), value(&with, "goodput"));
+    assert_eq!(value(&with_fallback, "availability"), 1.0);
+    assert_eq!(value(&without, "goodput"), value(&with_fallback, "goodput"));
     assert_eq!(value(&without, "fallbacks"), 0.0);
     let missing = 1.0 - value(&without, "availability");
-    assert!((value(&with, "fallbacks") - missing).abs() < 1e-9);
+    assert!((value(&with_fallback, "fallbacks") - missing).abs() < 1e-9);
 }
 
 #[test]
@@ -204,7 +210,7 @@ fn a_fallback_never_confirms_a_write_to_a_store() {
 }
 
 #[test]
-fn a_share_of_slow_calls_needs_to_know_what_is_slow() {
+fn a_slow_call_rate_requires_a_duration_threshold() {
     let breaker = json!({ "rate": { "slow": "50%" } });
     let refused = refusal(&json!({ "breaker": breaker }));
     assert!(
@@ -214,13 +220,13 @@ fn a_share_of_slow_calls_needs_to_know_what_is_slow() {
 }
 
 #[test]
-fn a_breaker_opens_by_share_and_by_slowness_too() {
+fn a_breaker_opens_on_failure_rate_or_slow_call_rate() {
     let refused = |breaker: Value| {
-        let run = slow(&json!({ "timeout": "20s", "breaker": breaker }));
+        let run = run_with_slowdown(&json!({ "timeout": "20s", "breaker": breaker }));
         run.attempts("a->b", Outcome::BreakerOpen)
     };
-    let patient = json!({ "failures": 5, "open": "2s" });
-    assert_eq!(refused(patient), 0, "slow successes are no failures");
+    let long_open = json!({ "failures": 5, "open": "2s" });
+    assert_eq!(refused(long_open), 0, "slow successes are no failures");
     let impatient = json!({ "failures": 5, "open": "2s", "slow": "1s" });
     assert!(refused(impatient) > 10);
     let rate = json!({ "slow": "50%", "minimum": 5, "window": "10s" });
@@ -231,36 +237,36 @@ fn a_breaker_opens_by_share_and_by_slowness_too() {
 }
 
 #[test]
-fn breakers_can_be_set_otherwise_in_the_middle_of_a_run() {
+fn a_breaker_can_be_reconfigured_mid_run() {
     let breaker = json!({ "failures": 3, "open": "60s" });
     let fault =
         json!({ "fault": "slow", "at": "20s", "lasts": "10s", "target": "b", "factor": 1000 });
-    let mut document = called(&json!({ "timeout": "500ms", "breaker": breaker }), &fault);
-    let long = ran(&document).attempts("a->b", Outcome::BreakerOpen);
+    let mut document = two_tiers(&json!({ "timeout": "500ms", "breaker": breaker }), &fault);
+    let long = simulate(&document).attempts("a->b", Outcome::BreakerOpen);
     let set =
         json!({ "fault": "set", "at": "25s", "path": "calls.a->b.breaker.open", "value": "1s" });
     document.set("faults", json!([fault, set])).unwrap();
-    let short = ran(&document).attempts("a->b", Outcome::BreakerOpen);
+    let short = simulate(&document).attempts("a->b", Outcome::BreakerOpen);
     assert!(long > 500 && short < 150, "{long} and {short}");
 }
 
 #[test]
-fn a_crash_forgets_what_the_breaker_knew() {
+fn a_crash_resets_breaker_state() {
     let fault = json!({ "fault": "pause", "at": "10s", "lasts": "20s", "target": "b" });
     let breaker = json!({ "failures": 3, "open": "600s" });
-    let mut document = called(&json!({ "timeout": "500ms", "breaker": breaker }), &fault);
-    let kept = ran(&document).attempts("a->b", Outcome::BreakerOpen);
+    let mut document = two_tiers(&json!({ "timeout": "500ms", "breaker": breaker }), &fault);
+    let kept = simulate(&document).attempts("a->b", Outcome::BreakerOpen);
     let restart = json!({ "fault": "restart", "at": "50s", "target": "a", "boot": "1s" });
     document.set("faults", json!([fault, restart])).unwrap();
-    let forgotten = ran(&document).attempts("a->b", Outcome::BreakerOpen);
+    let forgotten = simulate(&document).attempts("a->b", Outcome::BreakerOpen);
     assert!(kept > 850 && forgotten < 450, "{kept} and {forgotten}");
 }
 
 #[test]
-fn breakers_are_shown_where_they_are() {
+fn breaker_states_appear_in_the_views() {
     let breaker = json!({ "failures": 3, "open": "30s" });
     let fault = json!({ "fault": "pause", "at": "10s", "lasts": "20s", "target": "b" });
-    let run = ran(&called(
+    let run = simulate(&two_tiers(
         &json!({ "timeout": "500ms", "breaker": breaker }),
         &fault,
     ));

@@ -36,13 +36,13 @@ fn linearizable(run: &Run) -> Holds {
 }
 
 /// Requests that arrived in an interval, in seconds.
-fn between(run: &Run, from: f64, to: f64) -> Vec<&ClientRequest> {
+fn requests_between(run: &Run, from: f64, to: f64) -> Vec<&ClientRequest> {
     let arrived = |operation: &&ClientRequest| (from..to).contains(&operation.arrived.as_secs());
     run.recording.operations.iter().filter(arrived).collect()
 }
 
 #[test]
-fn it_goes_on_without_a_minority_and_not_without_a_majority() {
+fn a_quorum_store_survives_minority_but_not_majority_loss() {
     let faults = json!([
         { "fault": "crash", "at": "2s", "lasts": "6s", "target": "db/1", "scope": "host" },
         { "fault": "crash", "at": "5s", "lasts": "3s", "target": "db/2", "scope": "host" }
@@ -53,29 +53,29 @@ fn it_goes_on_without_a_minority_and_not_without_a_majority() {
     )
     .unwrap();
     let ended = |from, to, outcome| {
-        let operations = between(&run, from, to);
+        let operations = requests_between(&run, from, to);
         let count = operations
             .iter()
-            .filter(|own| own.outcome == Some(outcome))
+            .filter(|request| request.outcome == Some(outcome))
             .count();
         (count, operations.len())
     };
     // A third of the requests goes to the silent coordinator; the other two coordinators always reach a quorum.
-    let (well, all) = ended(2.5, 4.5, Outcome::Success);
+    let (successes, total) = ended(2.5, 4.5, Outcome::Success);
     assert!(
-        well * 2 > all && ended(2.5, 4.5, Outcome::Unavailable).0 == 0,
-        "{well} of {all}"
+        successes * 2 > total && ended(2.5, 4.5, Outcome::Unavailable).0 == 0,
+        "{successes} of {total}"
     );
     assert_eq!(ended(5.5, 7.5, Outcome::Success).0, 0);
     assert!(ended(5.5, 7.5, Outcome::Unavailable).0 > 20);
-    let (well, all) = ended(8.5, 9.5, Outcome::Success);
-    assert_eq!(well, all, "it is whole again");
+    let (successes, total) = ended(8.5, 9.5, Outcome::Success);
+    assert_eq!(successes, total, "it is whole again");
     assert_eq!(linearizable(&run), Holds::Yes);
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn with_both_phases_it_is_linearizable_whatever_happens_and_without_them_it_is_not() {
+fn linearizability_needs_write_back_and_read_before_write() {
     let network = json!({
         "latency": "1ms", "duplicate": "10%",
         "links": { "db->db": { "latency": "exp(10ms)", "loss": "5%", "transport": "datagram" } }
@@ -118,8 +118,8 @@ fn a_quorum_larger_than_the_store_is_refused_at_the_start_and_in_the_middle() {
     let network = json!({ "links": { "db->db": { "latency": "20ms" } } });
     let changed = run(&store(&quorum(false), &network, &set(1)), 1).unwrap();
     let slowest = |from, to| {
-        let reads = between(&changed, from, to).into_iter();
-        let reads = reads.filter(|own| own.kind == netsplit_engine::vocabulary::Verb::Read);
+        let reads = requests_between(&changed, from, to).into_iter();
+        let reads = reads.filter(|request| request.kind == netsplit_engine::vocabulary::Verb::Read);
         reads
             .filter_map(ClientRequest::latency)
             .max()
@@ -130,12 +130,12 @@ fn a_quorum_larger_than_the_store_is_refused_at_the_start_and_in_the_middle() {
 }
 
 #[test]
-fn only_the_replication_changes_and_messages_history_and_verdict_do_too() {
+fn the_replication_mode_determines_messages_history_and_verdict() {
     let network = json!({ "latency": "exp(30ms)" });
-    let of = |replication: Value| run(&store(&replication, &network, &json!([])), 1).unwrap();
-    let single = of(json!({ "mode": "single" }));
-    let raft = of(json!({ "mode": "raft", "replicas": 3 }));
-    let loose = of(json!({ "mode": "quorum", "replicas": 3, "write": 1, "read": 1 }));
+    let run_with = |replication: Value| run(&store(&replication, &network, &json!([])), 1).unwrap();
+    let single = run_with(json!({ "mode": "single" }));
+    let raft = run_with(json!({ "mode": "raft", "replicas": 3 }));
+    let loose = run_with(json!({ "mode": "quorum", "replicas": 3, "write": 1, "read": 1 }));
     let stale = |run: &Run| run.summary.metric("stale_reads").unwrap().value.unwrap();
     assert_eq!(
         (linearizable(&single), linearizable(&raft)),
@@ -148,7 +148,7 @@ fn only_the_replication_changes_and_messages_history_and_verdict_do_too() {
 }
 
 #[test]
-fn state_tables_show_who_is_behind() {
+fn state_tables_show_lagging_replicas() {
     let network = json!({ "latency": "1ms" });
     let faults =
         json!([{ "fault": "crash", "at": "2s", "lasts": "2s", "target": "db/1", "scope": "host" }]);
@@ -190,7 +190,7 @@ fn with_coordinators(faults: &Value) -> Run {
 }
 
 #[test]
-fn coordinators_take_the_calls_and_keep_nothing() {
+fn coordinators_serve_calls_and_store_no_data() {
     let run = with_coordinators(&json!([]));
     let node = &run.plan.shape.topology.nodes[0];
     let names: Vec<_> = run.plan.shape.topology.processes[..5]
@@ -228,12 +228,12 @@ fn coordinators_take_the_calls_and_keep_nothing() {
 }
 
 #[test]
-fn without_its_coordinators_a_store_of_quorums_is_away() {
+fn a_quorum_store_is_unavailable_without_coordinators() {
     let crash =
         |target: &str| json!({ "fault": "crash", "at": "2s", "target": target, "scope": "host" });
     let availability = |faults: &Value| {
         let run = with_coordinators(faults);
-        let successes = between(&run, 2.0, 8.0);
+        let successes = requests_between(&run, 2.0, 8.0);
         let full = successes
             .iter()
             .filter(|operation| operation.is_full())
@@ -241,7 +241,7 @@ fn without_its_coordinators_a_store_of_quorums_is_away() {
         full as f64 / successes.len() as f64
     };
     assert_eq!(availability(&json!([crash("db/3")])), 1.0);
-    let one = availability(&json!([crash("db/c1")]));
-    assert!((0.4..0.6).contains(&one), "{one}");
+    let one_down = availability(&json!([crash("db/c1")]));
+    assert!((0.4..0.6).contains(&one_down), "{one_down}");
     assert_eq!(availability(&json!([crash("db/c1"), crash("db/c2")])), 0.0);
 }

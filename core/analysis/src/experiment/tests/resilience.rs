@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use super::{Counts, value};
 use crate::experiment::*;
 
-/// Users who call an app on that route, with changes to the scenario.
+/// Users that call `app` at `rate`, with these node settings and call policies.
 fn system(app: &Value, call: &Value, rate: u32) -> Value {
     let mut value = json!({
         "v": 1, "duration": "20s", "warm_up": "2s", "cool_down": "2s",
@@ -20,8 +20,10 @@ fn system(app: &Value, call: &Value, rate: u32) -> Value {
         "network": { "latency": "0s" },
         "workload": { "users": { "loop": "open", "to": "app", "rate": format!("{rate}/s") } }
     });
-    if let (Some(all), Some(more)) = (value["nodes"]["app"].as_object_mut(), app.as_object()) {
-        all.extend(more.clone());
+    if let (Some(fields), Some(overrides)) =
+        (value["nodes"]["app"].as_object_mut(), app.as_object())
+    {
+        fields.extend(overrides.clone());
     }
     value
 }
@@ -35,7 +37,7 @@ fn run_of(value: Value) -> Run {
 }
 
 #[test]
-fn a_limit_passes_its_rate_and_refuses_the_rest() {
+fn a_rate_limit_rejects_excess_requests() {
     for limit in [
         json!({ "by": "token-bucket", "rate": "50/s", "burst": 5 }),
         json!({ "by": "fixed-window", "limit": 50 }),
@@ -52,7 +54,7 @@ fn a_limit_passes_its_rate_and_refuses_the_rest() {
 
 #[test]
 fn adaptive_limits_keep_the_queue_of_an_overloaded_callee_short() {
-    // 4 slots of 20 ms: 200 a second of 400.
+    // Four threads at 20 ms serve 200 of the 400 requests/s.
     let app = json!({ "concurrency": 4, "handlers": { "any": [{ "work": "exp(20ms)" }] } });
     let calls = json!({ "timeout": "1s" });
     let open = run_of(system(&app, &calls, 400));
@@ -73,7 +75,7 @@ fn adaptive_limits_keep_the_queue_of_an_overloaded_callee_short() {
 }
 
 #[test]
-fn throttled_callers_spare_a_callee_that_refuses() {
+fn client_throttling_relieves_a_rejecting_callee() {
     let app = json!({ "concurrency": 1, "queue": 0, "handlers": { "any": [{ "work": "20ms" }] } });
     let attempts = |call: &Value| {
         let run = run_of(system(&app, call, 1000));
@@ -86,16 +88,16 @@ fn throttled_callers_spare_a_callee_that_refuses() {
 }
 
 #[test]
-fn the_order_of_a_queue_decides_who_pays() {
-    let with = |queueing: &Value| {
+fn queue_discipline_determines_availability_under_overload() {
+    let run_with = |queueing: &Value| {
         let app = json!({ "concurrency": 1, "queueing": queueing, "handlers": { "any": [{ "work": "10ms" }] } });
         run_of(system(&app, &json!({ "timeout": "500ms" }), 150))
     };
-    let fifo = with(&json!({}));
-    let lifo = with(&json!({ "order": "lifo" }));
-    let adaptive = with(&json!({ "order": "adaptive-lifo" }));
-    let codel = with(&json!({ "codel": {} }));
-    // All who come first in a standing queue wait for longer than anybody would.
+    let fifo = run_with(&json!({}));
+    let lifo = run_with(&json!({ "order": "lifo" }));
+    let adaptive = run_with(&json!({ "order": "adaptive-lifo" }));
+    let codel = run_with(&json!({ "codel": {} }));
+    // In a standing FIFO queue, nearly every request times out before it is served.
     assert!(value(&fifo, "availability") < 0.1);
     for (name, run) in [("lifo", lifo), ("adaptive", adaptive)] {
         let availability = value(&run, "availability");
@@ -106,24 +108,24 @@ fn the_order_of_a_queue_decides_who_pays() {
 }
 
 #[test]
-fn what_matters_goes_first() {
+fn high_priority_requests_are_served_first() {
     let app = json!({ "concurrency": 1, "queue": 10, "queueing": { "order": "priority" }, "handlers": { "any": [{ "work": "10ms" }] } });
-    let mut both = system(&app, &json!({}), 200);
-    both["requests"] = json!({ "pay": { "priority": 2 }, "look": { "share": 3 } });
-    both["workload"]["users"]["mix"] = json!({ "requests": ["pay", "look"] });
-    let run = run_of(both);
-    let availability = |of: &str| value(&run, &format!("availability of {of}"));
+    let mut scenario = system(&app, &json!({}), 200);
+    scenario["requests"] = json!({ "pay": { "priority": 2 }, "look": { "share": 3 } });
+    scenario["workload"]["users"]["mix"] = json!({ "requests": ["pay", "look"] });
+    let run = run_of(scenario);
+    let availability = |request_type: &str| value(&run, &format!("availability of {request_type}"));
     assert!(availability("pay") > 0.98, "{}", availability("pay"));
     assert!(availability("look") < 0.5, "{}", availability("look"));
 }
 
 /// P(T > t) = P(X > t) P(X > t - d), with 1 - F = e^(-t / 10 ms) and d = 20 ms.
 #[test]
-fn a_second_attempt_cuts_the_tail_as_the_formula_says() {
+fn hedging_cuts_tail_latency_as_predicted() {
     let app = json!({ "replicas": 2, "concurrency": 1000, "handlers": { "any": [{ "work": "exp(10ms)" }] } });
-    let with = |call: &Value| run_of(system(&app, call, 2000));
-    let plain = with(&json!({}));
-    let hedged = with(&json!({ "hedge": { "after": "20ms", "budget": "100%" } }));
+    let run_with = |call: &Value| run_of(system(&app, call, 2000));
+    let plain = run_with(&json!({}));
+    let hedged = run_with(&json!({ "hedge": { "after": "20ms", "budget": "100%" } }));
     let p999 = |run: &Run| value(run, "p999");
     assert!(
         (p999(&plain) / 0.069_08 - 1.0).abs() < 0.15,
@@ -142,7 +144,7 @@ fn a_second_attempt_cuts_the_tail_as_the_formula_says() {
 }
 
 #[test]
-fn a_budget_limits_second_attempts_and_a_quantile_finds_the_delay() {
+fn hedging_honours_its_budget_and_quantile_delay() {
     let app = json!({ "replicas": 2, "concurrency": 1000, "handlers": { "any": [{ "work": "exp(10ms)" }] } });
     let extra = |hedge: &Value| {
         let run = run_of(system(&app, &json!({ "hedge": hedge }), 1000));
@@ -150,13 +152,13 @@ fn a_budget_limits_second_attempts_and_a_quantile_finds_the_delay() {
     };
     let limited = extra(&json!({ "after": "1ms", "budget": "5%" }));
     assert!((limited / 0.05 - 1.0).abs() < 0.1, "{limited}");
-    let found = extra(&json!({ "quantile": "90%", "budget": "100%" }));
-    assert!((found / 0.1 - 1.0).abs() < 0.2, "{found}");
+    let at_quantile = extra(&json!({ "quantile": "90%", "budget": "100%" }));
+    assert!((at_quantile / 0.1 - 1.0).abs() < 0.2, "{at_quantile}");
 }
 
 #[test]
-fn who_is_told_stops_working_for_nobody() {
-    let with = |cancel: bool| {
+fn cancellation_stops_wasted_work() {
+    let run_with = |cancel: bool| {
         let call = json!({ "timeout": "100ms", "cancel": cancel });
         let mut back = system(
             &json!({ "concurrency": 1000, "handlers": { "any": [{ "call": "back" }] } }),
@@ -167,15 +169,15 @@ fn who_is_told_stops_working_for_nobody() {
         back["calls"]["app->back"] = json!({ "cancel": cancel });
         value(&run_of(back), "wasted")
     };
-    // Without it a piece of work of which nobody hears takes another 100 ms, as if it had just begun.
-    let (told, untold) = (with(true), with(false));
-    assert!(untold > 0.6, "{untold}");
-    assert!(told < 0.001 || told < untold, "{told}");
+    // Work is exponential (memoryless), so without cancellation an abandoned request takes another 100 ms on average.
+    let (cancelled, uncancelled) = (run_with(true), run_with(false));
+    assert!(uncancelled > 0.6, "{uncancelled}");
+    assert!(cancelled < 0.001 || cancelled < uncancelled, "{cancelled}");
 }
 
 #[test]
-fn some_answers_of_many_are_better_than_none() {
-    let with = |need: Option<u32>| {
+fn a_partial_fan_out_avoids_stragglers() {
+    let run_with = |need: Option<u32>| {
         let app = json!({ "concurrency": 1000, "handlers": { "any": [{ "fan_out": "leaf", "calls": 100, "need": need }] } });
         let mut value = system(&app, &json!({}), 20);
         value["nodes"]["leaf"] = json!({ "kind": "service", "replicas": 100, "handlers": { "any": [
@@ -183,37 +185,41 @@ fn some_answers_of_many_are_better_than_none() {
         ] } });
         run_of(value)
     };
-    let (all, most) = (with(None), with(Some(95)));
+    let (wait_for_all, wait_for_95) = (run_with(None), run_with(Some(95)));
     let slow = |run: &Run| {
         let requests = run.recording.operations.iter();
-        let slow = requests.filter(|one| (one.completed - one.arrived).as_secs() > 0.5);
+        let slow = requests.filter(|request| (request.completed - request.arrived).as_secs() > 0.5);
         slow.count() as f64 / run.recording.operations.len() as f64
     };
     // 1 - 0.99^100, the example of Dean and Barroso.
-    assert!((slow(&all) - 0.634).abs() < 0.06, "{}", slow(&all));
-    assert_eq!(slow(&most), 0.0);
-    assert_eq!(value(&all, "fallbacks"), 0.0);
-    assert_eq!(value(&most, "fallbacks"), 1.0);
+    assert!(
+        (slow(&wait_for_all) - 0.634).abs() < 0.06,
+        "{}",
+        slow(&wait_for_all)
+    );
+    assert_eq!(slow(&wait_for_95), 0.0);
+    assert_eq!(value(&wait_for_all, "fallbacks"), 0.0);
+    assert_eq!(value(&wait_for_95, "fallbacks"), 1.0);
 }
 
 #[test]
-fn lasting_failures_meet_every_attempt_and_passing_ones_do_not() {
-    let with = |fail: &Value| {
+fn retries_fix_transient_but_not_persistent_failures() {
+    let run_with = |fail: &Value| {
         let app = json!({ "handlers": { "any": [{ "fail": fail }, { "work": "1ms" }] } });
         let retry = json!({ "attempts": 3, "on": ["bad request", "service unavailable"] });
         let run = run_of(system(&app, &json!({ "retry": retry }), 500));
         (value(&run, "availability"), value(&run, "amplification"))
     };
-    let (available, attempts) = with(&json!({ "400": "20%" }));
+    let (available, attempts) = run_with(&json!({ "400": "20%" }));
     assert!((available - 0.8).abs() < 0.02, "{available}");
     assert!((attempts - 1.4).abs() < 0.03, "{attempts}");
-    let (available, attempts) = with(&json!({ "503": "20%" }));
+    let (available, attempts) = run_with(&json!({ "503": "20%" }));
     assert!((available - 0.992).abs() < 0.004, "{available}");
     assert!((attempts - 1.24).abs() < 0.02, "{attempts}");
 }
 
 #[test]
-fn a_write_whose_answer_came_too_late_is_done_twice() {
+fn retrying_a_timed_out_write_duplicates_it() {
     let repeated = |path: &str, retry: &Value| {
         let mut value = system(
             &json!({ "concurrency": 1000, "handlers": { "any": [{ "call": "bank" }] } }),
@@ -224,32 +230,33 @@ fn a_write_whose_answer_came_too_late_is_done_twice() {
         value["calls"][path] = json!({ "timeout": "100ms", "retry": retry });
         value["workload"]["users"]["mix"] = json!({ "reads": "0%" });
         let run = run_of(value);
-        let all = run.recording.observations.iter();
-        all.filter(|one| matches!(one.what, Observed::Repeated { .. }))
+        let observations = run.recording.observations.iter();
+        observations
+            .filter(|observation| matches!(observation.what, Observed::Repeated { .. }))
             .count()
     };
-    let again = json!({ "attempts": 3 });
-    // 2000 writes: e^-2 of the first attempts are too late, and nearly all of the next are done as well.
+    let retry = json!({ "attempts": 3 });
+    // Of 2,000 writes, a fraction e^-2 time out on the first attempt, and nearly all their retries are applied too.
     for path in ["app->bank", "users->app"] {
-        let found = repeated(path, &again);
-        assert!((250..=340).contains(&found), "{path}: {found}");
+        let duplicates = repeated(path, &retry);
+        assert!((250..=340).contains(&duplicates), "{path}: {duplicates}");
     }
     assert_eq!(repeated("app->bank", &json!({})), 0);
-    let careful = json!({ "attempts": 3, "idempotent_only": true });
-    assert_eq!(repeated("app->bank", &careful), 0);
+    let idempotent_only = json!({ "attempts": 3, "idempotent_only": true });
+    assert_eq!(repeated("app->bank", &idempotent_only), 0);
 }
 
 #[test]
-fn a_process_that_keeps_failing_is_left_out_and_comes_back() {
-    let with = |eject: &Value| {
+fn outlier_detection_ejects_and_readmits_a_failing_instance() {
+    let run_with = |eject: &Value| {
         let app = json!({ "replicas": 20, "concurrency": 100 });
         let mut value = system(&app, &json!({ "eject": eject }), 400);
         value["faults"] = json!([{ "fault": "errors", "at": "4s", "lasts": "6s", "target": "app/7", "share": "100%" }]);
         run_of(value)
     };
     let failed = |run: &Run| run.ended(Outcome::Error);
-    let (open, guarded) = (with(&Value::Null), with(&json!({ "lasts": "2s" })));
-    // One in twenty of 2400 requests; then five, and five more each time that it is back too early.
+    let (open, guarded) = (run_with(&Value::Null), run_with(&json!({ "lasts": "2s" })));
+    // Without ejection, one in twenty of 2,400 requests fails. With it, five fail before each ejection.
     assert!((100..=140).contains(&failed(&open)), "{}", failed(&open));
     assert!(
         (10..=15).contains(&failed(&guarded)),
@@ -262,7 +269,7 @@ fn a_process_that_keeps_failing_is_left_out_and_comes_back() {
 }
 
 #[test]
-fn a_breaker_that_probes_in_vain_waits_longer_each_time() {
+fn a_breaker_backs_off_after_failed_probes() {
     let probes = |growth: f64| {
         let breaker = json!({ "failures": 3, "open": "500ms", "growth": growth, "longest": "4s" });
         let mut value = system(

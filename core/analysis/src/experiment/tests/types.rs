@@ -1,4 +1,4 @@
-//! Types of requests: each has its own handler, keys and share, and is measured on its own.
+//! Each request type has its own handler, keys, weight and metrics.
 
 use netsplit_engine::vocabulary::{RequestKind, Verb};
 use netsplit_model::scenario::Document;
@@ -34,7 +34,7 @@ fn refused(objective: &str, sent: &Value) -> String {
 }
 
 #[test]
-fn each_type_has_its_handler_its_share_and_its_numbers() {
+fn each_request_type_has_its_handler_weight_and_metrics() {
     let document = shop("p99 of slow <= 60ms", &json!(["slow", "quick", "never"]));
     let run = run(&document, 1).unwrap();
     let value = |id: &str| run.summary.metric(id).and_then(|metric| metric.value);
@@ -43,10 +43,10 @@ fn each_type_has_its_handler_its_share_and_its_numbers() {
     assert_eq!(value("availability of slow"), Some(1.0));
     assert_eq!(value("availability of never"), None);
     assert!(run.summary.objectives[0].says.contains("slow"));
-    let (all, slow) = (value("goodput").unwrap(), value("goodput of slow").unwrap());
-    assert!((slow / all - 0.25).abs() < 0.03, "{slow} of {all}");
+    let (total, slow) = (value("goodput").unwrap(), value("goodput of slow").unwrap());
+    assert!((slow / total - 0.25).abs() < 0.03, "{slow} of {total}");
     for (kind, operation) in run.recording.kinds.iter().zip(&run.recording.operations) {
-        // By name: never, quick, slow.
+        // Request types are numbered in name order: never, quick, slow.
         assert_eq!(operation.kind.mutates(), *kind == RequestKind(3));
         assert!(*kind != RequestKind(2) || (operation.key, operation.kind) == (0, Verb::Read));
     }
@@ -60,20 +60,23 @@ fn each_type_has_its_handler_its_share_and_its_numbers() {
 }
 
 #[test]
-fn what_is_no_type_is_refused() {
+fn an_unknown_request_type_is_refused() {
     let fine = "p99 <= 1s";
-    let said = refused(fine, &json!(["quick", "quik"]));
-    assert!(said.contains("found the unknown request type"), "{said}");
-    let said = refused(fine, &json!(["never"]));
+    let message = refused(fine, &json!(["quick", "quik"]));
     assert!(
-        said.contains("with a `weight` above 0, found none"),
-        "{said}"
+        message.contains("found the unknown request type"),
+        "{message}"
     );
-    let said = refused("p99 of quik <= 1s", &json!(["quick"]));
+    let message = refused(fine, &json!(["never"]));
     assert!(
-        said.contains("request type \"quik\"; did you mean `quick`?"),
-        "{said}"
+        message.contains("with a `weight` above 0, found none"),
+        "{message}"
     );
-    let said = refused("cost of quick <= 1", &json!(["quick"]));
-    assert!(said.contains("found the unknown metric"), "{said}");
+    let message = refused("p99 of quik <= 1s", &json!(["quick"]));
+    assert!(
+        message.contains("request type \"quik\"; did you mean `quick`?"),
+        "{message}"
+    );
+    let message = refused("cost of quick <= 1", &json!(["quick"]));
+    assert!(message.contains("found the unknown metric"), "{message}");
 }

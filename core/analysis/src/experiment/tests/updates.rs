@@ -8,7 +8,7 @@ use super::*;
 use serde_json::{Value, json};
 
 /// Editors change the same few keys through a service.
-fn edited(replication: &Value, steps: &Value, retry: &Value) -> Run {
+fn run_editors(replication: &Value, steps: &Value, retry: &Value) -> Run {
     let value = json!({
         "v": 1, "duration": "10s",
         "nodes": {
@@ -52,23 +52,23 @@ fn sets(run: &Run) -> impl Iterator<Item = &StoreCall> {
 /// Every value was made from its predecessor: the successful writes of a key are one chain from the first on.
 fn check_chain(run: &Run) {
     for key in 0..2 {
-        let mut has = 0;
+        let mut current = 0;
         let mut won: Vec<_> = sets(run)
             .filter(|call| call.key == key && call.outcome == Some(Outcome::Success))
             .collect();
         won.sort_by_key(|call| call.completed);
         assert!(won.len() > 20);
         for call in won {
-            assert_eq!(call.expected, has, "{call:?}");
-            has = call.value;
+            assert_eq!(call.expected, current, "{call:?}");
+            current = call.value;
         }
     }
 }
 
 #[test]
-fn nothing_is_lost_where_writes_compare() {
+fn compare_and_set_prevents_lost_updates() {
     for replication in stores() {
-        let run = edited(&replication, &update(), &json!({}));
+        let run = run_editors(&replication, &update(), &json!({}));
         assert_eq!(linearizable(&run), Holds::Yes);
         check_chain(&run);
         let (done, lost) = (run.ended(Outcome::Success), run.ended(Outcome::Conflict));
@@ -81,24 +81,24 @@ fn nothing_is_lost_where_writes_compare() {
 }
 
 #[test]
-fn a_conflict_is_tried_again_only_if_the_rules_say_so() {
+fn a_conflict_is_retried_only_if_configured() {
     let failures = |on: Value| {
         let retry = json!({ "attempts": 20, "on": on });
-        edited(&json!({ "mode": "single" }), &update(), &retry).ended(Outcome::Conflict)
+        run_editors(&json!({ "mode": "single" }), &update(), &retry).ended(Outcome::Conflict)
     };
     assert!(failures(json!(["error", "timeout"])) > 20);
     assert_eq!(failures(json!(["conflict"])), 0);
-    let usual = edited(
+    let usual = run_editors(
         &json!({ "mode": "single" }),
         &update(),
         &json!({ "attempts": 20 }),
     );
     assert!(usual.ended(Outcome::Conflict) > 20);
-    // A conflict means that nothing was done.
-    let careful = json!({ "attempts": 20, "on": ["conflict"], "idempotent_only": true });
-    let careful = edited(&json!({ "mode": "raft" }), &update(), &careful);
-    assert_eq!(careful.ended(Outcome::Conflict), 0);
-    check_chain(&careful);
+    // A conflicting write has no effect, so it is safe to retry.
+    let idempotent_only = json!({ "attempts": 20, "on": ["conflict"], "idempotent_only": true });
+    let idempotent_only = run_editors(&json!({ "mode": "raft" }), &update(), &idempotent_only);
+    assert_eq!(idempotent_only.ended(Outcome::Conflict), 0);
+    check_chain(&idempotent_only);
 }
 
 #[test]
@@ -133,14 +133,14 @@ fn a_conflict_opens_no_breaker_and_leaves_the_leader_known() {
     };
     // Before there is a leader anything may fail.
     assert_eq!(opened(1.0), 0);
-    let asked = run
+    let requested = run
         .recording
         .store_calls
         .iter()
         .filter(|call| call.invoked.as_secs() >= 1.0);
-    assert!(asked.clone().count() > 500);
+    assert!(requested.clone().count() > 500);
     assert!(
-        asked
+        requested
             .clone()
             .filter(|call| call.outcome.is_some())
             .all(|call| call.attempts == 1)
@@ -152,13 +152,13 @@ fn a_conflict_opens_no_breaker_and_leaves_the_leader_known() {
         .position(|route| route.name == "app->db")
         .unwrap();
     let before = (netsplit_base::time::SECOND / run.recording.bin.0) as usize;
-    let made: u32 = run.recording.routes[route].attempts[before..].iter().sum();
-    assert_eq!(made as usize, asked.count());
+    let attempts: u32 = run.recording.routes[route].attempts[before..].iter().sum();
+    assert_eq!(attempts as usize, requested.count());
 }
 
 #[test]
-fn a_handler_that_reads_first_answers_with_what_it_read() {
-    let run = edited(
+fn a_handler_returns_the_value_that_it_read() {
+    let run = run_editors(
         &json!({ "mode": "single" }),
         &json!([{ "read": "db" }]),
         &json!({}),

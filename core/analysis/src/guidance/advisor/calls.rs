@@ -7,7 +7,7 @@ use netsplit_engine::vocabulary::{Outcome, Verb};
 use netsplit_machines::resilience::{Growth, Jitter};
 use serde_json::{Value, json};
 
-use super::system::{Call, System, path, readable, silence, trouble};
+use super::system::{Call, System, fault_on, host_crash, path, readable};
 use super::{Change, Finding, words};
 
 /// A finding on a call. The paths of `fix` are relative to the call.
@@ -16,7 +16,7 @@ fn finding(
     problem: impl Into<String>,
     remedy: impl Into<String>,
     fix: &[(&str, Value)],
-    trouble: Value,
+    fault: Value,
 ) -> Finding {
     let path = |(field, value): &(&str, Value)| (call.path(field), value.clone());
     Finding {
@@ -25,23 +25,26 @@ fn finding(
         remedy: remedy.into(),
         fix: fix.iter().map(path).collect(),
         milder: Vec::new(),
-        trouble,
+        exposing_fault: fault,
     }
 }
 
 /// Applies a rule to each call.
-fn each<'a>(system: &'a System<'_>, look: impl Fn(&Call<'a>) -> Option<Finding>) -> Vec<Finding> {
-    system.calls().filter_map(|call| look(&call)).collect()
+fn each_call<'a>(
+    system: &'a System<'_>,
+    rule: impl Fn(&Call<'a>) -> Option<Finding>,
+) -> Vec<Finding> {
+    system.calls().filter_map(|call| rule(&call)).collect()
 }
 
 pub(super) fn no_timeout(system: &System<'_>) -> Vec<Finding> {
-    each(system, |call| {
-        let waits = !system.ends(call) && system.is_waited_for(call.route);
+    each_call(system, |call| {
+        let waits = !system.has_time_limit(call) && system.is_waited_for(call.route);
         waits.then(|| {
             let callee = &system.node(call.to).name;
-            // Whoever is called may itself wait for others.
+            // The timeout must also cover the callee's downstream calls.
             let below = system.below(call).filter_map(|below| below.longest());
-            let timeout = below.fold(Span::from_millis(1000), |most, below| most.max(below * 2));
+            let timeout = below.fold(Span::from_millis(1000), |max, below| max.max(below * 2));
             let harm = if system.traits(call.from).sends {
                 "the request waits forever"
             } else if system.is_relayed(call.route) {
@@ -62,7 +65,7 @@ pub(super) fn no_timeout(system: &System<'_>) -> Vec<Finding> {
                 remedy,
                 fix,
                 milder: [5, 30, 300].map(change).into(),
-                trouble: silence(callee),
+                exposing_fault: host_crash(callee),
             }
         })
     })
@@ -70,50 +73,50 @@ pub(super) fn no_timeout(system: &System<'_>) -> Vec<Finding> {
 
 /// Finds callees that keep working after their caller has timed out.
 pub(super) fn timeout_outlived(system: &System<'_>) -> Vec<Finding> {
-    each(system, |call| {
-        let own = call
+    each_call(system, |call| {
+        let timeout = call
             .longest_attempt()
             .filter(|_| !call.settings.propagate)?;
         let outlives = |below: Call<'_>| {
-            let all = below.longest().filter(|all| *all > own)?;
-            Some((below.name.to_owned(), below.to, all))
+            let longest = below.longest().filter(|longest| *longest > timeout)?;
+            Some((below.name.to_owned(), below.to, longest))
         };
-        let (name, to, all) = system.below(call).find_map(outlives)?;
+        let (name, to, longest) = system.below(call).find_map(outlives)?;
         let problem = format!(
             "the call times out after {}, but {name} may continue processing the request for {}: that work is wasted",
-            readable(own),
-            readable(all)
+            readable(timeout),
+            readable(longest)
         );
         let remedy = "Propagate the deadline to the callee";
-        let trouble = trouble("slow", &system.node(to).name);
+        let fault = fault_on("slow", &system.node(to).name);
         Some(finding(
             call,
             problem,
             remedy,
             &[("propagate", json!(true))],
-            trouble,
+            fault,
         ))
     })
 }
 
 pub(super) fn retry_storm(system: &System<'_>) -> Vec<Finding> {
-    each(system, |call| {
-        let own = call.settings.retry.attempts;
+    each_call(system, |call| {
+        let attempts = call.settings.retry.attempts;
         let (below, end) = system.attempts_below(call.to);
-        let all = own.saturating_mul(below);
-        (own > 1 && all > own).then(|| {
+        let amplification = attempts.saturating_mul(below);
+        (attempts > 1 && amplification > attempts).then(|| {
             let end = &system.node(end).name;
             let problem = format!(
-                "retry amplification: this call makes {own} attempts and downstream calls also retry, so one request can become {own} x {below} = {all} attempts at {end}"
+                "retry amplification: this call makes {attempts} attempts and downstream calls also retry, so one request can become {attempts} x {below} = {amplification} attempts at {end}"
             );
             let remedy = "Retry only in the layer closest to the failing dependency";
-            finding(call, problem, remedy, &[("retry.attempts", json!(1))], trouble("slow", end))
+            finding(call, problem, remedy, &[("retry.attempts", json!(1))], fault_on("slow", end))
         })
     })
 }
 
 pub(super) fn retry_waves(system: &System<'_>) -> Vec<Finding> {
-    each(system, |call| {
+    each_call(system, |call| {
         let retry = &call.settings.retry;
         let together = retry.backoff.growth == Growth::None || retry.backoff.jitter == Jitter::None;
         (retry.attempts > 1 && together).then(|| {
@@ -124,34 +127,34 @@ pub(super) fn retry_waves(system: &System<'_>) -> Vec<Finding> {
                 // The shortest waits of full jitter use up the attempts before the callee is back.
                 ("retry.jitter", json!("decorrelated")),
             ];
-            finding(call, problem, remedy, &fix, trouble("crash", &system.node(call.to).name))
+            finding(call, problem, remedy, &fix, fault_on("crash", &system.node(call.to).name))
         })
     })
 }
 
 pub(super) fn retry_unlimited(system: &System<'_>) -> Vec<Finding> {
-    each(system, |call| {
+    each_call(system, |call| {
         let attempts = call.settings.retry.attempts;
         (attempts > 1 && call.settings.retry_limits.is_none()).then(|| {
             let problem = format!(
                 "the call has no retry budget: when every request fails, the load grows {attempts}-fold (retry storm)"
             );
             let remedy = "Add a retry budget of 20 % of requests";
-            let trouble = trouble("slow", &system.node(call.to).name);
-            finding(call, problem, remedy, &[("retry.budget", json!({}))], trouble)
+            let fault = fault_on("slow", &system.node(call.to).name);
+            finding(call, problem, remedy, &[("retry.budget", json!({}))], fault)
         })
     })
 }
 
 pub(super) fn retry_twice(system: &System<'_>) -> Vec<Finding> {
-    each(system, |call| {
+    each_call(system, |call| {
         let settings = call.settings;
-        let careless = !settings.retry.rules.idempotent_only && !settings.knows_repetitions;
+        let repeats_writes = !settings.retry.rules.idempotent_only && !settings.knows_repetitions;
         let is_unsafe = || {
             system.writes(call)
                 || settings.retried.contain(Outcome::Timeout) && system.may_write(call)
         };
-        (settings.retry.attempts > 1 && careless && is_unsafe()).then(|| {
+        (settings.retry.attempts > 1 && repeats_writes && is_unsafe()).then(|| {
             let problem = if system.writes(call) {
                 "the call retries a non-idempotent write: if the first attempt took effect but its response came too late, the write takes effect twice"
             } else {
@@ -160,9 +163,9 @@ pub(super) fn retry_twice(system: &System<'_>) -> Vec<Finding> {
             let callee = &system.node(call.to).name;
             let remedy = "Retry only idempotent requests";
             let fix = [("retry.idempotent_only", json!(true))];
-            let mut found = finding(call, problem, remedy, &fix, trouble("slow", callee));
-            found.milder.extend(deduplication(system, call.to));
-            found
+            let mut finding = finding(call, problem, remedy, &fix, fault_on("slow", callee));
+            finding.milder.extend(deduplication(system, call.to));
+            finding
         })
     })
 }
@@ -170,7 +173,9 @@ pub(super) fn retry_twice(system: &System<'_>) -> Vec<Finding> {
 /// False if a static response could report a write that never happened, or make up a payment or a stock level.
 pub(super) fn allows_fallback(system: &System<'_>, call: &Call<'_>) -> bool {
     let callee = system.node(call.to);
-    let changes_data = |own: Call<'_>| system.writes(&own) || system.traits(own.to).calls_later;
+    let changes_data = |downstream: Call<'_>| {
+        system.writes(&downstream) || system.traits(downstream.to).calls_later
+    };
     !system.may_write(call)
         && !system.downstream(call).any(changes_data)
         && !system.traits(call.to).grants_locks
@@ -212,7 +217,7 @@ const CLIENT_ERRORS: [(Outcome, &str); 5] = [
 ];
 
 pub(super) fn retry_client_errors(system: &System<'_>) -> Vec<Finding> {
-    each(system, |call| {
+    each_call(system, |call| {
         let is_futile = |(outcome, _): &(Outcome, &str)| {
             call.settings.retried.contain(*outcome)
                 && (*outcome != Outcome::Conflict || !has_transient_conflicts(system, call))
@@ -233,7 +238,7 @@ pub(super) fn retry_client_errors(system: &System<'_>) -> Vec<Finding> {
                 ("retry.on", json!(kept))
             };
             let remedy = format!("Do not retry HTTP {statuses}");
-            finding(call, problem, remedy, &[fix], trouble("slow", &system.node(call.to).name))
+            finding(call, problem, remedy, &[fix], fault_on("slow", &system.node(call.to).name))
         })
     })
 }
@@ -271,13 +276,13 @@ fn has_transient_conflicts(system: &System<'_>, call: &Call<'_>) -> bool {
 }
 
 pub(super) fn hedge_unlimited(system: &System<'_>) -> Vec<Finding> {
-    each(system, |call| {
+    each_call(system, |call| {
         let hedge = call.settings.hedge?;
         (hedge.budget > 500).then(|| {
             let problem = "hedged requests have no effective budget: when every request is slow, the load doubles";
             let remedy = "Limit hedged requests to 10 % of calls";
-            let trouble = trouble("slow", &system.node(call.to).name);
-            finding(call, problem, remedy, &[("hedge.budget", json!("10%"))], trouble)
+            let fault = fault_on("slow", &system.node(call.to).name);
+            finding(call, problem, remedy, &[("hedge.budget", json!("10%"))], fault)
         })
     })
 }
@@ -304,7 +309,7 @@ fn exhaustion(system: &System<'_>, call: &Call<'_>) -> Option<Exhaustion> {
 
 /// A caller keeps waiting for a callee that hangs. It matters if other requests suffer, or if the scenario's faults hit the callee.
 pub(super) fn no_breaker(system: &System<'_>) -> Vec<Finding> {
-    each(system, |call| {
+    each_call(system, |call| {
         // Without a timeout, a breaker would never see the failures.
         let wait = call
             .longest_attempt()
@@ -319,9 +324,9 @@ pub(super) fn no_breaker(system: &System<'_>) -> Vec<Finding> {
             );
             let remedy = format!("Add a circuit breaker that fails fast while {callee} is failing");
             let fix = [("breaker.enabled", json!(true))];
-            let mut found = finding(call, problem, remedy, &fix, silence(callee));
-            found.milder.push(brief_breaker(call));
-            found
+            let mut finding = finding(call, problem, remedy, &fix, host_crash(callee));
+            finding.milder.push(brief_breaker(call));
+            finding
         })
     })
 }
@@ -341,7 +346,7 @@ pub(super) fn brief_breaker(call: &Call<'_>) -> Change {
 
 /// A callee that hangs takes every thread of a caller that has other requests to serve.
 pub(super) fn no_bulkhead(system: &System<'_>) -> Vec<Finding> {
-    each(system, |call| {
+    each_call(system, |call| {
         let pool = exhaustion(system, call)?;
         let slots = pool.threads;
         pool.is_shared.then(|| {
@@ -353,7 +358,7 @@ pub(super) fn no_bulkhead(system: &System<'_>) -> Vec<Finding> {
             );
             let remedy = format!("Add a bulkhead that limits the call to half of the caller's threads ({permits:.0} per instance)");
             let fix = [("bulkhead", json!({ "permits": permits as u32 }))];
-            finding(call, problem, remedy, &fix, silence(callee))
+            finding(call, problem, remedy, &fix, host_crash(callee))
         })
     })
 }

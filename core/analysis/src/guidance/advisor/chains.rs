@@ -8,18 +8,18 @@ use serde_json::{Value, json};
 
 use super::calls::{allows_fallback, brief_breaker};
 use super::steps::{self, Block};
-use super::system::{DEPTH, System, path, trouble};
+use super::system::{MAX_DEPTH, System, fault_on, path};
 use super::words;
 use super::{Change, Finding};
 
 /// The number of sequential service calls in a write handler at which an event is suggested.
-const MANY: usize = 3;
+const MIN_CALLS_FOR_EVENT: usize = 3;
 
 /// The number of sequential calls at which parallel calls are suggested.
-const ROW: usize = 5;
+const MIN_SEQUENTIAL_CALLS: usize = 5;
 
 /// The number of services at which a call chain is too long.
-const LONG: usize = 5;
+const MIN_CHAIN_LENGTH: usize = 5;
 
 /// A handler of a node, or a step list nested in one.
 struct Handler<'a> {
@@ -34,12 +34,12 @@ impl Handler<'_> {
         self.block.path.clone()
     }
 
-    /// The handler's steps, with all that match `instead` replaced by a single `step`.
-    fn with(&self, step: Value, instead: impl Fn(&Step) -> bool) -> Value {
+    /// The handler's steps, with a single `step` in place of all that match `is_replaced`.
+    fn replace_steps(&self, step: Value, is_replaced: impl Fn(&Step) -> bool) -> Value {
         let mut steps = Vec::new();
         let mut step = Some(step);
         for old in self.block.steps {
-            if instead(old) {
+            if is_replaced(old) {
                 steps.extend(step.take());
             } else {
                 steps.push(old.write());
@@ -51,17 +51,17 @@ impl Handler<'_> {
 
 /// Every handler that gets requests.
 fn handlers<'a>(system: &'a System<'_>) -> Vec<Handler<'a>> {
-    let mut all = Vec::new();
+    let mut reached = Vec::new();
     for (index, node, kind) in system.nodes() {
         let Some(handlers) = kind.handlers() else {
             continue;
         };
         for (name, steps) in handlers {
             let mut rates = (0.0, 0.0);
-            let own = system
+            let arrivals = system
                 .arrivals(index)
                 .filter(|(flow, _)| system.handler_for(*flow) == Some(name));
-            for ((.., verb), rate) in own {
+            for ((.., verb), rate) in arrivals {
                 *(if verb.mutates() {
                     &mut rates.0
                 } else {
@@ -71,11 +71,11 @@ fn handlers<'a>(system: &'a System<'_>) -> Vec<Handler<'a>> {
             if rates != (0.0, 0.0) {
                 let path = path("nodes", &node.name, &format!("handlers.{name}"));
                 let blocks = steps::blocks(path, steps).into_iter();
-                all.extend(blocks.map(|block| Handler { node, block, rates }));
+                reached.extend(blocks.map(|block| Handler { node, block, rates }));
             }
         }
     }
-    all
+    reached
 }
 
 /// The callee, if the step is a plain `call` to a service.
@@ -104,34 +104,44 @@ pub(super) fn calls_for_events(system: &System<'_>) -> Vec<Finding> {
             let label = system.scenario.nodes[*name].common.label.as_deref();
             words::listens(name) || label.is_some_and(words::listens)
         };
-        let told: Vec<_> = if called.len() >= MANY {
+        let subscribers: Vec<_> = if called.len() >= MIN_CALLS_FOR_EVENT {
             called
         } else {
             called.into_iter().filter(listens).collect()
         };
-        let Some(last) = told.last() else { continue };
-        let (caller, all) = (&handler.node.name, told.join(", "));
+        let Some(last) = subscribers.last() else {
+            continue;
+        };
+        let (caller, subscriber_list) = (&handler.node.name, subscribers.join(", "));
         findings.push(Finding {
             path: handler.path(),
             problem: format!(
-                "{caller} calls {all} synchronously before it responds: the latencies add up, and any failed call fails the request"
+                "{caller} calls {subscriber_list} synchronously before it responds: the latencies add up, and any failed call fails the request"
             ),
-            remedy: format!("Publish an event instead, and let {all} consume it asynchronously"),
-            fix: publish(system, handler, &told),
+            remedy: format!("Publish an event instead, and let {subscriber_list} consume it asynchronously"),
+            fix: publish(system, handler, &subscribers),
             milder: Vec::new(),
-            trouble: trouble("crash", last),
+            exposing_fault: fault_on("crash", last),
         });
     }
     findings
 }
 
 /// The changes that replace calls with an event. They add a broker unless a suitable topic exists.
-fn publish(system: &System<'_>, handler: &Handler<'_>, told: &[&str]) -> Vec<(String, Value)> {
+fn publish(
+    system: &System<'_>,
+    handler: &Handler<'_>,
+    subscribers: &[&str],
+) -> Vec<(String, Value)> {
     let document = system.document;
     let caller = &handler.node.name;
     let delivers = |topic: &Value| {
         let to = topic["to"].as_array();
-        to.is_some_and(|to| told.iter().all(|name| to.iter().any(|own| own == name)))
+        to.is_some_and(|to| {
+            subscribers
+                .iter()
+                .all(|name| to.iter().any(|subscriber| subscriber == name))
+        })
     };
     let nodes = document.get("nodes").and_then(Value::as_object);
     let known = nodes.into_iter().flatten().find_map(|(name, node)| {
@@ -150,12 +160,13 @@ fn publish(system: &System<'_>, handler: &Handler<'_>, told: &[&str]) -> Vec<(St
             "events".to_owned()
         };
         let topic = format!("{caller}-done");
-        let topics = json!({ &topic: { "to": told, "delivery": "queue", "deliveries": 10 } });
+        let topics =
+            json!({ &topic: { "to": subscribers, "delivery": "queue", "deliveries": 10 } });
         fix.push((
             path("nodes", &broker, ""),
             json!({ "kind": "broker", "queue": 1000, "topics": topics }),
         ));
-        for name in told {
+        for name in subscribers {
             fix.push((
                 path("calls", &format!("{broker}->{name}"), ""),
                 json!({ "timeout": "10s" }),
@@ -163,18 +174,19 @@ fn publish(system: &System<'_>, handler: &Handler<'_>, told: &[&str]) -> Vec<(St
         }
         (broker, topic)
     });
-    let is_told = |step: &Step| service(system, step).is_some_and(|name| told.contains(&name));
+    let is_notified =
+        |step: &Step| service(system, step).is_some_and(|name| subscribers.contains(&name));
     let event = json!({ "publish": topic, "to": broker });
-    fix.push((handler.path(), handler.with(event, is_told)));
+    fix.push((handler.path(), handler.replace_steps(event, is_notified)));
     let timeout = path("calls", &format!("{caller}->{broker}"), "timeout");
     if document.get(&timeout).is_none() {
         fix.push((timeout, json!("1s")));
     }
-    // Policies of calls that nobody makes any more are refused.
+    // Remove the policies of calls that no longer exist, because the planner rejects them.
     let kind = node_kinds::of(&system.scenario.nodes[caller]);
     let handlers = kind.handlers().into_iter().flatten();
-    let calls: Vec<_> = handlers.flat_map(|(_, own)| steps::calls(own)).collect();
-    let unused = told.iter().filter(|name| {
+    let calls: Vec<_> = handlers.flat_map(|(_, body)| steps::calls(body)).collect();
+    let unused = subscribers.iter().filter(|name| {
         let replaced = handler.block.steps.iter();
         let replaced = replaced.filter(|step| service(system, step) == Some(**name));
         replaced.count() == calls.iter().filter(|(callee, _)| callee == *name).count()
@@ -197,17 +209,19 @@ pub(super) fn calls_in_a_row(system: &System<'_>) -> Vec<Finding> {
             .filter(|step| is_call(step))
             .collect();
         let callees: Vec<_> = row.iter().flat_map(|step| step.callees()).collect();
-        if row.len() < ROW {
+        if row.len() < MIN_SEQUENTIAL_CALLS {
             continue;
         }
         let calls = |step: &&&Step| match step {
-            Step::FanOut(own) => own.calls as usize,
+            Step::FanOut(fan_out) => fan_out.calls as usize,
             _ => 1,
         };
-        let all: usize = row.iter().map(|step| calls(&step)).sum();
+        let call_count: usize = row.iter().map(|step| calls(&step)).sum();
         let together = match row.as_slice() {
-            [Step::FanOut(own), ..] if callees.iter().all(|callee| *callee == own.fan_out) => {
-                json!({ "fan_out": own.fan_out, "calls": all })
+            [Step::FanOut(fan_out), ..]
+                if callees.iter().all(|callee| *callee == fan_out.fan_out) =>
+            {
+                json!({ "fan_out": fan_out.fan_out, "calls": call_count })
             }
             _ if row.iter().all(|step| matches!(step, Step::Call(_))) => {
                 json!({ "parallel": callees })
@@ -218,7 +232,7 @@ pub(super) fn calls_in_a_row(system: &System<'_>) -> Vec<Finding> {
             }
         };
         let (caller, callee) = (&handler.node.name, callees[0]);
-        let mut fix = vec![(handler.path(), handler.with(together, is_call))];
+        let mut fix = vec![(handler.path(), handler.replace_steps(together, is_call))];
         let zones = |name: &str| node_kinds::of(&system.scenario.nodes[name]).hosting().zones;
         let is_far = zones(caller) != zones(callee);
         if is_far {
@@ -232,13 +246,13 @@ pub(super) fn calls_in_a_row(system: &System<'_>) -> Vec<Finding> {
         findings.push(Finding {
             path: handler.path(),
             problem: format!(
-                "{caller} makes {all} calls per request in {} sequential round trips, so their latencies add up",
+                "{caller} makes {call_count} calls per request in {} sequential round trips, so their latencies add up",
                 row.len()
             ),
             remedy: format!("Make the calls in parallel{near} (backend for frontend)"),
             fix,
             milder: Vec::new(),
-            trouble: trouble("slow", callee),
+            exposing_fault: fault_on("slow", callee),
         });
     }
     findings
@@ -247,19 +261,21 @@ pub(super) fn calls_in_a_row(system: &System<'_>) -> Vec<Finding> {
 /// Loops that make one call after the other: the N+1 query pattern.
 fn sequential_repeats(handler: &Handler<'_>) -> Vec<Finding> {
     let find = |(index, step): (usize, &Step)| {
-        let Step::Repeat(own) = step else { return None };
-        let callees = own.r#do.0.iter().filter_map(|step| match step {
+        let Step::Repeat(repeat) = step else {
+            return None;
+        };
+        let callees = repeat.r#do.0.iter().filter_map(|step| match step {
             Step::Call(callee) => Some(callee),
-            Step::Endpoint(own) => Some(&own.call),
+            Step::Endpoint(endpoint) => Some(&endpoint.call),
             _ => None,
         });
         let callees: Vec<_> = callees.collect();
-        let (callee, calls) = (callees.first()?, callees.len() * own.repeat as usize);
+        let (callee, calls) = (callees.first()?, callees.len() * repeat.repeat as usize);
         let (path, concurrency) = (
             format!("{}.{index}", handler.block.path),
-            own.repeat.min(10),
+            repeat.repeat.min(10),
         );
-        (own.concurrency == 1 && own.repeat > 1 && calls >= ROW).then(|| Finding {
+        (repeat.concurrency == 1 && repeat.repeat > 1 && calls >= MIN_SEQUENTIAL_CALLS).then(|| Finding {
             problem: format!(
                 "{} makes {calls} sequential calls in a loop (N+1 queries), so their latencies add up",
                 handler.node.name
@@ -267,7 +283,7 @@ fn sequential_repeats(handler: &Handler<'_>) -> Vec<Finding> {
             remedy: format!("Run up to {concurrency} iterations in parallel"),
             fix: vec![(format!("{path}.concurrency"), json!(concurrency))],
             milder: Vec::new(),
-            trouble: trouble("slow", callee),
+            exposing_fault: fault_on("slow", callee),
             path,
         })
     };
@@ -284,8 +300,8 @@ fn sequential_repeats(handler: &Handler<'_>) -> Vec<Finding> {
 pub(super) fn long_chain(system: &System<'_>) -> Vec<Finding> {
     let clients = system.calls().filter(|call| system.traits(call.from).sends);
     let chains = clients.filter_map(|call| {
-        let chain = chain(system, call.to);
-        (chain.len() >= LONG).then_some(chain)
+        let chain = longest_chain(system, call.to);
+        (chain.len() >= MIN_CHAIN_LENGTH).then_some(chain)
     });
     let mut findings: Vec<Finding> = Vec::new();
     for chain in chains {
@@ -293,17 +309,17 @@ pub(super) fn long_chain(system: &System<'_>) -> Vec<Finding> {
             .iter()
             .map(|node| system.node(*node).name.as_str())
             .collect();
-        let (before, after) = (names[LONG - 3], names[LONG - 2]);
+        let (before, after) = (names[MIN_CHAIN_LENGTH - 3], names[MIN_CHAIN_LENGTH - 2]);
         let call = path("calls", &format!("{before}->{after}"), "");
         if findings.iter().any(|known| known.path == call) {
             continue;
         }
-        let Change { remedy, fix } = match system.calls().find(|own| own.path("") == call) {
-            Some(own) if allows_fallback(system, &own) => Change::new(
+        let Change { remedy, fix } = match system.calls().find(|edge| edge.path("") == call) {
+            Some(edge) if allows_fallback(system, &edge) => Change::new(
                 format!("Use a fallback response in {before} when {after} fails"),
-                vec![(own.path("fallback"), json!("static"))],
+                vec![(edge.path("fallback"), json!("static"))],
             ),
-            Some(own) if !own.settings.has_gates() => brief_breaker(&own),
+            Some(edge) if !edge.settings.has_gates() => brief_breaker(&edge),
             _ => continue,
         };
         findings.push(Finding {
@@ -313,7 +329,7 @@ pub(super) fn long_chain(system: &System<'_>) -> Vec<Finding> {
             ),
 remedy, fix,
             milder: Vec::new(),
-            trouble: trouble("crash", names[names.len() - 1]),
+            exposing_fault: fault_on("crash", names[names.len() - 1]),
             path: call,
         });
     }
@@ -321,9 +337,9 @@ remedy, fix,
 }
 
 /// The longest chain of hard service dependencies that starts at a node.
-fn chain(system: &System<'_>, first: u16) -> Vec<u16> {
+fn longest_chain(system: &System<'_>, first: u16) -> Vec<u16> {
     let mut longest: Vec<Vec<u16>> = vec![Vec::new(); system.plan.shape.traits.len()];
-    for _ in 0..DEPTH {
+    for _ in 0..MAX_DEPTH {
         let before = longest.clone();
         for (node, _, kind) in system.nodes() {
             if kind.handlers().is_none() {

@@ -5,7 +5,7 @@ use netsplit_base::time::Span;
 use netsplit_model::scenario::Step;
 use serde_json::{Value, json};
 
-use super::system::{Call, System, path, readable, trouble, typed};
+use super::system::{Call, System, fault_on, path, readable, typed};
 use super::{Change, Finding, steps};
 
 /// The longest liveness timeout, in seconds, that a queue of ordinary requests easily exceeds.
@@ -36,7 +36,7 @@ fn finding(name: &str, problem: String, remedy: &str, fix: &[(&str, Value)]) -> 
         remedy: remedy.to_owned(),
         fix: fix.iter().map(absolute).collect(),
         milder: Vec::new(),
-        trouble: Value::Null,
+        exposing_fault: Value::Null,
     }
 }
 
@@ -92,7 +92,7 @@ pub(super) fn no_health_check(system: &System<'_>) -> Vec<Finding> {
             remedy,
             fix,
             milder: Vec::new(),
-            trouble: trouble("crash", &format!("{callee}/1")),
+            exposing_fault: fault_on("crash", &format!("{callee}/1")),
         })
     };
     system.calls().filter_map(find).collect()
@@ -101,12 +101,12 @@ pub(super) fn no_health_check(system: &System<'_>) -> Vec<Finding> {
 pub(super) fn eject_all(system: &System<'_>) -> Vec<Finding> {
     let find = |call: Call<'_>| {
         let eject = &system.policies(&call)["eject"];
-        let (most, panic) = (
+        let (max_ejected, panic) = (
             typed::<Share>(&eject["most"])?,
             typed::<Share>(&eject["panic"])?,
         );
         let callee = system.node(call.to);
-        (most.0 >= 1.0 && panic.0 <= 0.0 && callee.members() > 1).then(|| Finding {
+        (max_ejected.0 >= 1.0 && panic.0 <= 0.0 && callee.members() > 1).then(|| Finding {
             path: call.path(""),
             problem: format!(
                 "outlier detection can eject every instance of {}: a brief failure of all instances becomes an outage that lasts until the ejections end",
@@ -115,7 +115,7 @@ pub(super) fn eject_all(system: &System<'_>) -> Vec<Finding> {
             remedy: "Set a panic threshold: if outlier detection ejects more than half of the instances, ignore the ejections and route to every instance".to_owned(),
             fix: vec![(call.path("eject.panic"), json!("50%"))],
             milder: Vec::new(),
-            trouble: trouble("crash", &callee.name),
+            exposing_fault: fault_on("crash", &callee.name),
         })
     };
     system.calls().filter_map(find).collect()
@@ -145,8 +145,8 @@ pub(super) fn fragile_liveness(system: &System<'_>) -> Vec<Finding> {
         let mut fix = vec![(path("nodes", name, "liveness.check"), json!("tcp"))];
         fix.extend(without_endpoint(system, index, "liveness"));
         Some(Finding {
-            trouble: dependency
-                .map_or_else(|| trouble("slow", name), |other| trouble("crash", other)),
+            exposing_fault: dependency
+                .map_or_else(|| fault_on("slow", name), |other| fault_on("crash", other)),
             fix,
             ..finding(name, problem, remedy, &[])
         })
@@ -183,7 +183,7 @@ pub(super) fn deep_readiness(system: &System<'_>) -> Vec<Finding> {
             "the readiness probe of {name} calls {dependency}: if that dependency fails, every replica is taken out of service, even for requests that do not need it"
         );
         Some(Finding {
-            trouble: trouble("crash", dependency),
+            exposing_fault: fault_on("crash", dependency),
             fix: without_endpoint(system, index, "readiness"),
             ..finding(
                 name,
@@ -199,9 +199,9 @@ pub(super) fn deep_readiness(system: &System<'_>) -> Vec<Finding> {
 fn cpu_time(steps: &[Step]) -> f64 {
     let of_step = |step: &Step| match step {
         Step::Work(time) => time.mean().unwrap_or(0.0),
-        Step::CorrelatedWork(own) => own.work.mean().unwrap_or(0.0),
-        Step::Repeat(own) => f64::from(own.repeat) * cpu_time(&own.r#do.0),
-        Step::Try(own) => cpu_time(&own.r#try.0),
+        Step::CorrelatedWork(correlated) => correlated.work.mean().unwrap_or(0.0),
+        Step::Repeat(repeat) => f64::from(repeat.repeat) * cpu_time(&repeat.r#do.0),
+        Step::Try(guarded) => cpu_time(&guarded.r#try.0),
         Step::Branch(arms) => {
             let total: f64 = arms.iter().map(|arm| arm.weight).sum();
             let weighted = arms.iter().map(|arm| arm.weight * cpu_time(&arm.r#do.0));
@@ -289,7 +289,7 @@ pub(super) fn no_readiness(system: &System<'_>) -> Vec<Finding> {
         );
         let fix = [("readiness", json!({ "period": "2s" }))];
         Some(Finding {
-            trouble: trouble("crash", &format!("{name}/1")),
+            exposing_fault: fault_on("crash", &format!("{name}/1")),
             ..finding(
                 name,
                 problem,
@@ -315,7 +315,9 @@ fn surge(system: &System<'_>, node: u16) -> u64 {
                     .document
                     .get(&path("nodes", &system.node(node).name, "rollout.max_surge"));
             stated.and_then(Value::as_u64).unwrap_or_else(|| {
-                let ratio = stated.and_then(typed::<Share>).map_or(0.25, |own| own.0);
+                let ratio = stated
+                    .and_then(typed::<Share>)
+                    .map_or(0.25, |share| share.0);
                 (ratio * replicas as f64 - 1e-9).ceil() as u64
             })
         }

@@ -52,8 +52,8 @@ pub fn assumptions(document: &Document) -> Result<Vec<String>, Issues> {
     let system = System::new(document)?;
     let mut sentences = Assumptions::of(&system.plan).caveats();
     let advice = apply_rules(&system);
-    let unsupported = advice.iter().filter(|one| !supports(&system, one));
-    let mut rules: Vec<_> = unsupported.map(|one| one.rule).collect();
+    let unsupported = advice.iter().filter(|advice| !supports(&system, advice));
+    let mut rules: Vec<_> = unsupported.map(|advice| advice.rule).collect();
     rules.dedup();
     if !rules.is_empty() {
         sentences.push(format!(

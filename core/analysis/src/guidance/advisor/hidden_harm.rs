@@ -16,8 +16,8 @@ pub(in crate::guidance) fn retain_writes(document: &Document, routes: &mut Vec<u
     let background = async_routes(&system.plan);
     // Without request types, the share of writes is only a default.
     let nodes = system.plan.settings[0].nodes.iter();
-    let mut workloads = nodes.filter_map(|own| own.workload.as_ref());
-    let is_typed = workloads.all(|own| matches!(own.mix, MixSettings::Types(_)));
+    let mut workloads = nodes.filter_map(|node| node.workload.as_ref());
+    let is_typed = workloads.all(|workload| matches!(workload.mix, MixSettings::Types(_)));
     let is_stored = |call: &Call<'_>| {
         let traits = system.traits(call.to);
         traits.keeps_writes && !traits.grants_locks
@@ -27,7 +27,9 @@ pub(in crate::guidance) fn retain_writes(document: &Document, routes: &mut Vec<u
         if system.traits(call.to).calls_later {
             system.traits(call.from).takes_events
         } else if background.contains(route) {
-            system.downstream(&call).any(|own| is_stored(&own))
+            system
+                .downstream(&call)
+                .any(|downstream| is_stored(&downstream))
                 || is_typed && system.may_write(&call)
         } else {
             (is_stored(&call) || is_typed && call.settings.fallback) && system.writes(&call)
@@ -51,11 +53,15 @@ pub(in crate::guidance) fn slow_probe(
             call.from == node && callees.iter().any(|(name, _)| name == callee)
         };
         let mut calls = system.calls().filter(is_probed);
-        let is_hit = calls.any(|call| system.downstream(&call).any(|own| nodes.contains(&own.to)));
+        let is_hit = calls.any(|call| {
+            system
+                .downstream(&call)
+                .any(|downstream| nodes.contains(&downstream.to))
+        });
         let time = typed::<Span>(&probe["period"])? * (probe["failures"].as_u64()? + 1);
         let name = format!("{kind} probe of {}", system.node(node).name);
         (is_hit && time > outage).then_some((name, time))
     };
-    let mut all = system.nodes();
-    all.find_map(|(node, ..)| check(node, "readiness").or_else(|| check(node, "liveness")))
+    let mut probed_nodes = system.nodes();
+    probed_nodes.find_map(|(node, ..)| check(node, "readiness").or_else(|| check(node, "liveness")))
 }

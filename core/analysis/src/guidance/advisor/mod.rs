@@ -54,10 +54,10 @@ pub struct Advice {
     milder: Vec<Change>,
     /// A fault that exposes the problem in an otherwise healthy run. It has no start time or duration.
     #[serde(skip)]
-    pub(super) trouble: Value,
+    pub(super) exposing_fault: Value,
     /// The metrics to report first.
     #[serde(skip)]
-    pub(super) tells: &'static [&'static str],
+    pub(super) key_metrics: &'static [&'static str],
 }
 
 /// A change to a scenario.
@@ -80,7 +80,7 @@ struct Rule {
     name: &'static str,
     lab: &'static str,
     source: &'static str,
-    tells: &'static [&'static str],
+    key_metrics: &'static [&'static str],
     find: fn(&System<'_>) -> Vec<Finding>,
 }
 
@@ -91,7 +91,7 @@ struct Finding {
     remedy: String,
     fix: Vec<(String, Value)>,
     milder: Vec<Change>,
-    trouble: Value,
+    exposing_fault: Value,
 }
 
 /// All rules, most severe first.
@@ -100,189 +100,189 @@ const RULES: [Rule; 27] = [
         name: "money-eventual",
         lab: "flash-sale",
         source: "Kleppmann 2017, \"Designing Data-Intensive Applications\", chapter 9, \"Relying on Linearizability\"",
-        tells: &["stale_cost", "stale_reads", "writes_lost"],
+        key_metrics: &["stale_cost", "stale_reads", "writes_lost"],
         find: nodes::money_eventual,
     },
     Rule {
         name: "stale-reads",
         lab: "quorum",
         source: "Kleppmann 2017, \"Designing Data-Intensive Applications\", chapter 5, \"Problems with Replication Lag\"",
-        tells: &["stale_reads"],
+        key_metrics: &["stale_reads"],
         find: nodes::stale_reads,
     },
     Rule {
         name: "writes-lost",
         lab: "leader-follower",
         source: "Kleppmann 2017, \"Designing Data-Intensive Applications\", chapter 5, \"Handling Node Outages\"",
-        tells: &["writes_lost", "events_lost"],
+        key_metrics: &["writes_lost", "events_lost"],
         find: nodes::writes_lost,
     },
     Rule {
         name: "no-majority",
         lab: "two-is-not-enough",
         source: "Ongaro and Ousterhout 2014, \"In Search of an Understandable Consensus Algorithm\", section 2",
-        tells: &["availability"],
+        key_metrics: &["availability"],
         find: nodes::no_majority,
     },
     Rule {
         name: "no-timeout",
         lab: "circuit-breaker",
         source: "Nygard 2018, \"Release It!\", section 5.1",
-        tells: &["availability", "p99"],
+        key_metrics: &["availability", "p99"],
         find: calls::no_timeout,
     },
     Rule {
         name: "no-bulkhead",
         lab: "bulkhead",
         source: "Nygard 2018, \"Release It!\", section 5.3",
-        tells: &["availability", "p99"],
+        key_metrics: &["availability", "p99"],
         find: calls::no_bulkhead,
     },
     Rule {
         name: "no-breaker",
         lab: "circuit-breaker",
         source: "Nygard 2018, \"Release It!\", section 5.2",
-        tells: &["availability", "p99"],
+        key_metrics: &["availability", "p99"],
         find: calls::no_breaker,
     },
     Rule {
         name: "retry-twice",
         lab: "retry-rules",
         source: "RFC 9110, section 9.2.2",
-        tells: &["duplicates"],
+        key_metrics: &["duplicates"],
         find: calls::retry_twice,
     },
     Rule {
         name: "retry-client-errors",
         lab: "retry-rules",
         source: "RFC 9110, section 15.5",
-        tells: &["amplification"],
+        key_metrics: &["amplification"],
         find: calls::retry_client_errors,
     },
     Rule {
         name: "retry-storm",
         lab: "metastable-retry",
         source: "Beyer et al. 2016, \"Site Reliability Engineering\", chapter 22, \"Retries\"",
-        tells: &["amplification", "peak"],
+        key_metrics: &["amplification", "peak"],
         find: calls::retry_storm,
     },
     Rule {
         name: "retry-waves",
         lab: "retry-jitter",
         source: "Brooker 2015, \"Exponential Backoff And Jitter\"",
-        tells: &["peak", "availability"],
+        key_metrics: &["peak", "availability"],
         find: calls::retry_waves,
     },
     Rule {
         name: "retry-unlimited",
         lab: "metastable-retry",
         source: "Beyer et al. 2016, \"Site Reliability Engineering\", chapter 21, \"Deciding to Retry\"",
-        tells: &["amplification", "peak"],
+        key_metrics: &["amplification", "peak"],
         find: calls::retry_unlimited,
     },
     Rule {
         name: "timeout-outlived",
         lab: "timeouts-and-deadlines",
         source: "Beyer et al. 2016, \"Site Reliability Engineering\", chapter 22, \"Latency and Deadlines\"",
-        tells: &["wasted"],
+        key_metrics: &["wasted"],
         find: calls::timeout_outlived,
     },
     Rule {
         name: "hedge-unlimited",
         lab: "hedged-requests",
         source: "Dean and Barroso 2013, \"The Tail at Scale\", CACM 56(2)",
-        tells: &["amplification", "peak"],
+        key_metrics: &["amplification", "peak"],
         find: calls::hedge_unlimited,
     },
     Rule {
         name: "endless-queue",
         lab: "backpressure",
         source: "Beyer et al. 2016, \"Site Reliability Engineering\", chapter 22, \"Queue Management\"",
-        tells: &["goodput", "p99"],
+        key_metrics: &["goodput", "p99"],
         find: nodes::endless_queue,
     },
     Rule {
         name: "no-health-check",
         lab: "failure-detection",
         source: "Beyer et al. 2016, \"Site Reliability Engineering\", chapter 20, \"Identifying Bad Tasks\"",
-        tells: &["availability"],
+        key_metrics: &["availability"],
         find: deployment::no_health_check,
     },
     Rule {
         name: "fragile-liveness",
         lab: "liveness-cascade",
         source: "Kubernetes documentation, \"Configure Liveness, Readiness and Startup Probes\"",
-        tells: &["availability", "p99"],
+        key_metrics: &["availability", "p99"],
         find: deployment::fragile_liveness,
     },
     Rule {
         name: "deep-readiness",
         lab: "liveness-cascade",
         source: "Kubernetes documentation, \"Configure Liveness, Readiness and Startup Probes\"",
-        tells: &["availability"],
+        key_metrics: &["availability"],
         find: deployment::deep_readiness,
     },
     Rule {
         name: "eject-all",
         lab: "load-balancing",
         source: "Envoy documentation, \"Panic threshold\"",
-        tells: &["availability"],
+        key_metrics: &["availability"],
         find: deployment::eject_all,
     },
     Rule {
         name: "connection-limit",
         lab: "connection-stampede",
         source: "HikariCP documentation, \"About Pool Sizing\"",
-        tells: &["availability", "p99"],
+        key_metrics: &["availability", "p99"],
         find: deployment::connection_limit,
     },
     Rule {
         name: "no-graceful-shutdown",
         lab: "rolling-deployment",
         source: "Kubernetes documentation, \"Pod Lifecycle\", \"Termination of Pods\"",
-        tells: &["availability"],
+        key_metrics: &["availability"],
         find: deployment::no_graceful_shutdown,
     },
     Rule {
         name: "no-readiness",
         lab: "rolling-deployment",
         source: "Kubernetes documentation, \"Pod Lifecycle\", \"Container probes\"",
-        tells: &["availability"],
+        key_metrics: &["availability"],
         find: deployment::no_readiness,
     },
     Rule {
         name: "cpu-throttling",
         lab: "cpu-throttling",
         source: "Linux kernel documentation, \"CFS Bandwidth Control\"",
-        tells: &["p99"],
+        key_metrics: &["p99"],
         find: deployment::cpu_throttling,
     },
     Rule {
         name: "shared-database",
         lab: "shared-database",
         source: "Newman 2015, \"Building Microservices\", chapter 4, \"The Shared Database\"",
-        tells: &["availability", "p99"],
+        key_metrics: &["availability", "p99"],
         find: nodes::shared_database,
     },
     Rule {
         name: "calls-for-events",
         lab: "sync-or-events",
         source: "Hohpe and Woolf 2003, \"Enterprise Integration Patterns\", \"Publish-Subscribe Channel\"",
-        tells: &["availability", "p50", "p99"],
+        key_metrics: &["availability", "p50", "p99"],
         find: chains::calls_for_events,
     },
     Rule {
         name: "calls-in-a-row",
         lab: "chatty-services",
         source: "Newman 2015, \"Pattern: Backends For Frontends\"",
-        tells: &["p50", "p99"],
+        key_metrics: &["p50", "p99"],
         find: chains::calls_in_a_row,
     },
     Rule {
         name: "long-chain",
         lab: "distributed-monolith",
         source: "Treynor et al. 2017, \"The Calculus of Service Availability\", ACM Queue 15(2)",
-        tells: &["availability", "fallbacks"],
+        key_metrics: &["availability", "fallbacks"],
         find: chains::long_chain,
     },
 ];
@@ -298,11 +298,11 @@ pub fn advise(document: &Document) -> Result<Vec<Advice>, Issues> {
 
 fn supported(system: &System<'_>) -> Vec<Advice> {
     let mut advice = apply_rules(system);
-    advice.retain(|one| evidence::supports(system, one));
+    advice.retain(|advice| evidence::supports(system, advice));
     advice
 }
 
-/// Findings of one rule from which they form a group.
+/// The minimum number of findings of one rule that form a group.
 const MIN_GROUP: usize = 3;
 
 /// Groups the findings of [`advise`] by lint rule, as `(representative, other findings)` pairs.
@@ -315,7 +315,10 @@ const MIN_GROUP: usize = 3;
 pub fn grouped(document: &Document) -> Result<Vec<(Advice, Vec<Advice>)>, Issues> {
     let system = System::new(document)?;
     let exposure = |advice: &Advice| {
-        let target = advice.trouble["target"].as_str()?.split('/').next()?;
+        let target = advice.exposing_fault["target"]
+            .as_str()?
+            .split('/')
+            .next()?;
         let node = system.plan.shape.node(target)?;
         let rate: f64 = system.arrivals(node).map(|(_, rate)| rate).sum();
         Some((
@@ -324,10 +327,10 @@ pub fn grouped(document: &Document) -> Result<Vec<(Advice, Vec<Advice>)>, Issues
         ))
     };
     let mut groups = Vec::new();
-    for alike in supported(&system).chunk_by(|one, other| one.rule == other.rule) {
+    for alike in supported(&system).chunk_by(|left, right| left.rule == right.rule) {
         let mut alike = alike.to_vec();
         if alike.len() < MIN_GROUP {
-            groups.extend(alike.into_iter().map(|one| (one, Vec::new())));
+            groups.extend(alike.into_iter().map(|advice| (advice, Vec::new())));
         } else {
             let first = (0..alike.len())
                 .rev()
@@ -340,20 +343,20 @@ pub fn grouped(document: &Document) -> Result<Vec<(Advice, Vec<Advice>)>, Issues
 
 fn apply_rules(system: &System<'_>) -> Vec<Advice> {
     let of_rule = |rule: &Rule| {
-        let found = (rule.find)(system).into_iter();
-        let advice = |found: Finding| Advice {
+        let findings = (rule.find)(system).into_iter();
+        let advice = |finding: Finding| Advice {
             rule: rule.name,
-            path: found.path,
-            problem: found.problem,
-            remedy: found.remedy,
-            fix: found.fix,
+            path: finding.path,
+            problem: finding.problem,
+            remedy: finding.remedy,
+            fix: finding.fix,
             lab: rule.lab,
             source: rule.source,
-            milder: found.milder,
-            trouble: found.trouble,
-            tells: rule.tells,
+            milder: finding.milder,
+            exposing_fault: finding.exposing_fault,
+            key_metrics: rule.key_metrics,
         };
-        found.map(advice).collect::<Vec<_>>()
+        findings.map(advice).collect::<Vec<_>>()
     };
     RULES.iter().flat_map(of_rule).collect()
 }
@@ -385,7 +388,7 @@ impl Advice {
 }
 
 /// The maximum number of fixes to apply in sequence. Each fix may expose another mistake.
-const CHANGES: usize = 200;
+const MAX_FIXES: usize = 200;
 
 /// Applies the advisor's fixes one at a time, up to 200.
 ///
@@ -396,7 +399,7 @@ const CHANGES: usize = 200;
 #[doc(alias = "apply_all_fixes")]
 pub fn mend(document: &Document) -> Result<Document, Issues> {
     let mut mended = document.clone();
-    for _ in 0..CHANGES {
+    for _ in 0..MAX_FIXES {
         let Some(next) = advise(&mended)?.into_iter().next() else {
             break;
         };

@@ -5,11 +5,11 @@ use netsplit_engine::plan::{Comparison, Goal, Load};
 use netsplit_model::node_kinds::contract::{Promise, Weakness};
 use serde_json::{Value, json};
 
-use super::system::{System, path, trouble};
+use super::system::{System, fault_on, path};
 use super::{Change, Finding, words};
 
 /// Reports each guarantee that a node lacks, if `expects` returns a reason why the design needs it.
-fn weak(
+fn missing_guarantees(
     system: &System<'_>,
     trouble_at: fn(&NodeShape) -> Value,
     expects: impl Fn(&NodeShape, &Weakness) -> Option<String>,
@@ -26,7 +26,7 @@ fn weak(
                 remedy: remedy(&weakness.fix),
                 fix: below(node, &weakness.fix),
                 milder: Vec::new(),
-                trouble: trouble_at(node),
+                exposing_fault: trouble_at(node),
             });
         }
     }
@@ -44,18 +44,20 @@ fn merged(weaknesses: Vec<Weakness>) -> Vec<Weakness> {
         let (topic, field) = topic_of(&weakness.fix.first()?.0)?;
         Some((topic.to_owned(), field.to_owned()))
     };
-    let mut all: Vec<(Weakness, Vec<String>)> = Vec::new();
+    let mut groups: Vec<(Weakness, Vec<String>)> = Vec::new();
     for weakness in weaknesses {
         let same = topic(&weakness).and_then(|(name, field)| {
-            let is_same = |known: &Weakness| topic(known).is_some_and(|(_, own)| own == field);
-            Some((all.iter().position(|(known, _)| is_same(known))?, name))
+            let is_same = |known: &Weakness| {
+                topic(known).is_some_and(|(_, known_field)| known_field == field)
+            };
+            Some((groups.iter().position(|(known, _)| is_same(known))?, name))
         });
         match same {
             Some((index, name)) => {
-                all[index].0.fix.extend(weakness.fix);
-                all[index].1.push(name);
+                groups[index].0.fix.extend(weakness.fix);
+                groups[index].1.push(name);
             }
-            None => all.push((weakness, Vec::new())),
+            None => groups.push((weakness, Vec::new())),
         }
     }
     let describe = |(mut weakness, others): (Weakness, Vec<String>)| {
@@ -64,7 +66,7 @@ fn merged(weaknesses: Vec<Weakness>) -> Vec<Weakness> {
         }
         weakness
     };
-    all.into_iter().map(describe).collect()
+    groups.into_iter().map(describe).collect()
 }
 
 /// Turns the node-relative paths of a fix into full paths.
@@ -85,8 +87,8 @@ pub(super) fn remedy(fix: &[(String, Value)]) -> String {
         format!("{name} {value}")
     };
     let mut settings: Vec<(String, Vec<&str>)> = Vec::new();
-    for one in fix {
-        let (setting, topic) = (change(one), topic_of(&one.0).map(|(topic, _)| topic));
+    for edit in fix {
+        let (setting, topic) = (change(edit), topic_of(&edit.0).map(|(topic, _)| topic));
         match settings.iter_mut().find(|(known, _)| *known == setting) {
             Some((_, topics)) => topics.extend(topic),
             None => settings.push((setting, topic.into_iter().collect())),
@@ -103,22 +105,22 @@ pub(super) fn remedy(fix: &[(String, Value)]) -> String {
     format!("Set {}", changes.join(", "))
 }
 
-fn first_crashes(node: &NodeShape) -> Value {
-    trouble("crash", &first(node))
+fn crash_first_process(node: &NodeShape) -> Value {
+    fault_on("crash", &first_process(node))
 }
 
-fn first_is_slow(node: &NodeShape) -> Value {
-    trouble("slow", &first(node))
+fn slow_first_process(node: &NodeShape) -> Value {
+    fault_on("slow", &first_process(node))
 }
 
 /// The first process of a node.
-fn first(node: &NodeShape) -> String {
+fn first_process(node: &NodeShape) -> String {
     let number = if node.replicas > 1 { "/1" } else { "" };
     format!("{}{number}", node.name)
 }
 
 /// Describes an SLO that strictly requires this guarantee, if there is one.
-fn asked_for(system: &System<'_>, promise: Promise) -> Option<String> {
+fn requiring_slo(system: &System<'_>, promise: Promise) -> Option<String> {
     let names: &[&str] = match promise {
         Promise::Fresh => &[
             "linearizable",
@@ -153,28 +155,29 @@ fn asked_for(system: &System<'_>, promise: Promise) -> Option<String> {
 }
 
 pub(super) fn stale_reads(system: &System<'_>) -> Vec<Finding> {
-    weak(system, first_is_slow, |node, weakness| {
+    missing_guarantees(system, slow_first_process, |node, weakness| {
         let is_meant = matches!(weakness.promise, Promise::Fresh | Promise::InOrder);
-        let known = precious(system, node).is_some();
-        asked_for(system, weakness.promise).filter(|_| is_meant && !known)
+        let known = critical_data_evidence(system, node).is_some();
+        requiring_slo(system, weakness.promise).filter(|_| is_meant && !known)
     })
 }
 
 pub(super) fn writes_lost(system: &System<'_>) -> Vec<Finding> {
-    weak(system, first_crashes, |node, weakness| {
-        let known = precious(system, node).is_some();
-        asked_for(system, weakness.promise).filter(|_| weakness.promise == Promise::Kept && !known)
+    missing_guarantees(system, crash_first_process, |node, weakness| {
+        let known = critical_data_evidence(system, node).is_some();
+        requiring_slo(system, weakness.promise)
+            .filter(|_| weakness.promise == Promise::Kept && !known)
     })
 }
 
 pub(super) fn no_majority(system: &System<'_>) -> Vec<Finding> {
-    weak(system, first_crashes, |_, weakness| {
+    missing_guarantees(system, crash_first_process, |_, weakness| {
         (weakness.promise == Promise::Spare).then(String::new)
     })
 }
 
 /// Evidence that a store keeps money or stock: its name, or the cost of a stale answer.
-fn precious(system: &System<'_>, node: &NodeShape) -> Option<String> {
+fn critical_data_evidence(system: &System<'_>, node: &NodeShape) -> Option<String> {
     let named = words::precious(&node.name).or_else(|| words::precious(&node.label));
     if let Some(word) = named {
         return Some(format!("this store appears to hold critical data ({word})"));
@@ -195,25 +198,29 @@ pub(super) fn money_eventual(system: &System<'_>) -> Vec<Finding> {
     let mut findings = Vec::new();
     for (index, node, kind) in system.nodes() {
         let weaknesses = kind.weaknesses();
-        let weakness = weaknesses.iter().find(|one| one.promise != Promise::Spare);
+        let weakness = weaknesses
+            .iter()
+            .find(|weakness| weakness.promise != Promise::Spare);
         let is_store = system.traits(index).is_store;
-        let Some((weakness, why)) = weakness.filter(|_| is_store).zip(precious(system, node))
+        let Some((weakness, reason)) = weakness
+            .filter(|_| is_store)
+            .zip(critical_data_evidence(system, node))
         else {
             continue;
         };
-        // An odd number, so that each of them counts.
+        // An odd replica count, because one more replica would tolerate no extra failure.
         let replicas = (node.members() | 1).max(3);
         let strong = json!({ "mode": "raft", "replicas": replicas });
         findings.push(Finding {
             path: path("nodes", &node.name, ""),
             problem: format!(
-                "{why}, but {}; money and stock need strong consistency",
+                "{reason}, but {}; money and stock need strong consistency",
                 weakness.why
             ),
             remedy: format!("Replicate with Raft on {replicas} replicas"),
             fix: vec![(path("nodes", &node.name, "replication"), strong)],
             milder: Vec::new(),
-            trouble: first_crashes(node),
+            exposing_fault: crash_first_process(node),
         });
     }
     findings
@@ -221,7 +228,7 @@ pub(super) fn money_eventual(system: &System<'_>) -> Vec<Finding> {
 
 /// Finds unbounded queues that can grow without limit, because the concurrency of their callers is unlimited too.
 pub(super) fn endless_queue(system: &System<'_>) -> Vec<Finding> {
-    let crowds = crowds(system);
+    let crowds = has_unbounded_arrivals(system);
     let nodes = system.nodes().filter_map(|(index, node, _)| {
         let pool = &system.plan.settings[0].nodes[index as usize].pool;
         let slots = pool.slots?;
@@ -242,7 +249,7 @@ pub(super) fn endless_queue(system: &System<'_>) -> Vec<Finding> {
                 remedy,
                 fix,
                 milder: [50, 500].map(change).into(),
-                trouble: trouble("slow", &node.name),
+                exposing_fault: fault_on("slow", &node.name),
             }
         })
     });
@@ -250,14 +257,14 @@ pub(super) fn endless_queue(system: &System<'_>) -> Vec<Finding> {
 }
 
 /// For each node, whether open-loop traffic reaches it without passing a concurrency limit.
-fn crowds(system: &System<'_>) -> Vec<bool> {
+fn has_unbounded_arrivals(system: &System<'_>) -> Vec<bool> {
     let settings = &system.plan.settings[0].nodes;
     let is_open = |node: u16| {
         let workload = settings[node as usize].workload.as_ref();
-        workload.is_some_and(|own| matches!(own.load, Load::Open { .. }))
+        workload.is_some_and(|workload| matches!(workload.load, Load::Open { .. }))
     };
     let mut crowds = vec![false; settings.len()];
-    for _ in 0..super::system::DEPTH {
+    for _ in 0..super::system::MAX_DEPTH {
         for call in system.calls() {
             let has_slots = system.slots(call.from).is_some();
             let passes = is_open(call.from) || crowds[call.from as usize] && !has_slots;
@@ -286,26 +293,26 @@ pub(super) fn shared_database(system: &System<'_>) -> Vec<Finding> {
         }
         let callers: Vec<_> = system.calls().filter(|call| call.to == index).collect();
         let serves = |from: u16| system.traits(from).takes_events;
-        let related = |one: u16, other: u16| {
+        let related = |left: u16, right: u16| {
             let mut calls = system.plan.shape.routes.iter();
             calls.any(|route| {
-                (route.from, route.to) == (one, other) || (route.to, route.from) == (one, other)
+                (route.from, route.to) == (left, right) || (route.to, route.from) == (left, right)
             })
         };
-        let apart = callers.iter().enumerate().all(|(place, one)| {
-            serves(one.from)
+        let apart = callers.iter().enumerate().all(|(place, call)| {
+            serves(call.from)
                 && callers[..place]
                     .iter()
-                    .all(|other| !related(one.from, other.from))
+                    .all(|earlier| !related(call.from, earlier.from))
         });
-        let Some(own) = callers.last().filter(|_| callers.len() > 1 && apart) else {
+        let Some(last_call) = callers.last().filter(|_| callers.len() > 1 && apart) else {
             continue;
         };
         let names: Vec<_> = callers
             .iter()
             .map(|call| system.node(call.from).name.as_str())
             .collect();
-        let caller = &system.node(own.from).name;
+        let caller = &system.node(last_call.from).name;
         findings.push(Finding {
             path: path("nodes", &node.name, ""),
             problem: format!(
@@ -316,7 +323,7 @@ pub(super) fn shared_database(system: &System<'_>) -> Vec<Finding> {
             remedy: format!("Give {caller} its own database"),
             fix: split(system, caller, &node.name),
             milder: Vec::new(),
-            trouble: trouble("pause", &node.name),
+            exposing_fault: fault_on("pause", &node.name),
         });
     }
     findings
@@ -326,7 +333,7 @@ pub(super) fn shared_database(system: &System<'_>) -> Vec<Finding> {
 fn split(system: &System<'_>, caller: &str, node: &str) -> Vec<(String, Value)> {
     let document = system.document;
     let value = |path: &str| document.get(path).cloned().unwrap_or_default();
-    let (old, own) = (format!("{caller}->{node}"), format!("{caller}-{node}"));
+    let (old, copy_name) = (format!("{caller}->{node}"), format!("{caller}-{node}"));
     let mut copy = value(&path("nodes", node, ""));
     if let Some(copy) = copy.as_object_mut() {
         copy.remove("place");
@@ -344,25 +351,30 @@ fn split(system: &System<'_>, caller: &str, node: &str) -> Vec<(String, Value)> 
     }
     let handlers = path("nodes", caller, "handlers");
     let mut fix = vec![
-        (path("nodes", &own, ""), copy),
-        (handlers.clone(), renamed(&value(&handlers), node, &own)),
+        (path("nodes", &copy_name, ""), copy),
         (
-            path("calls", &format!("{caller}->{own}"), ""),
+            handlers.clone(),
+            renamed(&value(&handlers), node, &copy_name),
+        ),
+        (
+            path("calls", &format!("{caller}->{copy_name}"), ""),
             value(&path("calls", &old, "")),
         ),
         (path("calls", &old, ""), Value::Null),
     ];
-    fix.extend(faults(&value("faults"), node, &own).map(|faults| ("faults".to_owned(), faults)));
+    fix.extend(
+        faults(&value("faults"), node, &copy_name).map(|faults| ("faults".to_owned(), faults)),
+    );
     fix
 }
 
-/// The fault list, with each `set` fault on `node` copied for `own`; `None` if there is no such fault.
-fn faults(faults: &Value, node: &str, own: &str) -> Option<Value> {
+/// The fault list, with each `set` fault on `node` copied for `copy_name`; `None` if there is no such fault.
+fn faults(faults: &Value, node: &str, copy_name: &str) -> Option<Value> {
     let prefix = format!("nodes.{node}.");
     let copy = |fault: &Value| {
-        let rest = fault.get("path")?.as_str()?.strip_prefix(&prefix)?;
+        let field = fault.get("path")?.as_str()?.strip_prefix(&prefix)?;
         let mut copy = fault.clone();
-        copy["path"] = json!(format!("nodes.{own}.{rest}"));
+        copy["path"] = json!(format!("nodes.{copy_name}.{field}"));
         copy.as_object_mut()?.remove("name");
         Some(copy)
     };

@@ -67,7 +67,12 @@ impl Resource {
         let mut calls = system
             .forward_calls()
             .filter(|call| call.from == caller && system.is_waited_for(call.route));
-        caller != callee && calls.any(|call| system.downstream(&call).any(|own| own.to == callee))
+        caller != callee
+            && calls.any(|call| {
+                system
+                    .downstream(&call)
+                    .any(|downstream| downstream.to == callee)
+            })
     }
 
     pub(super) fn name(self, system: &System<'_>) -> String {
@@ -115,24 +120,27 @@ impl Resource {
 fn topics<'a>(system: &'a System<'_>, call: &Call<'_>) -> impl Iterator<Item = &'a String> {
     let callee = &system.node(call.to).name;
     let topics = system.parameters(call.from)["topics"].as_object();
-    topics.into_iter().flatten().filter_map(move |(name, own)| {
-        own["to"]
-            .as_array()?
-            .iter()
-            .any(|to| to == callee)
-            .then_some(name)
-    })
+    topics
+        .into_iter()
+        .flatten()
+        .filter_map(move |(name, topic)| {
+            topic["to"]
+                .as_array()?
+                .iter()
+                .any(|to| to == callee)
+                .then_some(name)
+        })
 }
 
 /// Every resource that has a limit.
 pub(super) fn usages(system: &System<'_>, run: &Run) -> Vec<Usage> {
-    let mut all = Vec::new();
+    let mut usages = Vec::new();
     for (node, load) in (0..).zip(&run.measurements.nodes) {
-        let own = [
+        let resources = [
             (Resource::Threads(node), load.threads),
             (Resource::Cpu(node), load.cpu),
         ];
-        all.extend(own.into_iter().filter_map(|(resource, thirds)| {
+        usages.extend(resources.into_iter().filter_map(|(resource, thirds)| {
             Some(Usage {
                 resource,
                 mean: thirds?.iter().sum::<f64>() / 3.0,
@@ -140,8 +148,8 @@ pub(super) fn usages(system: &System<'_>, run: &Run) -> Vec<Usage> {
             })
         }));
     }
-    all.extend(system.calls().flat_map(|call| of_call(system, run, &call)));
-    all
+    usages.extend(system.calls().flat_map(|call| of_call(system, run, &call)));
+    usages
 }
 
 /// Estimates by Little's law: a call holds its place for a round trip and its time in the callee.
@@ -161,8 +169,11 @@ fn of_call(system: &System<'_>, run: &Run, call: &Call<'_>) -> Vec<Usage> {
         .shape
         .link_profiles
         .get(plan.shape.routes[route].first_link as usize);
-    let latency =
-        profile.and_then(|own| plan.settings[0].profiles[usize::from(*own)].latency.mean());
+    let latency = profile.and_then(|profile| {
+        plan.settings[0].profiles[usize::from(*profile)]
+            .latency
+            .mean()
+    });
     let held = callee.time_in_node.unwrap_or(0.0) + 2.0 * latency.unwrap_or(0.0);
     let in_flight = rate.min(callee.throughput) * held;
 
@@ -176,12 +187,12 @@ fn of_call(system: &System<'_>, run: &Run, call: &Call<'_>) -> Vec<Usage> {
     let connections = pool["size"].as_f64().map(|size| size * streams * pools);
     let permits = policies["bulkhead"]["permits"]
         .as_f64()
-        .map(|own| own * callers);
+        .map(|permits| permits * callers);
     let parallel =
         |topic: &String| system.parameters(call.from)["topics"][topic]["parallel"].as_f64();
     let deliveries = topics(system, call)
         .filter_map(parallel)
-        .reduce(|sum, own| sum + own);
+        .reduce(|sum, partitions| sum + partitions);
     let limits = [
         (
             Resource::Connections(call.route),
@@ -219,14 +230,17 @@ pub(in crate::guidance) fn bottleneck(
     let [busy, light] = [loaded, light].map(|sample| usages(&system, &sample.runs[0]));
     let pairs = busy.iter().zip(&light);
     let pairs = pairs.filter(|(_, light)| light.mean * ratio >= MIN_DEMAND);
-    let highest = pairs.clone().map(|(own, _)| own.peak).fold(0.0, f64::max);
-    let saturated = pairs.filter(|(own, _)| own.peak >= BUSY.max(TIE * highest));
-    let is_blocked = |own: &Usage| {
+    let highest = pairs
+        .clone()
+        .map(|(usage, _)| usage.peak)
+        .fold(0.0, f64::max);
+    let saturated = pairs.filter(|(usage, _)| usage.peak >= BUSY.max(TIE * highest));
+    let is_blocked = |usage: &Usage| {
         let mut full = saturated.clone().filter(|(other, _)| other.peak >= FULL);
-        full.any(|(other, _)| own.resource.waits_for(other.resource, &system))
+        full.any(|(other, _)| usage.resource.waits_for(other.resource, &system))
     };
-    let roots = saturated.clone().filter(|(own, _)| !is_blocked(own));
-    let (usage, _) = roots.max_by(|one, other| one.1.mean.total_cmp(&other.1.mean))?;
+    let roots = saturated.clone().filter(|(usage, _)| !is_blocked(usage));
+    let (usage, _) = roots.max_by(|(_, left), (_, right)| left.mean.total_cmp(&right.mean))?;
     let resource = usage.resource;
     Some(Bottleneck {
         resource,

@@ -7,7 +7,7 @@ use netsplit_model::scenario::Step;
 /// What a step asks a node to do.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Operation<'a> {
-    /// The operation of the request being handled: a write if that is one.
+    /// Forwards the operation of the incoming request, read or write.
     Forward,
     /// A read, a cache update or a lock request: repeating it has no further effect.
     Idempotent,
@@ -29,7 +29,7 @@ pub(super) struct Block<'a> {
 }
 
 /// The calls of a step, without those of the steps within it.
-fn own_calls(step: &Step) -> impl Iterator<Item = (&str, Operation<'_>)> {
+fn direct_calls(step: &Step) -> impl Iterator<Item = (&str, Operation<'_>)> {
     let (callees, operation): (&[String], _) = match step {
         Step::Work(_)
         | Step::Wait(_)
@@ -43,17 +43,20 @@ fn own_calls(step: &Step) -> impl Iterator<Item = (&str, Operation<'_>)> {
         | Step::ParallelSteps(_)
         | Step::AsyncSteps(_) => (&[], Operation::Idempotent),
         Step::Call(callee) => (from_ref(callee), Operation::Forward),
-        Step::Endpoint(own) => (from_ref(&own.call), Operation::Forward),
+        Step::Endpoint(endpoint) => (from_ref(&endpoint.call), Operation::Forward),
         Step::Parallel(callees) | Step::Async(callees) => (callees, Operation::Forward),
-        Step::FanOut(own) => (from_ref(&own.fan_out), Operation::Forward),
+        Step::FanOut(fan_out) => (from_ref(&fan_out.fan_out), Operation::Forward),
         Step::Read(store) => (from_ref(store), Operation::Idempotent),
         Step::CompareAndSet(store) => (from_ref(store), Operation::Write),
-        Step::Transaction(own) => (from_ref(&own.at), Operation::Transaction(&own.transaction)),
+        Step::Transaction(step) => (
+            from_ref(&step.at),
+            Operation::Transaction(&step.transaction),
+        ),
         // A transactional event travels with the acknowledgement, not as a call.
-        Step::Publish(own) if own.transactional => (&[], Operation::Publish),
-        Step::Publish(own) => (from_ref(&own.to), Operation::Publish),
-        Step::Cached(own) => (from_ref(&own.cached), Operation::Idempotent),
-        Step::Locked(own) => (from_ref(&own.locked), Operation::Idempotent),
+        Step::Publish(publish) if publish.transactional => (&[], Operation::Publish),
+        Step::Publish(publish) => (from_ref(&publish.to), Operation::Publish),
+        Step::Cached(step) => (from_ref(&step.cached), Operation::Idempotent),
+        Step::Locked(step) => (from_ref(&step.locked), Operation::Idempotent),
     };
     callees
         .iter()
@@ -90,12 +93,12 @@ pub(super) fn awaited_calls(steps: &[Step]) -> Vec<(&str, Operation<'_>)> {
         .filter(|block| !block.is_guarded)
         .flat_map(|block| block.steps);
     let awaited = steps.filter(|step| !matches!(step, Step::Async(_)));
-    awaited.flat_map(own_calls).collect()
+    awaited.flat_map(direct_calls).collect()
 }
 
 /// Every call that steps may make, at any depth: the callee and the operation.
 pub(super) fn calls(steps: &[Step]) -> Vec<(&str, Operation<'_>)> {
     let blocks = blocks(String::new(), steps).into_iter();
     let steps = blocks.flat_map(|block| block.steps);
-    steps.flat_map(own_calls).collect()
+    steps.flat_map(direct_calls).collect()
 }

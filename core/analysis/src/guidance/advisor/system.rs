@@ -52,7 +52,7 @@ pub(super) struct Call<'a> {
 }
 
 /// The maximum call depth to analyse.
-pub(super) const DEPTH: usize = 16;
+pub(super) const MAX_DEPTH: usize = 16;
 
 impl<'a> System<'a> {
     pub(super) fn new(document: &'a Document) -> Result<Self, Issues> {
@@ -72,9 +72,9 @@ impl<'a> System<'a> {
         let routes = 0..system.plan.shape.routes.len() as u16;
         system.routes = routes.filter(|route| system.has_policies(*route)).collect();
         system.back_edges = super::cycles::back_edges(&system.plan.shape);
-        system.flows = system.flow();
-        system.bounded = system.bound();
-        system.attempts = system.multiply();
+        system.flows = system.estimate_flows();
+        system.bounded = system.propagate_deadlines();
+        system.attempts = system.compute_amplification();
         Ok(system)
     }
 
@@ -143,7 +143,7 @@ impl<'a> System<'a> {
 
     /// The name of the handler for a flow: that of its endpoint, request type or topic, else that of its operation, else `any`.
     pub(super) fn handler_for(&self, (node, kind, endpoint, verb): Flow) -> Option<&String> {
-        let own = if endpoint > 0 {
+        let specific = if endpoint > 0 {
             self.plan.shape.endpoints[usize::from(endpoint) - 1].as_str()
         } else if verb == Verb::Event {
             self.plan.shape.topic_name(kind)
@@ -154,7 +154,7 @@ impl<'a> System<'a> {
         };
         let operation = if verb.mutates() { "write" } else { "read" };
         let handlers = self.handlers(node)?;
-        let mut names = [own, operation, "any"].into_iter();
+        let mut names = [specific, operation, "any"].into_iter();
         names.find_map(|name| Some(handlers.get_key_value(name)?.0))
     }
 
@@ -247,12 +247,13 @@ impl<'a> System<'a> {
 
     /// As [`Self::writes`], but also true if that is unknown: traces do not show whether an operation changes data.
     pub(super) fn may_write(&self, call: &Call<'_>) -> bool {
-        let is_unknown = |own: Call<'_>| {
+        let is_unknown = |downstream: Call<'_>| {
             ["handlers", "transactions"].iter().any(|key| {
-                let path = format!("nodes.{}.{key}", self.node(own.to).name);
+                let path = format!("nodes.{}.{key}", self.node(downstream.to).name);
                 let operations = self.document.get(&path).and_then(Value::as_object);
                 self.document.provenance(&path) == Some(Provenance::Measured)
-                    && operations.is_some_and(|all| !all.keys().all(|name| only_reads(name)))
+                    && operations
+                        .is_some_and(|operations| !operations.keys().all(|name| only_reads(name)))
             })
         };
         self.writes(call) || self.downstream(call).any(is_unknown)
@@ -277,7 +278,7 @@ impl<'a> System<'a> {
         let mut flows = self.arrivals(node).map(|(flow, _)| flow).peekable();
         if flows.peek().is_none() {
             let request = self.scenario.requests.get(handler);
-            return request.map_or(handler != "read", |own| own.does == Deed::Write);
+            return request.map_or(handler != "read", |request| request.does == Deed::Write);
         }
         let is_topic = self.plan.shape.topics.iter().any(|topic| topic == handler);
         let is_handled = |flow| self.handler_for(flow).is_some_and(|name| name == handler);
@@ -293,35 +294,35 @@ impl<'a> System<'a> {
         }
     }
 
-    fn multiply(&self) -> Vec<(u32, u16)> {
+    fn compute_amplification(&self) -> Vec<(u32, u16)> {
         let nodes = self.plan.shape.topology.nodes.len() as u16;
-        let mut most: Vec<_> = (0..nodes).map(|node| (1, node)).collect();
-        // Each round looks one call further.
-        for _ in 0..DEPTH {
-            let before = most.clone();
+        let mut worst: Vec<_> = (0..nodes).map(|node| (1, node)).collect();
+        // Each round propagates the amplification one hop upstream.
+        for _ in 0..MAX_DEPTH {
+            let before = worst.clone();
             for call in self.forward_calls() {
                 let (below, end) = if self.traits(call.to).calls_later {
                     (1, call.to)
                 } else {
                     before[call.to as usize]
                 };
-                let all = call.settings.retry.attempts.saturating_mul(below);
-                let known = &mut most[call.from as usize];
-                *known = (*known).max((all, end));
+                let amplification = call.settings.retry.attempts.saturating_mul(below);
+                let known = &mut worst[call.from as usize];
+                *known = (*known).max((amplification, end));
             }
         }
-        most
+        worst
     }
 
     /// True if a call has a time limit of its own, or inherits a propagated deadline.
-    pub(super) fn ends(&self, call: &Call<'_>) -> bool {
+    pub(super) fn has_time_limit(&self, call: &Call<'_>) -> bool {
         call.longest_attempt().is_some() || self.bounded[call.from as usize]
     }
 
     /// Propagates deadlines from the clients, and returns for each node whether all its incoming calls carry one.
-    fn bound(&self) -> Vec<bool> {
+    fn propagate_deadlines(&self) -> Vec<bool> {
         let mut bounded = vec![false; self.plan.shape.topology.nodes.len()];
-        for _ in 0..DEPTH {
+        for _ in 0..MAX_DEPTH {
             let before = bounded.clone();
             for (node, bounded) in (0u16..).zip(&mut bounded) {
                 let mut to = self.calls().filter(|call| call.to == node).peekable();
@@ -339,8 +340,8 @@ impl<'a> System<'a> {
     pub(super) fn split_by(&self, route: u16) -> (f64, f64) {
         let mut split = (0.0, 0.0);
         for (flow, rate) in self.arrivals(self.call(route).from) {
-            let course = self.course(self.program(flow));
-            let waits = course
+            let ops = self.happy_path(self.program(flow));
+            let waits = ops
                 .iter()
                 .any(|(op, usage)| waits(op, *usage) && op.routes().contains(&route));
             *(if waits { &mut split.0 } else { &mut split.1 }) += rate;
@@ -359,8 +360,8 @@ impl<'a> System<'a> {
 
     /// The flows into a node, with their requests per second.
     pub(super) fn arrivals(&self, node: u16) -> impl Iterator<Item = (Flow, f64)> {
-        let own = self.flows.iter().filter(move |((to, ..), _)| *to == node);
-        own.map(|(flow, rate)| (*flow, *rate))
+        let inbound = self.flows.iter().filter(move |((to, ..), _)| *to == node);
+        inbound.map(|(flow, rate)| (*flow, *rate))
     }
 
     /// The program that handles a flow.
@@ -370,13 +371,13 @@ impl<'a> System<'a> {
     }
 
     /// The instructions that a program executes if nothing fails and every cache lookup misses. All arms of a branch are included.
-    pub(super) fn course<'p>(&self, program: &'p Program) -> Vec<(&'p Op, Usage)> {
-        let mut course = Vec::new();
+    pub(super) fn happy_path<'p>(&self, program: &'p Program) -> Vec<(&'p Op, Usage)> {
+        let mut ops = Vec::new();
         let mut place = 0;
         // Jumps lead forwards, so there are no more steps than instructions.
         for _ in 0..program.ops().len() {
             let Some(op) = program.op(place) else { break };
-            course.push((op, program.usage(place.into())));
+            ops.push((op, program.usage(place.into())));
             let may_miss = matches!(op, Op::Consult(_))
                 || matches!(op, Op::Read(route) if self.traits(self.call(*route).to).is_aside);
             let missed = program.on_failure(place).filter(|_| may_miss);
@@ -386,28 +387,28 @@ impl<'a> System<'a> {
                 (_, None) => place + 1,
             };
         }
-        course
+        ops
     }
 
     /// The traffic that the requests of clients cause, call by call.
-    fn flow(&self) -> BTreeMap<Flow, f64> {
-        let mut all = BTreeMap::new();
+    fn estimate_flows(&self) -> BTreeMap<Flow, f64> {
+        let mut totals = BTreeMap::new();
         let mut front = self.sources();
-        for _ in 0..DEPTH {
+        for _ in 0..MAX_DEPTH {
             let mut next = BTreeMap::new();
             for (flow, rate) in &front {
-                *all.entry(*flow).or_insert(0.0) += rate;
-                for (to, times) in self.onwards(*flow) {
+                *totals.entry(*flow).or_insert(0.0) += rate;
+                for (to, times) in self.downstream_flows(*flow) {
                     *next.entry(to).or_insert(0.0) += rate * times;
                 }
             }
             front = next;
         }
-        all
+        totals
     }
 
     /// The downstream flows of one request, each with its mean number of requests.
-    fn onwards(&self, flow: Flow) -> Vec<(Flow, f64)> {
+    fn downstream_flows(&self, flow: Flow) -> Vec<(Flow, f64)> {
         let (node, kind, endpoint, verb) = flow;
         let forwarded = if self.traits(node).takes_events {
             0
@@ -421,9 +422,9 @@ impl<'a> System<'a> {
             (kind, verb)
         };
         let mut onwards: Vec<_> = self.saga_flows(flow).map(|step| (step, 1.0)).collect();
-        for (op, usage) in self.course(self.program(flow)) {
+        for (op, usage) in self.happy_path(self.program(flow)) {
             let routes = op.routes();
-            let each = 1.0 / routes.len().max(1) as f64;
+            let share = 1.0 / routes.len().max(1) as f64;
             let (kind, verb, times) = match op {
                 Op::Read(_) => (kind, Verb::Read, 1.0),
                 Op::CompareAndSet(_) => (kind, Verb::CompareAndSet, 1.0),
@@ -433,10 +434,10 @@ impl<'a> System<'a> {
                     onwards.extend(self.subscribers(*topic).map(|flow| (flow, usage.mean)));
                     (*topic, Verb::Event, 1.0)
                 }
-                Op::Pass { reach, .. } if *reach == Reach::One => (kind, verb, each),
+                Op::Pass { reach, .. } if *reach == Reach::One => (kind, verb, share),
                 // Both keys are read before they are written.
                 Op::Pass { reach, .. } if *reach == Reach::Two => {
-                    (kind, verb, each * if verb.mutates() { 4.0 } else { 2.0 })
+                    (kind, verb, share * if verb.mutates() { 4.0 } else { 2.0 })
                 }
                 Op::Calls(_)
                 | Op::Endpoint { .. }
@@ -488,13 +489,13 @@ impl<'a> System<'a> {
                     let end = netsplit_base::time::Instant::ZERO + self.plan.duration;
                     curve.expected(end) / self.plan.duration.as_secs()
                 }
-                // Nobody answers faster than this.
+                // Estimate a closed loop's rate from a lower bound on the response time.
                 Load::Closed {
                     users, think_mean, ..
                 } => f64::from(*users) / (think_mean + 0.01),
             };
             let to = self.call(*route).to;
-            for (kind, verb, share) in sorts(&workload.mix) {
+            for (kind, verb, share) in request_mix(&workload.mix) {
                 *sources.entry((to, kind, 0, verb)).or_insert(0.0) += rate * share;
             }
         }
@@ -515,21 +516,23 @@ fn waits(op: &Op, usage: Usage) -> bool {
 }
 
 /// A client's request types and operations, each with its fraction of the traffic.
-fn sorts(mix: &MixSettings) -> Vec<(RequestKind, Verb, f64)> {
-    let sorts = match mix {
+fn request_mix(mix: &MixSettings) -> Vec<(RequestKind, Verb, f64)> {
+    let fractions = match mix {
         MixSettings::Plain { reads, .. } => vec![
             (RequestKind::default(), Verb::Read, *reads),
             (RequestKind::default(), Verb::Write, 1.0 - reads),
         ],
         MixSettings::Types(types) => {
-            let before = [0.0].into_iter().chain(types.iter().map(|one| one.up_to));
+            let before = [0.0]
+                .into_iter()
+                .chain(types.iter().map(|entry| entry.up_to));
             let types = types.iter().zip(before);
             types
-                .map(|(one, before)| (one.kind, one.verb, one.up_to - before))
+                .map(|(entry, before)| (entry.kind, entry.verb, entry.up_to - before))
                 .collect()
         }
     };
-    sorts
+    fractions
         .into_iter()
         .filter(|(.., share)| *share > 0.0)
         .collect()
@@ -552,10 +555,10 @@ impl Call<'_> {
 
     /// Longest time that the call can take with all its attempts, without the waits between them.
     pub(super) fn longest(&self) -> Option<Span> {
-        let all = |attempt: Span| attempt * u64::from(self.settings.retry.attempts);
-        match (self.settings.deadline, self.settings.timeout.map(all)) {
-            (Some(deadline), Some(all)) => Some(deadline.min(all)),
-            (deadline, all) => deadline.or(all),
+        let total = |attempt: Span| attempt * u64::from(self.settings.retry.attempts);
+        match (self.settings.deadline, self.settings.timeout.map(total)) {
+            (Some(deadline), Some(total)) => Some(deadline.min(total)),
+            (deadline, total) => deadline.or(total),
         }
     }
 }
@@ -580,11 +583,11 @@ pub(super) fn readable(span: Span) -> String {
 }
 
 /// A host crash without a start time. Callers get no response, not even a refused connection.
-pub(super) fn silence(target: &str) -> Value {
+pub(super) fn host_crash(target: &str) -> Value {
     json!({ "fault": "crash", "scope": "host", "target": target })
 }
 
 /// A fault of this type on a node, without a start time.
-pub(super) fn trouble(kind: &str, target: &str) -> Value {
+pub(super) fn fault_on(kind: &str, target: &str) -> Value {
     json!({ "fault": kind, "target": target })
 }

@@ -15,7 +15,7 @@ fn cases() -> Value {
     serde_json::from_str(include_str!("mistakes.json")).unwrap()
 }
 
-fn sound() -> Document {
+fn sound_design() -> Document {
     Document::from_value(cases()["sound"].clone()).unwrap()
 }
 
@@ -30,7 +30,7 @@ fn changed(document: &Document, changes: &Value) -> Document {
 
 fn rules(document: &Document) -> Vec<&'static str> {
     let advice = advise(document).unwrap_or_else(|issues| panic!("{issues}\n{}", document.text()));
-    advice.iter().map(|one| one.rule).collect()
+    advice.iter().map(|advice| advice.rule).collect()
 }
 
 #[test]
@@ -49,19 +49,19 @@ fn every_rule_has_a_case_and_a_lab() {
 }
 
 #[test]
-fn each_mistake_is_found_and_mended_and_what_resembles_it_is_none() {
-    assert_eq!(rules(&sound()), [""; 0]);
+fn each_rule_detects_and_fixes_its_mistake_without_false_positives() {
+    assert_eq!(rules(&sound_design()), [""; 0]);
     let (cases, mut wrongly) = (cases(), Vec::new());
     for case in cases["mistakes"].as_array().unwrap() {
         let rule = case["rule"].as_str().unwrap();
-        let wrong = changed(&sound(), &case["mistake"]);
+        let wrong = changed(&sound_design(), &case["mistake"]);
         let mended = advise(&wrong).unwrap()[0].mend(&wrong).unwrap();
         let fine = changed(&wrong, &case["fine"]);
-        let found = [&wrong, &mended, &fine].map(rules);
+        let triggered = [&wrong, &mended, &fine].map(rules);
         let also = case["also"].as_array().into_iter().flatten();
         let expected = [rule].into_iter().chain(also.filter_map(Value::as_str));
-        if found != [expected.collect(), Vec::new(), Vec::new()] {
-            wrongly.push((rule, found));
+        if triggered != [expected.collect(), Vec::new(), Vec::new()] {
+            wrongly.push((rule, triggered));
         }
     }
     assert!(wrongly.is_empty(), "{wrongly:#?}");
@@ -69,23 +69,25 @@ fn each_mistake_is_found_and_mended_and_what_resembles_it_is_none() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn each_change_makes_better_what_its_rule_says() {
+fn each_fix_improves_the_metrics_of_its_rule() {
     let (cases, mut useless) = (cases(), Vec::new());
     for case in cases["mistakes"].as_array().unwrap() {
-        let wrong = changed(&sound(), &case["mistake"]);
+        let wrong = changed(&sound_design(), &case["mistake"]);
         let advice = advise(&wrong).unwrap().swap_remove(0);
-        let found = worth(&wrong, &advice, |trial| {
+        let differences = worth(&wrong, &advice, |trial| {
             (1..=SEEDS).map(|seed| trial.run(seed)).collect()
         })
         .unwrap();
         let expected = case["better"].as_str().unwrap();
-        let mut better = found.iter().flat_map(|(_, difference)| &difference.better);
-        let said: Vec<_> = found
+        let mut better = differences
+            .iter()
+            .flat_map(|(_, difference)| &difference.better);
+        let sentences: Vec<_> = differences
             .iter()
             .map(|(_, difference)| difference.to_string())
             .collect();
         if !better.any(|text| text.starts_with(expected)) {
-            useless.push((advice.rule, said));
+            useless.push((advice.rule, sentences));
         }
     }
     assert!(useless.is_empty(), "{useless:#?}");
@@ -97,17 +99,24 @@ fn a_disabled_circuit_breaker_is_proposed() {
     assert!(!rules(&lab).contains(&"no-breaker"));
     let without = changed(&lab, &json!({ "calls.a->b.breaker.enabled": false }));
     let advice = advise(&without).unwrap();
-    let found = advice.iter().find(|one| one.rule == "no-breaker").unwrap();
+    let breaker = advice
+        .iter()
+        .find(|advice| advice.rule == "no-breaker")
+        .unwrap();
     // 20 threads, and 20 % of 60 requests a second call B.
-    assert!(found.problem.contains("within 1.67 s"), "{}", found.problem);
-    assert_eq!(found.mend(&without).unwrap().value(), lab.value());
+    assert!(
+        breaker.problem.contains("within 1.67 s"),
+        "{}",
+        breaker.problem
+    );
+    assert_eq!(breaker.mend(&without).unwrap().value(), lab.value());
 }
 
 #[test]
 fn an_outbox_relay_needs_a_timeout() {
     let relay = |document: &Document| {
         let mut advice = advise(document).unwrap().into_iter();
-        advice.find(|one| one.rule == "no-timeout" && one.problem.contains("outbox relay"))
+        advice.find(|advice| advice.rule == "no-timeout" && advice.problem.contains("outbox relay"))
     };
     let lab = presets::find("saga-choreography").unwrap().document();
     assert!(relay(&lab).is_some());
@@ -118,13 +127,13 @@ fn an_outbox_relay_needs_a_timeout() {
 fn a_retried_conflict_is_flagged_unless_a_retry_can_win_it() {
     let problem = |lab: &str| {
         let advice = advise(&presets::find(lab).unwrap().document()).unwrap();
-        let mut found = advice
+        let mut findings = advice
             .into_iter()
-            .filter(|one| one.rule == "retry-client-errors");
-        found.next().map(|one| one.problem)
+            .filter(|advice| advice.rule == "retry-client-errors");
+        findings.next().map(|advice| advice.problem)
     };
-    let all = "HTTP 400, 401, 403, 404, 409";
-    assert!(problem("retry-rules").unwrap().contains(all));
+    let statuses = "HTTP 400, 401, 403, 404, 409";
+    assert!(problem("retry-rules").unwrap().contains(statuses));
     for lab in [
         "event-sourcing",
         "backoff-contention",
@@ -136,7 +145,7 @@ fn a_retried_conflict_is_flagged_unless_a_retry_can_win_it() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn every_change_that_is_proposed_for_a_lab_can_be_made() {
+fn every_fix_proposed_for_a_lab_applies() {
     let mut refused = Vec::new();
     for preset in presets::all() {
         let document = preset.document();

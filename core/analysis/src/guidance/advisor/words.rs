@@ -1,7 +1,7 @@
 //! Guesses a node's role from its name, because a scenario does not declare how critical its data is.
 
 /// Words that suggest money or stock, where a stale read or a duplicate is costly.
-const PRECIOUS: [&str; 24] = [
+const CRITICAL_DATA: [&str; 24] = [
     "money",
     "payment",
     "payments",
@@ -51,7 +51,7 @@ const DATABASES: [&str; 7] = [
 
 /// The word for money or stock in a text, if there is one.
 pub(super) fn precious(text: &str) -> Option<String> {
-    words(text).find(|word| PRECIOUS.contains(&word.as_str()))
+    words(text).find(|word| CRITICAL_DATA.contains(&word.as_str()))
 }
 
 /// True if a name suggests a service that could be notified asynchronously.

@@ -52,7 +52,7 @@ pub(super) fn untested(
     let is_reached = |node: &u16| {
         loads
             .get(usize::from(*node))
-            .is_some_and(|own| own.is_reached)
+            .is_some_and(|load| load.is_reached)
     };
     let is_traced_cache = |node: &u16| {
         baseline.plan.shape.traits[usize::from(*node)].is_aside
@@ -94,7 +94,7 @@ fn probe(experiment: &Experiment, baseline: &Sample) -> Option<String> {
     ))
 }
 
-/// True if a `cached` step says what happens without a cache.
+/// True if a `cached` step defines a miss path for this cache.
 fn has_miss_path(baseline: &Sample, cache: u16) -> bool {
     let name = &baseline.plan.shape.topology.nodes[usize::from(cache)].name;
     let nodes = baseline.document.value()["nodes"].to_string();
@@ -136,11 +136,11 @@ pub(super) fn of_harm(experiment: &Experiment, baseline: &Sample) -> Vec<String>
         _ => {}
     }
     let mut routes = shape.routes.iter().zip(&shape.topology.routes);
-    let is_unknown = routes.any(|(route, own)| {
+    let is_unknown = routes.any(|(route, route_shape)| {
         let is_internal = !shape.traits[usize::from(route.from)].sends;
         experiment.nodes.contains(&route.to)
             && (is_internal || baseline.plan.initial_processes(route.to).len() > 1)
-            && document.is_assumed(&format!("calls.{}.fallback", own.name))
+            && document.is_assumed(&format!("calls.{}.fallback", route_shape.name))
     });
     if is_unknown && experiment.weakness != Weakness::SlowDependency {
         assumed.push("how callers handle the failure".to_owned());
@@ -149,16 +149,16 @@ pub(super) fn of_harm(experiment: &Experiment, baseline: &Sample) -> Vec<String>
     Vec::from_iter((!assumed.is_empty()).then_some(sentence))
 }
 
-/// What a harmless fault still does, as a sentence.
+/// Describes the side effect of a fault that the design survived.
 pub(super) fn side_effect(
     experiment: &Experiment,
     baseline: &Sample,
     sample: &Sample,
 ) -> Option<String> {
-    let [before, after] = [baseline, sample].map(|own| &own.runs[0]);
+    let [before, after] = [baseline, sample].map(|sample| &sample.runs[0]);
     let failed = |sample: &Sample| {
         let endpoints = sample.runs[0].measurements.middle.endpoints.iter();
-        endpoints.map(|own| own.failed).sum::<u32>()
+        endpoints.map(|endpoint| endpoint.failed).sum::<u32>()
     };
     let effect = if experiment.weakness == Weakness::Bottleneck {
         return None;
@@ -167,8 +167,9 @@ pub(super) fn side_effect(
     } else if experiment.comparison == super::Comparison::Outage {
         "the work of that node is skipped or delayed".to_owned()
     } else {
-        let more = failed(sample).saturating_sub(failed(baseline));
-        (more > 0).then(|| format!("the number of failed requests rises by {more}"))?
+        let extra_failures = failed(sample).saturating_sub(failed(baseline));
+        (extra_failures > 0)
+            .then(|| format!("the number of failed requests rises by {extra_failures}"))?
     };
     Some(format!(
         "\"{}\" counts as no harm, but {effect}.",
@@ -181,12 +182,12 @@ pub(super) fn of_baseline(baseline: &Sample) -> Vec<String> {
     let mut notes = Assumptions::of(&baseline.plan).caveats();
     let (document, topology) = (&baseline.document, &baseline.plan.shape.topology);
     let mut routes = topology.routes.iter();
-    if routes.any(|own| document.is_assumed(&format!("calls.{}.timeout", own.name))) {
+    if routes.any(|route| document.is_assumed(&format!("calls.{}.timeout", route.name))) {
         notes.push("Where the imported files show no timeout, retry or fallback, the model assumes that there is none. Set the real policies under `calls`.".to_owned());
     }
     let mut clients = topology.nodes.iter().filter(|node| node.kind == "client");
-    if clients.any(|own| {
-        let rate = format!("workload.{}.rate", own.name);
+    if clients.any(|client| {
+        let rate = format!("workload.{}.rate", client.name);
         document.get(&rate).is_some() && document.is_assumed(&rate)
     }) {
         notes.push("The request rate is assumed. Set the real rate under `workload`.".to_owned());

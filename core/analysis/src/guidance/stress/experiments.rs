@@ -22,11 +22,11 @@ const MIN_LATENCIES: f64 = 30.0;
 
 /// A change to the baseline.
 pub(super) struct Experiment {
-    /// What it shows if it does harm.
+    /// The weakness that a degradation in this experiment reveals.
     pub(super) weakness: Weakness,
     /// The node or zone.
     pub(super) target: String,
-    /// What happens, as a sentence without its full stop.
+    /// A description of the experiment, without a full stop.
     pub(super) title: String,
     pub(super) document: Document,
     /// The nodes that the fault hits.
@@ -35,9 +35,9 @@ pub(super) struct Experiment {
 }
 
 /// The scenario without its incidents, and their number. Background error rates stay.
-pub(super) fn calm(document: &Document) -> Result<(Document, usize), Issues> {
-    let (faults, mut calm) = (document.scenario()?.faults.clone(), document.clone());
-    let all = faults.len();
+pub(super) fn without_incidents(document: &Document) -> Result<(Document, usize), Issues> {
+    let (faults, mut fault_free) = (document.scenario()?.faults.clone(), document.clone());
+    let total = faults.len();
     let is_background = |fault: &&netsplit_model::scenario::Fault| {
         fault.occasion.at.0 == 0
             && matches!(&fault.kind, FaultKind::Errors(errors) if errors.lasts.is_none())
@@ -47,19 +47,20 @@ pub(super) fn calm(document: &Document) -> Result<(Document, usize), Issues> {
         .filter(is_background)
         .map(Field::write)
         .collect();
-    let removed = all - kept.len();
-    calm.set("faults", kept.into())?;
-    calm.set("story", json!({}))?;
-    calm.set("claims", json!([]))?;
-    drop_leftovers(&mut calm);
-    Ok((calm, removed))
+    let removed = total - kept.len();
+    fault_free.set("faults", kept.into())?;
+    fault_free.set("story", json!({}))?;
+    fault_free.set("claims", json!([]))?;
+    drop_leftovers(&mut fault_free);
+    Ok((fault_free, removed))
 }
 
 /// Kills and slows down each node, and kills each zone, for the middle third of the measurement window.
 pub(super) fn faults(baseline: &Sample) -> Vec<Experiment> {
     let topology = &baseline.plan.shape.topology;
     let [_, middle, _] = thirds(&baseline.plan);
-    let [at, lasts] = [Span(middle.start.0), middle.end - middle.start].map(|own| own.to_string());
+    let [at, lasts] =
+        [Span(middle.start.0), middle.end - middle.start].map(|span| span.to_string());
     let mut experiments = Vec::new();
     let mut inject = |weakness, target: &str, nodes, title: String, mut fault: Value| {
         let comparison = if fault == crash(target) {
@@ -124,7 +125,7 @@ fn crash(target: &str) -> Value {
     json!({ "fault": "crash", "target": target })
 }
 
-/// The faults of a node that starts with some `instances`, each with what it shows and its title.
+/// The faults for a node with this many initial instances, each with its weakness and title.
 fn of_node(node: &NodeShape, instances: usize) -> Vec<(Weakness, String, Value)> {
     let (name, label, single) = (&node.name, &node.label, Weakness::SinglePointOfFailure);
     let mut faults = if instances == 1 {
@@ -160,7 +161,7 @@ fn is_steady(plan: &Plan) -> bool {
     let mut workloads = plan.settings[0]
         .nodes
         .iter()
-        .filter_map(|own| own.workload.as_ref());
+        .filter_map(|node| node.workload.as_ref());
     let is_constant = workloads.all(|workload| match &workload.load {
         Load::Open { curve, .. } => {
             let mean = |part: u64| curve.expected(Instant(plan.duration.0 / part)) * part as f64;
@@ -170,7 +171,11 @@ fn is_steady(plan: &Plan) -> bool {
         }
         Load::Closed { .. } => false,
     });
-    is_constant && plan.deployments.iter().all(|own| own.autoscale.is_none())
+    is_constant
+        && plan
+            .deployments
+            .iter()
+            .all(|deployment| deployment.autoscale.is_none())
 }
 
 /// Multiplies the load. A steady run is shortened, but has at least as many requests as the baseline.

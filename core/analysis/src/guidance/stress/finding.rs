@@ -22,7 +22,7 @@ use crate::guidance::simulator::{Run, Sample, Simulator};
 const AMPLIFIED: f64 = 1.5;
 
 /// A bottleneck below this multiple of the load ranks above zone outages and slow dependencies.
-const NEAR: f64 = 4.0;
+const LOW_HEADROOM: f64 = 4.0;
 
 /// A fault lasts a third of the run. A change that keeps less of the baseline's goodput also degrades responses without the fault.
 const MIN_GOODPUT: f64 = 0.55;
@@ -89,7 +89,7 @@ pub struct Finding {
     incident: Option<IncidentCost>,
     #[serde(skip)]
     pub(super) resource: Option<Resource>,
-    /// The most availability that an endpoint lost.
+    /// The largest availability drop of any endpoint.
     #[serde(skip)]
     lost: f64,
     #[serde(skip)]
@@ -127,11 +127,12 @@ impl IncidentCost {
             }
             Goal::Metric { .. } | Goal::Verdict(_) => None,
         };
-        let all = baseline.plan.goals.iter().filter_map(cost);
-        all.min_by_key(|own| {
-            own.cost
+        let costs = baseline.plan.goals.iter().filter_map(cost);
+        costs.min_by_key(|incident| {
+            incident
+                .cost
                 .incidents_per_year
-                .map_or(u64::MAX, |own| own as u64)
+                .map_or(u64::MAX, |count| count as u64)
         })
     }
 }
@@ -152,8 +153,8 @@ impl Finding {
             let broken = after
                 .objectives
                 .iter()
-                .filter(|own| harm.broken.contains(&own.want));
-            evidence.extend(broken.map(|own| own.says.clone()));
+                .filter(|slo| harm.broken.contains(&slo.want));
+            evidence.extend(broken.map(|slo| slo.says.clone()));
         }
         // Without any server, latency only shows how long the simulated clients wait.
         let is_total = experiment.weakness == Weakness::Zone && caveats::has_one_zone(baseline);
@@ -198,12 +199,12 @@ impl Finding {
             .zip(&baseline.routes)
             .filter(|(route, usual)| ratio(route) > 1.1 * ratio(usual))
             .map(|(route, _)| route)
-            .filter(|own| {
+            .filter(|route| {
                 !self
                     .baseline
-                    .is_assumed(&format!("calls.{}.retry", own.route))
+                    .is_assumed(&format!("calls.{}.retry", route.route))
             })
-            .max_by(|one, other| ratio(one).total_cmp(&ratio(other)));
+            .max_by(|left, right| ratio(left).total_cmp(&ratio(right)));
         if let Some(route) = worst.filter(|route| ratio(route) >= AMPLIFIED) {
             let (name, ratio) = (&route.route, ratio(route));
             self.amplification = Some(ratio);
@@ -225,18 +226,19 @@ impl Finding {
             format!("Breaks the SLO {slo}{mark}.")
         });
         let cost = self.incident.iter();
-        let cost = cost.map(|own| format!("Against {}: {}", own.slo, own.cost.sentence()));
+        let cost =
+            cost.map(|incident| format!("Against {}: {}", incident.slo, incident.cost.sentence()));
         let evidence = self.evidence.iter().cloned();
         broken.chain(evidence).chain(cost).collect()
     }
 
     /// Orders by how likely the event is, then by its harm.
     pub(super) fn order(&self, other: &Self, has_one_zone: bool) -> Ordering {
-        let rank = |own: &Self| {
-            let rarity = match own.weakness {
-                Weakness::Bottleneck if own.load <= Some(1.0) => 0,
+        let rank = |finding: &Self| {
+            let rarity = match finding.weakness {
+                Weakness::Bottleneck if finding.load <= Some(1.0) => 0,
                 Weakness::SinglePointOfFailure => 1,
-                Weakness::Bottleneck if own.load < Some(NEAR) => 2,
+                Weakness::Bottleneck if finding.load < Some(LOW_HEADROOM) => 2,
                 Weakness::Zone if !has_one_zone => 3,
                 Weakness::SlowDependency => 4,
                 // A scenario with one zone usually just leaves zones out.
@@ -246,7 +248,7 @@ impl Finding {
             };
             (
                 rarity,
-                Reverse(((4.0 * own.lost).round() as u8, own.broken.len())),
+                Reverse(((4.0 * finding.lost).round() as u8, finding.broken.len())),
             )
         };
         rank(self)
@@ -267,9 +269,9 @@ impl Finding {
             Comparison::Outage if compare(Comparison::Fault, sample.runs.first()?).is_some() => {
                 Comparison::Fault
             }
-            own => own,
+            unchanged => unchanged,
         };
-        let [usual, faulty] = [&baseline, &sample].map(|own| own.runs[0].value("goodput"));
+        let [usual, faulty] = [&baseline, &sample].map(|sample| sample.runs[0].value("goodput"));
         let min_goodput = (MIN_GOODPUT * usual).min(0.9 * faulty);
         let gap = |run: &Run| {
             let harm = compare(comparison, run);
@@ -294,7 +296,7 @@ impl Finding {
                 .runs
                 .iter()
                 .map(|run| compare(comparison, run).broken)
-                .find(|own| !own.is_empty());
+                .find(|broken| !broken.is_empty());
             let unmet = left.map_or_else(
                 || "some harm remains".to_owned(),
                 |slos| format!("the design still does not pass {}", slos.join(", ")),

@@ -21,7 +21,7 @@ const MIN_DROPPED: f64 = 0.05;
 /// The factor by which an endpoint must slow down.
 const MIN_SLOWDOWN: f64 = 2.0;
 
-/// The most endpoints that are named.
+/// The maximum number of endpoints to name.
 const MAX_NAMED: usize = 3;
 
 /// Metrics that count lost data.
@@ -46,9 +46,9 @@ pub(super) struct Harm {
     /// The SLOs that pass in the baseline and cannot be evaluated here.
     pub(super) undecided: Vec<String>,
     pub(super) evidence: Vec<String>,
-    /// The most availability that an endpoint lost.
+    /// The largest availability drop of any endpoint.
     pub(super) lost: f64,
-    /// The distance from doing no harm, which guides the search for a fix.
+    /// A severity score, which the search for a fix minimizes.
     pub(super) size: f64,
 }
 
@@ -69,7 +69,7 @@ impl Comparison {
 
     /// The availability that an endpoint lost, if that is harm and not random variation.
     fn lost(self, before: &Endpoint, after: &Endpoint) -> Option<f64> {
-        let [old, new] = [before, after].map(|own| f64::from(own.requests));
+        let [old, new] = [before, after].map(|endpoint| f64::from(endpoint.requests));
         let usual = f64::from(before.failed) / old;
         let lost = f64::from(after.failed) / new - usual;
         let noise = if self == Self::Load {
@@ -99,8 +99,12 @@ impl Harm {
         harm.size = 0.01 * harm.broken.len() as f64;
         let [old, new] = [before, after].map(|run| comparison.period(run));
         harm.add_endpoints(comparison, old, new, acceptable_latency(plan, before));
-        let usual = old.backlog.as_ref().map_or(0.0, |own| own.growth);
-        if let Some(backlog) = new.backlog.as_ref().filter(|own| own.growth > 1.5 * usual) {
+        let usual = old.backlog.as_ref().map_or(0.0, |backlog| backlog.growth);
+        if let Some(backlog) = new
+            .backlog
+            .as_ref()
+            .filter(|backlog| backlog.growth > 1.5 * usual)
+        {
             harm.size += 0.1;
             let when = if backlog.is_overflow() && comparison != Comparison::Load {
                 "Over the whole run"
@@ -114,7 +118,7 @@ impl Harm {
             // Under more load, a rare loss occurs just because there are more requests.
             if comparison != Comparison::Load && value > 2.0 * before.value(&metric.id) {
                 let [new, old] =
-                    [value, before.value(&metric.id)].map(|own| metric.unit.print(own));
+                    [value, before.value(&metric.id)].map(|value| metric.unit.print(value));
                 harm.size += 0.1;
                 harm.evidence
                     .push(format!("{}: {new} (baseline: {old}).", metric.name));
@@ -134,7 +138,7 @@ impl Harm {
         // A fix may add routes, so they are matched by name.
         let totals = |route: u16| {
             let old = &before.routes[usize::from(route)];
-            let new = after.routes.iter().find(|own| own.route == old.route)?;
+            let new = after.routes.iter().find(|route| route.route == old.route)?;
             Some((old, new))
         };
         let mut routes: Vec<_> = (0..before.routes.len() as u16)
@@ -162,7 +166,7 @@ impl Harm {
         let mut harmed = Vec::new();
         for before in &old.endpoints {
             let name = &before.name;
-            let Some(after) = new.endpoints.iter().find(|own| own.name == *name) else {
+            let Some(after) = new.endpoints.iter().find(|endpoint| endpoint.name == *name) else {
                 // Closed-loop clients send nothing while they wait for a response.
                 if new.endpoints.is_empty() {
                     self.lost = 1.0;
@@ -181,14 +185,14 @@ impl Harm {
                 harmed.extend(slowdown(before, after, acceptable));
             }
         }
-        harmed.sort_by(|one, other| other.0.total_cmp(&one.0));
+        harmed.sort_by(|(left, ..), (right, ..)| right.total_cmp(left));
         self.size += harmed.iter().map(|(size, _)| size).sum::<f64>();
         let named = harmed.iter().take(MAX_NAMED);
         self.evidence
             .extend(named.map(|(_, text)| format!("{}, {text}.", comparison.when())));
         if harmed.len() > MAX_NAMED {
-            let more = counted(harmed.len() - MAX_NAMED, "more endpoint");
-            self.evidence.push(format!("It also harms {more}."));
+            let omitted = counted(harmed.len() - MAX_NAMED, "more endpoint");
+            self.evidence.push(format!("It also harms {omitted}."));
         }
     }
 }
@@ -208,7 +212,7 @@ fn loses_calls(before: &RouteSummary, after: &RouteSummary) -> bool {
 fn slowdown(before: &Endpoint, after: &Endpoint, acceptable: f64) -> Option<(f64, String)> {
     let requests = before.requests.min(after.requests);
     let index = QUANTILES.iter().position(|(.., min)| requests >= *min)?;
-    let [old, new] = [before, after].map(|own| own.latencies[index]);
+    let [old, new] = [before, after].map(|endpoint| endpoint.latencies[index]);
     let excess = new / acceptable.max(MIN_SLOWDOWN * old).max(1e-9);
     (excess > 1.0).then(|| {
         let [old, new] = [old, new].map(|value| Unit::Seconds.print(value));
@@ -263,14 +267,14 @@ mod tests {
         );
         let index = |sample: &Sample| {
             let mut routes = sample.runs[0].routes.iter();
-            routes.position(|own| own.route == "web->log").unwrap()
+            routes.position(|route| route.route == "web->log").unwrap()
         };
         assert_ne!(index(&before), index(&after));
         let evidence = Harm::of(Comparison::Fault, &before, &after.runs[0]).evidence;
         // The 200 writes of the 4 s outage are lost.
         let lost = "Only 399 calls on web->log succeed (baseline: 599)";
         assert!(
-            evidence.iter().any(|own| own.starts_with(lost)),
+            evidence.iter().any(|sentence| sentence.starts_with(lost)),
             "{evidence:?}"
         );
     }

@@ -4,7 +4,7 @@ use netsplit_base::unit::Unit;
 use netsplit_model::assumptions::Assumptions;
 
 use super::harm::Harm;
-use super::{Finding, NotTested, Outcome, Weakness, experiments, judge, run};
+use super::{Finding, NotTested, Outcome, Weakness, classify, experiments, run};
 use crate::guidance::advisor::resources::{Bottleneck, bottleneck};
 use crate::guidance::simulator::{Sample, Simulator};
 
@@ -49,7 +49,7 @@ pub(super) fn raise(baseline: &Sample, simulator: &Simulator<'_>) -> Option<Outc
         // An assumed limit is not worth locating precisely.
         if search
             .saturated(&sample, high)
-            .is_some_and(|own| own.assumed.is_some())
+            .is_some_and(|bottleneck| bottleneck.assumed.is_some())
         {
             break;
         }
@@ -74,7 +74,7 @@ impl LoadSearch<'_> {
     fn at(&self, factor: f64) -> Option<(Outcome, Sample)> {
         let experiment = experiments::load(self.baseline, factor)?;
         let sample = run(&experiment.document, self.simulator)?;
-        Some((judge(experiment, self.baseline, &sample), sample))
+        Some((classify(experiment, self.baseline, &sample), sample))
     }
 
     /// A design that cannot keep up with its own load is compared with a light load.
@@ -83,7 +83,8 @@ impl LoadSearch<'_> {
         // A bounded queue sheds load instead of growing.
         let sheds_load = || {
             run.value("availability") < SHEDDING
-                && (self.saturated(self.baseline, 1.0)).is_some_and(|own| own.utilisation >= FULL)
+                && (self.saturated(self.baseline, 1.0))
+                    .is_some_and(|bottleneck| bottleneck.utilisation >= FULL)
         };
         if run.measurements.whole.backlog.is_none() && !sheds_load() {
             return None;
@@ -118,7 +119,7 @@ impl LoadSearch<'_> {
                 reason,
             })
         };
-        let Some(found) = self.saturated(sample, factor) else {
+        let Some(bottleneck) = self.saturated(sample, factor) else {
             if let Some(reason) = capacity {
                 return untested(reason.clone());
             }
@@ -126,21 +127,21 @@ impl LoadSearch<'_> {
             finding.evidence.push(unknown.to_owned());
             return Outcome::Harmed(Box::new(finding));
         };
-        let name = &found.name;
-        if let Some(path) = &found.assumed {
+        let name = &bottleneck.name;
+        if let Some(path) = &bottleneck.assumed {
             return untested(format!(
                 "The real capacity is unknown. In the model, {name} is saturated at {factor} times the load, but `{path}` was assumed, not measured. Set that value, or pass `kubectl top pods` output to `netsplit model`."
             ));
         }
-        let utilisation = Unit::Share.print(found.utilisation);
+        let utilisation = Unit::Share.print(bottleneck.utilisation);
         let sentence = format!("The bottleneck is {name}, at up to {utilisation} utilisation.");
         finding.evidence.insert(0, sentence);
         finding.evidence.extend(
             capacity
                 .iter()
-                .map(|why| format!("Another resource may saturate earlier. {why}")),
+                .map(|reason| format!("Another resource may saturate earlier. {reason}")),
         );
-        (finding.target, finding.resource) = (found.target, Some(found.resource));
+        (finding.target, finding.resource) = (bottleneck.target, Some(bottleneck.resource));
         Outcome::Harmed(Box::new(finding))
     }
 }

@@ -19,8 +19,8 @@ use experiments::Experiment;
 pub use finding::{Finding, Weakness};
 use harm::{Comparison, Harm};
 
-/// Events for one run under higher load, and for the search for one fix.
-const EVENTS: f64 = 8e6;
+/// The event budget for one run under higher load, and for the search for one fix.
+const EVENT_BUDGET: f64 = 8e6;
 
 /// Seeds on which a fix is confirmed.
 const SEEDS: u32 = 2;
@@ -63,7 +63,7 @@ impl<'a> Simulator<'a> {
     /// Creates a simulator with the defaults for [`stress_test`]: 2 seeds and a budget of 8 million events. `run` executes the jobs, as in
     /// [`Simulator::new`].
     pub fn for_stress_test(run: &'a dyn Fn(&[Job]) -> Vec<Summary>) -> Self {
-        Self::new(SEEDS, EVENTS, run)
+        Self::new(SEEDS, EVENT_BUDGET, run)
     }
 }
 
@@ -99,7 +99,9 @@ pub fn stress_test_with(
     // A fault that does not apply, such as the crash of a service's leader, is refused.
     let experiments = experiments::faults(&baseline).into_iter();
     let mut pending = Vec::new();
-    for experiment in experiments.filter(|one| crate::experiment::plan(&one.document).is_ok()) {
+    for experiment in
+        experiments.filter(|experiment| crate::experiment::plan(&experiment.document).is_ok())
+    {
         match caveats::untestable(&experiment, &baseline) {
             Some(reason) => report.add(not_tested(experiment, reason), on_finding),
             None => pending.push(experiment),
@@ -107,10 +109,13 @@ pub fn stress_test_with(
     }
     while !pending.is_empty() {
         let batch: Vec<_> = pending.drain(..BATCH.min(pending.len())).collect();
-        let documents: Vec<_> = batch.iter().map(|one| one.document.clone()).collect();
+        let documents: Vec<_> = batch
+            .iter()
+            .map(|experiment| experiment.document.clone())
+            .collect();
         for (experiment, sample) in batch.into_iter().zip(simulator.probe(&documents, 1)) {
             if let Some(sample) = sample {
-                report.add(judge(experiment, &baseline, &sample), on_finding);
+                report.add(classify(experiment, &baseline, &sample), on_finding);
             }
         }
     }
@@ -125,7 +130,7 @@ pub fn stress_test_with(
     let has_one_zone = caveats::has_one_zone(&baseline);
     report
         .findings
-        .sort_by(|one, other| one.order(other, has_one_zone));
+        .sort_by(|left, right| left.order(right, has_one_zone));
     Ok(report)
 }
 
@@ -146,7 +151,7 @@ fn not_tested(experiment: Experiment, reason: &str) -> Outcome {
     })
 }
 
-fn judge(experiment: Experiment, baseline: &Sample, sample: &Sample) -> Outcome {
+fn classify(experiment: Experiment, baseline: &Sample, sample: &Sample) -> Outcome {
     if sample.is_truncated() {
         return Outcome::Truncated(Box::new(experiment));
     }
@@ -155,7 +160,8 @@ fn judge(experiment: Experiment, baseline: &Sample, sample: &Sample) -> Outcome 
     let mut endpoints = before.measurements.whole.endpoints.iter();
     if harm.is_some() {
         Outcome::Harmed(Box::new(Finding::new(experiment, harm, baseline, sample)))
-    } else if endpoints.all(|own| own.failed == own.requests) || before.value("availability") == 0.0
+    } else if endpoints.all(|endpoint| endpoint.failed == endpoint.requests)
+        || before.value("availability") == 0.0
     {
         not_tested(
             experiment,
@@ -180,7 +186,7 @@ impl StressReport {
     pub fn is_top(&self, rank: usize) -> bool {
         self.findings
             .get(rank)
-            .is_some_and(|own| rank < 3 || own.weakness == Weakness::Bottleneck)
+            .is_some_and(|finding| rank < 3 || finding.weakness == Weakness::Bottleneck)
     }
 
     fn add(&mut self, outcome: Outcome, on_finding: &dyn Fn(&Finding)) {
@@ -206,10 +212,10 @@ impl StressReport {
     /// A one-line summary, such as `3 of 12 experiments did harm`.
     pub fn headline(&self) -> String {
         let (harmful, untested) = (self.findings.len(), self.not_tested.len());
-        let all = counted(harmful + self.survived.len() + untested, "experiment");
+        let total = counted(harmful + self.survived.len() + untested, "experiment");
         match untested {
-            0 => format!("{harmful} of {all} did harm"),
-            _ => format!("{harmful} of {all} did harm, and {untested} could not be tested"),
+            0 => format!("{harmful} of {total} did harm"),
+            _ => format!("{harmful} of {total} did harm, and {untested} could not be tested"),
         }
     }
 
@@ -239,14 +245,14 @@ fn baseline(
     simulator: &Simulator<'_>,
 ) -> Result<(Sample, Vec<String>), Issues> {
     crate::experiment::plan(document)?;
-    let (mut calm, removed) = experiments::calm(document)?;
-    let measure = |calm: &Document| {
-        crate::experiment::plan(calm)?;
+    let (mut fault_free, removed) = experiments::without_incidents(document)?;
+    let measure = |fault_free: &Document| {
+        crate::experiment::plan(fault_free)?;
         let problem = "the stress test cannot start because the baseline run was truncated; shorten the duration or lower the request rate";
-        let sample = run(calm, simulator).filter(|sample| !sample.is_truncated());
+        let sample = run(fault_free, simulator).filter(|sample| !sample.is_truncated());
         sample.ok_or_else(|| Issues::from(Issue::whole(problem.to_owned())))
     };
-    let (mut sample, mut notes) = (measure(&calm)?, Vec::new());
+    let (mut sample, mut notes) = (measure(&fault_free)?, Vec::new());
     if removed > 0 {
         notes.push(format!(
             "The stress test injects its own faults, so it ignores the {} defined in the scenario.",
@@ -263,11 +269,11 @@ fn baseline(
             "The scenario has no SLOs, so the stress test uses these defaults: {}.",
             wants.join(", ")
         ));
-        calm.set(
+        fault_free.set(
             "objectives",
             json!(wants.map(|want| json!({ "want": want }))),
         )?;
-        sample = measure(&calm)?;
+        sample = measure(&fault_free)?;
     }
     let slos = sample.runs[0].slos();
     let missed = listed(slos.filter_map(|(want, holds)| (holds != Holds::Yes).then_some(want)));
@@ -283,7 +289,11 @@ fn baseline(
 /// A sentence on the endpoints that get no request while the faults are active.
 fn idle_endpoints(baseline: &Sample) -> Option<String> {
     let tested = &baseline.runs[0].measurements.middle.endpoints;
-    let is_idle = |index| tested.iter().all(|own| own.request_type != Some(index));
+    let is_idle = |index| {
+        tested
+            .iter()
+            .all(|endpoint| endpoint.request_type != Some(index))
+    };
     let types = baseline.plan.request_types.iter().enumerate();
     let idle = listed(types.filter_map(|(index, name)| is_idle(index).then_some(name.as_str())));
     (!idle.is_empty()).then(|| {

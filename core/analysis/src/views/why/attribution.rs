@@ -1,4 +1,4 @@
-//! Finds the mechanisms that only the trace of a witness shows.
+//! Attributes harms (failures, stale reads, duplicates) to mechanisms by tracing affected requests.
 
 use netsplit_base::internal::SortedMap;
 use netsplit_base::time::{Instant, Span};
@@ -11,11 +11,11 @@ use netsplit_model::internal::CoordinatorSettings;
 use netsplit_model::internal::cause::{Cause, Delay, Harm, Mechanism, Part};
 
 use super::Place;
-use super::circumstances::{node_of, standstill};
-use super::critical::Followed;
+use super::circumstances::{node_of, outage_delay};
+use super::critical::TracedRun;
 use super::journey::{Attempt, Call, Journey};
 
-impl Followed<'_> {
+impl TracedRun<'_> {
     pub(super) fn is_projection(&self, process: u32) -> bool {
         self.index.projections.contains(&process)
     }
@@ -26,7 +26,7 @@ impl Followed<'_> {
 
     /// Replaces the unknown mechanisms of a harm's parts, and keeps their sum. Each result comes with its original place.
     pub(super) fn attribute(&self, harm: Harm, parts: &[Part]) -> Vec<(Part, Place)> {
-        let (mut all, mut limits) = (Vec::new(), SortedMap::new());
+        let (mut attributed, mut limits) = (Vec::new(), SortedMap::new());
         let latest = parts
             .iter()
             .map(|part| part.witness.at)
@@ -41,12 +41,12 @@ impl Followed<'_> {
             let Some((request, journey)) =
                 request.and_then(|request| Some((request, self.journey(request)?)))
             else {
-                all.push((self.in_context(part), origin));
+                attributed.push((self.in_context(part), origin));
                 continue;
             };
             let cause = match (harm, origin) {
                 (Harm::SagaDuration | Harm::InDoubt, Place::Process(process)) => {
-                    all.extend(
+                    attributed.extend(
                         self.split(harm, part, journey, process)
                             .into_iter()
                             .map(|part| (part, origin)),
@@ -70,7 +70,7 @@ impl Followed<'_> {
                 }
                 _ => self.of_request(harm, part, request, journey),
             };
-            all.push((
+            attributed.push((
                 Part {
                     cause: cause.unwrap_or(part.cause),
                     ..*part
@@ -78,7 +78,7 @@ impl Followed<'_> {
                 origin,
             ));
         }
-        all
+        attributed
     }
 
     /// Refines a known mechanism by the state of the network.
@@ -183,10 +183,10 @@ impl Followed<'_> {
         let mut outages = self.circumstances.outages[holder.process as usize].iter();
         let stall = outages.find(|outage| {
             (holder.entered..=at).contains(&outage.from)
-                && (at <= outage.to || standstill(outage) == Delay::Downtime)
+                && (at <= outage.to || outage_delay(outage) == Delay::Downtime)
         });
         Some(stall.map_or(Mechanism::SlowHolder.at(locks), |outage| {
-            Mechanism::Spent(standstill(outage)).at(holder.process)
+            Mechanism::Spent(outage_delay(outage)).at(holder.process)
         }))
     }
 
@@ -225,12 +225,12 @@ impl Followed<'_> {
             (since, to),
             last.map_or(Instant::NEVER, |_| to),
         );
-        let parts = path.pieces.iter().map(|piece| Part {
+        let parts = path.segments.iter().map(|segment| Part {
             cause: Cause {
-                mechanism: Mechanism::Spent(piece.delay),
-                place: piece.place,
+                mechanism: Mechanism::Spent(segment.delay),
+                place: segment.place,
             },
-            amount: piece.time.as_secs(),
+            amount: segment.time.as_secs(),
             witness: part.witness,
         });
         parts.collect()
@@ -381,7 +381,7 @@ impl Followed<'_> {
         None
     }
 
-    /// The copy that answered a stale read. `reader` is the store, or the client if no store's read was stale.
+    /// The replica or cache that served a stale read. `reader` is the store, or the client if no store's read was stale.
     fn stale_source(&self, journey: &Journey, reader: u32) -> Option<Cause> {
         let shape = &self.plan.shape;
         let node = |process: u32| usize::from(shape.processes[process as usize].node);
@@ -448,7 +448,7 @@ impl Followed<'_> {
             .attempts
             .iter()
             .find(|attempt| attempt.task.is_some() && !call.is_awaited)?;
-        let again = journey.calls[index + 1..]
+        let repeat = journey.calls[index + 1..]
             .iter()
             .find(|later| later.route == call.route)?;
         let is_delivery =
@@ -456,7 +456,8 @@ impl Followed<'_> {
         let sender = self.first_caller(call.route);
         let mut outages = self.circumstances.outages[sender as usize].iter();
         if outages.any(|outage| {
-            (call.from..again.from).contains(&outage.from) && standstill(outage) == Delay::Downtime
+            (call.from..repeat.from).contains(&outage.from)
+                && outage_delay(outage) == Delay::Downtime
         }) {
             return Some(Mechanism::Resent.at(sender));
         }
@@ -507,7 +508,7 @@ impl Followed<'_> {
 
     /// The activity that takes most of the time of the traced deliveries to a subscriber in a time range.
     fn delivery_limit(&self, route: u16, from: Instant, to: Instant) -> Option<(Delay, Place)> {
-        let mut pieces = Vec::new();
+        let mut segments = Vec::new();
         for journey in self.journeys.values() {
             let mut path = self.path(journey);
             for call in journey
@@ -521,9 +522,9 @@ impl Followed<'_> {
                     call.to.min(self.recording.end),
                 );
             }
-            pieces.append(&mut path.pieces);
+            segments.append(&mut path.segments);
         }
-        self.largest(&pieces)
+        self.largest(&segments)
     }
 }
 

@@ -33,7 +33,7 @@ pub(super) struct Circumstances<'a> {
     faults: SortedMap<u32, Vec<(Instant, Instant, Effect)>>,
     /// By process: the periods in which its store has no leader or its ballot is preempted, in time order.
     stalls: Vec<Vec<Period>>,
-    /// By version of the settings and link profile.
+    /// Cached latency bounds, by settings version and link profile.
     max_latencies: Vec<Vec<OnceCell<Span>>>,
     /// By store and start time: the key of each call to a ring; `None` if simultaneous calls differ.
     ring_keys: SortedMap<(u16, Instant), Option<u32>>,
@@ -77,8 +77,9 @@ impl<'a> Circumstances<'a> {
     }
 
     fn effects(&self, link: u32, from: Instant, to: Instant) -> impl Iterator<Item = Effect> {
-        let all = self.faults.get(&link).into_iter().flatten();
-        all.filter(move |fault| fault.0 <= to && from < fault.1)
+        let faults = self.faults.get(&link).into_iter().flatten();
+        faults
+            .filter(move |fault| fault.0 <= to && from < fault.1)
             .map(|fault| fault.2)
     }
 
@@ -159,8 +160,8 @@ impl<'a> Circumstances<'a> {
         from: Instant,
         to: Instant,
     ) -> impl Iterator<Item = Period> {
-        let all = &self.stalls[process as usize];
-        let later = all[all.partition_point(|period| period.1 <= from)..].iter();
+        let periods = &self.stalls[process as usize];
+        let later = periods[periods.partition_point(|period| period.1 <= from)..].iter();
         later
             .take_while(move |period| period.0 < to)
             .map(move |period| (period.0.max(from), period.1.min(to), period.2))
@@ -183,9 +184,12 @@ impl<'a> Circumstances<'a> {
 
     /// The reason why a process does not run at an instant.
     pub(super) fn outage(&self, process: u32, at: Instant) -> Option<Delay> {
-        let mut all = self.outages[process as usize].iter();
-        all.find(|outage| (outage.from..outage.to).contains(&at) && outage.status != Status::Absent)
-            .map(standstill)
+        let mut outages = self.outages[process as usize].iter();
+        outages
+            .find(|outage| {
+                (outage.from..outage.to).contains(&at) && outage.status != Status::Absent
+            })
+            .map(outage_delay)
     }
 
     /// The key for which a request has last called a process, if that process belongs to a ring.
@@ -309,7 +313,7 @@ pub(super) fn node_of(plan: &Plan, process: u32) -> &NodeShape {
     &plan.shape.topology.nodes[usize::from(plan.shape.processes[process as usize].node)]
 }
 
-pub(super) fn standstill(outage: &Outage) -> Delay {
+pub(super) fn outage_delay(outage: &Outage) -> Delay {
     if outage.status == Status::Paused {
         Delay::Pause
     } else {
@@ -320,11 +324,11 @@ pub(super) fn standstill(outage: &Outage) -> Delay {
 /// By process: from each of its ballots that lost to another proposer's, until its next ballot.
 fn preemptions(plan: &Plan, recording: &Recording) -> Vec<Vec<Period>> {
     let processes = &plan.shape.processes;
-    let (mut all, mut open) = (
+    let (mut periods, mut open) = (
         vec![Vec::new(); processes.len()],
         vec![None; processes.len()],
     );
-    // By node and decree.
+    // Both maps are keyed by node and Paxos decree.
     let (mut promised, mut chosen) = (SortedMap::new(), SortedMap::new());
     for seen in &recording.observations {
         let Observed::Decree {
@@ -355,10 +359,10 @@ fn preemptions(plan: &Plan, recording: &Recording) -> Vec<Vec<Period>> {
                         .get(&earlier_slot)
                         .is_some_and(|winner| *winner != earlier.proposer())
                 {
-                    all[process].push((since, seen.at, Delay::Preempted));
+                    periods[process].push((since, seen.at, Delay::Preempted));
                 }
             }
         }
     }
-    all
+    periods
 }

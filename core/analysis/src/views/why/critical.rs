@@ -26,14 +26,14 @@ use super::{Place, Spent};
 
 /// A segment of a critical path.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) struct Piece {
+pub(super) struct Segment {
     pub(super) delay: Delay,
     pub(super) place: Place,
     pub(super) time: Span,
 }
 
 /// The traced requests of a run.
-pub(super) struct Followed<'a> {
+pub(super) struct TracedRun<'a> {
     pub(super) plan: &'a Plan,
     pub(super) recording: &'a Recording,
     pub(super) journeys: BTreeMap<u32, Journey>,
@@ -45,7 +45,7 @@ pub(super) struct Followed<'a> {
     throttles: Vec<Vec<(Instant, Instant)>>,
 }
 
-impl<'a> Followed<'a> {
+impl<'a> TracedRun<'a> {
     /// Builds the request traces from a rerun's `steps`. `recording` is the original run.
     pub(super) fn new(plan: &'a Plan, recording: &'a Recording, steps: &[Step]) -> Self {
         Self {
@@ -79,18 +79,18 @@ impl<'a> Followed<'a> {
         shape.topology.nodes[usize::from(shape.routes[usize::from(route)].from)].first
     }
 
-    /// The activity that takes most of the time at one node or on one route, and the place of its longest piece.
-    pub(super) fn largest(&self, pieces: &[Piece]) -> Option<(Delay, Place)> {
-        let key = |piece: &Piece| (piece.delay, piece.place.of_node(&self.plan.shape));
+    /// The activity that takes most of the time at one node or on one route, and the place of its longest segment.
+    pub(super) fn largest(&self, segments: &[Segment]) -> Option<(Delay, Place)> {
+        let key = |segment: &Segment| (segment.delay, segment.place.of_node(&self.plan.shape));
         let mut times = SortedMap::<_, u64>::new();
-        for piece in pieces {
-            *times.entry(key(piece)).or_default() += piece.time.0;
+        for segment in segments {
+            *times.entry(key(segment)).or_default() += segment.time.0;
         }
         let (largest, _) = times.into_iter().max_by_key(|(_, time)| *time)?;
-        let longest = pieces
+        let longest = segments
             .iter()
-            .filter(|piece| key(piece) == largest)
-            .max_by_key(|piece| piece.time)?;
+            .filter(|segment| key(segment) == largest)
+            .max_by_key(|segment| segment.time)?;
         Some((longest.delay, longest.place))
     }
 
@@ -106,7 +106,7 @@ impl<'a> Followed<'a> {
     }
 
     /// The segments of a request's critical path, unordered.
-    pub(super) fn pieces(&self, request: u32) -> Vec<Piece> {
+    pub(super) fn segments(&self, request: u32) -> Vec<Segment> {
         let Some(journey) = self.journey(request) else {
             return Vec::new();
         };
@@ -116,17 +116,17 @@ impl<'a> Followed<'a> {
             let (from, to) = self.span(request);
             path.call(call, client, from, to);
         }
-        path.pieces
+        path.segments
     }
 
     /// The critical path of one attempt, from its send time until `to`.
-    pub(super) fn attempt_pieces(
+    pub(super) fn attempt_segments(
         &self,
         journey: &Journey,
         call: &Call,
         attempt: &Attempt,
         to: Instant,
-    ) -> Vec<Piece> {
+    ) -> Vec<Segment> {
         let waiter = journey.tasks.iter().find(|task| {
             task.calls
                 .iter()
@@ -135,16 +135,16 @@ impl<'a> Followed<'a> {
         let caller = waiter.map_or(self.first_caller(call.route), |task| task.process);
         let mut path = self.path(journey);
         path.attempt(call, attempt, caller, (attempt.sent, to));
-        path.pieces
+        path.segments
     }
 
     /// The critical path of a task while it held its thread.
-    pub(super) fn thread_pieces(&self, journey: &Journey, task: &Task) -> Vec<Piece> {
+    pub(super) fn thread_segments(&self, journey: &Journey, task: &Task) -> Vec<Segment> {
         let mut path = self.path(journey);
         let mut task = task.clone();
         task.entered = task.begun;
         path.task(&task, task.left);
-        path.pieces
+        path.segments
     }
 
     /// The time that a process was down or paused between `from` and `to`.
@@ -161,7 +161,7 @@ impl<'a> Followed<'a> {
         Path {
             journey,
             run: self,
-            pieces: Vec::new(),
+            segments: Vec::new(),
         }
     }
 }
@@ -169,22 +169,22 @@ impl<'a> Followed<'a> {
 /// A critical path under construction.
 pub(super) struct Path<'a> {
     pub(super) journey: &'a Journey,
-    pub(super) run: &'a Followed<'a>,
-    pub(super) pieces: Vec<Piece>,
+    pub(super) run: &'a TracedRun<'a>,
+    pub(super) segments: Vec<Segment>,
 }
 
 impl Path<'_> {
     pub(super) fn add(&mut self, delay: Delay, place: Place, from: Instant, to: Instant) {
         if from < to {
             let time = to - from;
-            self.pieces.push(Piece { delay, place, time });
+            self.segments.push(Segment { delay, place, time });
         }
     }
 
     /// The periods of CPU throttling that overlap a time range, clipped to it.
     fn throttles(&self, process: u32, from: Instant, to: Instant) -> Vec<(Instant, Instant)> {
-        let all = &self.run.throttles[process as usize];
-        let later = all[all.partition_point(|(_, end)| *end <= from)..].iter();
+        let periods = &self.run.throttles[process as usize];
+        let later = periods[periods.partition_point(|(_, end)| *end <= from)..].iter();
         later
             .take_while(|(start, _)| *start < to)
             .map(|(start, end)| (from.max(*start), to.min(*end)))
@@ -253,11 +253,11 @@ impl Path<'_> {
         if let Some(attempt) = last {
             self.attempt(call, attempt, caller, (sent, to));
         }
-        self.in_vain(call, caller, from, sent);
+        self.unsuccessful_attempts(call, caller, from, sent);
     }
 
     /// Adds the waits and the attempts that did not produce the response.
-    fn in_vain(&mut self, call: &Call, caller: u32, from: Instant, to: Instant) {
+    fn unsuccessful_attempts(&mut self, call: &Call, caller: u32, from: Instant, to: Instant) {
         let (shape, circumstances) = (&self.run.plan.shape, &self.run.circumstances);
         let store =
             shape.topology.nodes[usize::from(shape.routes[usize::from(call.route)].to)].first;
@@ -333,7 +333,7 @@ impl Path<'_> {
                     self.travel(link ^ 1, left, to);
                 }
             }
-            // It was refused at once.
+            // The callee refused the attempt without starting a task.
             None if is_answered => {
                 let turn = from + (to - from).scaled(0.5);
                 self.travel(link, from, turn);
@@ -373,9 +373,9 @@ impl Path<'_> {
                 }
                 (_, Some(call)) if called == ended => {
                     let began = call.from.max(begun);
-                    // It went on without the answer, unless it was waited for no longer itself.
+                    // The task moved on without this response, unless the path ends while the task is still waiting.
                     if call.to > ended && (ended < to || task.left <= to) {
-                        self.in_vain(call, process, began, ended);
+                        self.unsuccessful_attempts(call, process, began, ended);
                     } else {
                         self.call(call, process, began, ended);
                     }

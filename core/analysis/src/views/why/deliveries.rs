@@ -42,23 +42,23 @@ pub(super) fn all(shape: &Shape, recording: &Recording) -> Vec<Delivery> {
             routes.entry(event.topic()).or_default().insert(route);
         }
     }
-    let mut all = Deliveries::new();
+    let mut deliveries = Deliveries::new();
     for (seen, event, change) in changes {
         if change == EventChange::Led {
-            // A new leader of a broker does not have the events after this one.
+            // A broker failover truncates the events after this one.
             let broker = shape.processes[seen.process as usize].node;
-            let lost =
-                all.range_mut((broker, event.number() + 1, 0)..=(broker, u32::MAX, u16::MAX));
+            let lost = deliveries
+                .range_mut((broker, event.number() + 1, 0)..=(broker, u32::MAX, u16::MAX));
             lost.for_each(|(_, delivery)| delivery.is_closed = true);
         }
         let subscribed = routes.get(&event.topic()).into_iter().flatten();
-        for to in subscribed.filter(|to| route(change).is_none_or(|own| own == **to)) {
-            apply(&mut all, shape, *to, (seen, event, change));
+        for to in subscribed.filter(|to| route(change).is_none_or(|named| named == **to)) {
+            apply(&mut deliveries, shape, *to, (seen, event, change));
         }
     }
-    let mut all: Vec<_> = all.into_values().collect();
-    netsplit_base::sort::by_key(&mut all, |delivery| delivery.published);
-    all
+    let mut deliveries: Vec<_> = deliveries.into_values().collect();
+    netsplit_base::sort::by_key(&mut deliveries, |delivery| delivery.published);
+    deliveries
 }
 
 /// The route to the subscriber that a change names.
@@ -75,7 +75,7 @@ fn route(change: EventChange) -> Option<u16> {
 
 /// Applies a change to the delivery of its event on one route.
 fn apply(
-    all: &mut Deliveries,
+    deliveries: &mut Deliveries,
     shape: &Shape,
     route: u16,
     (seen, event, change): (&Observation, EventId, EventChange),
@@ -83,7 +83,7 @@ fn apply(
     let (ends, at) = (&shape.routes[route as usize], seen.at);
     let key = (ends.from, event.number(), ends.to);
     if let EventChange::Published { request } = change {
-        all.entry(key).or_insert(Delivery {
+        deliveries.entry(key).or_insert(Delivery {
             request,
             route,
             published: at,
@@ -92,20 +92,24 @@ fn apply(
             is_closed: false,
         });
     }
-    let Some(own) = all.get_mut(&key).filter(|own| own.handled.is_none()) else {
+    let Some(delivery) = deliveries
+        .get_mut(&key)
+        .filter(|delivery| delivery.handled.is_none())
+    else {
         return;
     };
     match change {
         EventChange::Delivered { .. } => {
-            own.sent = Some((own.sent.map_or(at, |(first, _)| first), at));
+            delivery.sent = Some((delivery.sent.map_or(at, |(first, _)| first), at));
         }
         EventChange::Handled => {
-            own.handled = (shape.processes[seen.process as usize].node == ends.to).then_some(at);
+            delivery.handled =
+                (shape.processes[seen.process as usize].node == ends.to).then_some(at);
         }
         EventChange::Acknowledged { .. }
         | EventChange::Dead { .. }
         | EventChange::Dropped { .. }
-        | EventChange::Expired { .. } => own.is_closed = true,
+        | EventChange::Expired { .. } => delivery.is_closed = true,
         EventChange::Published { .. } | EventChange::Led => {}
     }
 }

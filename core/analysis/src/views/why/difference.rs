@@ -9,21 +9,21 @@ use netsplit_engine::plan::Shape;
 use netsplit_engine::recording::{Annotation, Step};
 use netsplit_model::internal::cause::Delay;
 
-use super::critical::Followed;
+use super::critical::TracedRun;
 use super::{Explanation, Group, Groups, Part, Place, REST, Spent, Why, breakdown};
 use crate::views::Viewer;
 
 /// The maximum number of latency components to list. The rest are summed.
-const PARTS: usize = 8;
+const MAX_COMPONENTS: usize = 8;
 
 /// A process is named if it accounts for more than this fraction of a component's difference.
-const GUILTY: f64 = 0.6;
+const DOMINANT_SHARE: f64 = 0.6;
 
 /// A component above this fraction of the difference is described as "nearly all" of it.
 const NEARLY_ALL: f64 = 0.95;
 
 /// A difference up to this fraction of the typical latency is negligible.
-const HARDLY: f64 = 0.05;
+const NEGLIGIBLE: f64 = 0.05;
 
 /// The mean time of slow and of typical requests in one latency component, in seconds.
 #[derive(Clone, Copy, Debug, Default)]
@@ -34,7 +34,7 @@ struct Means {
 
 impl Means {
     /// The extra time of slow requests, in seconds.
-    fn more(self) -> f64 {
+    fn excess(self) -> f64 {
         self.slow - self.usual
     }
 
@@ -50,7 +50,7 @@ type Parts = SortedMap<(Delay, Place), Means>;
 impl Viewer {
     /// Compares the latency breakdowns of slow and typical requests. `steps` must cover the requests of both groups.
     pub fn why(&self, groups: &Groups, steps: &[Step]) -> Why {
-        self.latency(&Followed::new(&self.plan, &self.recording, steps), groups)
+        self.latency(&TracedRun::new(&self.plan, &self.recording, steps), groups)
     }
 
     /// Like [`Self::why`], and also explains failed requests and event delays.
@@ -65,7 +65,8 @@ impl Viewer {
         lineage: Lineage,
         annotations: &[(Instant, Annotation)],
     ) -> Explanation {
-        let followed = Followed::new(&self.plan, &self.recording, steps).with(lineage, annotations);
+        let followed =
+            TracedRun::new(&self.plan, &self.recording, steps).with(lineage, annotations);
         Explanation {
             latency: self.latency(&followed, groups),
             failures: groups.failed.explain(&followed),
@@ -73,11 +74,12 @@ impl Viewer {
         }
     }
 
-    fn latency(&self, followed: &Followed<'_>, groups: &Groups) -> Why {
+    fn latency(&self, followed: &TracedRun<'_>, groups: &Groups) -> Why {
         let by_place = parts(followed, groups);
         let by_node = of_nodes(&by_place, &self.plan.shape);
-        let [slow, usual] = [&groups.slow, &groups.usual].map(|group| summed_up(followed, group));
-        let says = if slow.mean - usual.mean > usual.mean * HARDLY {
+        let [slow, usual] =
+            [&groups.slow, &groups.usual].map(|group| summarise_group(followed, group));
+        let says = if slow.mean - usual.mean > usual.mean * NEGLIGIBLE {
             self.difference(&by_place, &by_node, slow.mean - usual.mean)
         } else {
             "Slow requests take about as long as typical requests.".to_owned()
@@ -85,7 +87,7 @@ impl Viewer {
         Why {
             slow,
             usual,
-            parts: self.told(&by_node),
+            parts: self.describe_components(&by_node),
             says,
             shows: groups.wanted.says(),
             shown: groups
@@ -97,14 +99,16 @@ impl Viewer {
     }
 
     /// Describes the largest components, and sums the rest into one entry.
-    fn told(&self, parts: &Parts) -> Vec<Part> {
+    fn describe_components(&self, parts: &Parts) -> Vec<Part> {
         let mut parts: Vec<_> = parts.iter().collect();
-        sort::by(&mut parts, |one, other| {
-            other.1.largest().total_cmp(&one.1.largest())
+        sort::by(&mut parts, |(_, left), (_, right)| {
+            right.largest().total_cmp(&left.largest())
         });
-        let others = parts.split_off(parts.len().min(PARTS));
-        sort::by(&mut parts, |one, other| other.1.slow.total_cmp(&one.1.slow));
-        let mut told: Vec<Part> = parts
+        let others = parts.split_off(parts.len().min(MAX_COMPONENTS));
+        sort::by(&mut parts, |(_, left), (_, right)| {
+            right.slow.total_cmp(&left.slow)
+        });
+        let mut components: Vec<Part> = parts
             .into_iter()
             .map(|((delay, place), means)| Part {
                 spent: breakdown::category(*delay),
@@ -114,14 +118,14 @@ impl Viewer {
             })
             .collect();
         if !others.is_empty() {
-            told.push(Part {
+            components.push(Part {
                 spent: Spent::Rest,
                 says: REST.to_owned(),
                 slow: others.iter().map(|(_, means)| means.slow).sum(),
                 usual: others.iter().map(|(_, means)| means.usual).sum(),
             });
         }
-        told
+        components
     }
 
     /// Describes the largest difference, and names the process if one process causes most of it.
@@ -130,27 +134,29 @@ impl Viewer {
             return String::new();
         };
         let shape = &self.plan.shape;
-        let what = breakdown::label(delay, node, shape);
+        let label = breakdown::label(delay, node, shape);
         let at_node = by_place.iter();
-        let at_node =
-            at_node.filter(|((own, place), _)| *own == delay && place.of_node(shape) == node);
-        let most = match largest(at_node) {
-            Some(((_, Place::Process(process)), own)) if own.more() > means.more() * GUILTY => {
+        let at_node = at_node
+            .filter(|((activity, place), _)| *activity == delay && place.of_node(shape) == node);
+        let culprit = match largest(at_node) {
+            Some(((_, Place::Process(process)), at_process))
+                if at_process.excess() > means.excess() * DOMINANT_SHARE =>
+            {
                 let process = &shape.topology.processes[*process as usize].label;
-                let is_named = what.ends_with(process.as_str());
+                let is_named = label.ends_with(process.as_str());
                 (!is_named).then(|| format!(", most of it at {process}"))
             }
             _ => None,
         };
-        let most = most.unwrap_or_default();
-        let [all, part] = [longer, means.more()].map(|seconds| Unit::Seconds.print(seconds));
-        if means.more() > longer * NEARLY_ALL {
+        let culprit = culprit.unwrap_or_default();
+        let [total, part] = [longer, means.excess()].map(|seconds| Unit::Seconds.print(seconds));
+        if means.excess() > longer * NEARLY_ALL {
             return format!(
-                "Slow requests take {all} longer than typical requests. Nearly all of the extra latency is {what}{most}."
+                "Slow requests take {total} longer than typical requests. Nearly all of the extra latency is {label}{culprit}."
             );
         }
         format!(
-            "Slow requests take {all} longer than typical requests. The largest part of the extra latency, {part}, is {what}{most}."
+            "Slow requests take {total} longer than typical requests. The largest part of the extra latency, {part}, is {label}{culprit}."
         )
     }
 }
@@ -159,11 +165,11 @@ impl Viewer {
 fn largest<'a>(
     parts: impl Iterator<Item = (&'a (Delay, Place), &'a Means)>,
 ) -> Option<(&'a (Delay, Place), &'a Means)> {
-    parts.max_by(|one, other| one.1.more().total_cmp(&other.1.more()))
+    parts.max_by(|(_, left), (_, right)| left.excess().total_cmp(&right.excess()))
 }
 
 /// Mean time of both groups, by process and by call.
-fn parts(followed: &Followed<'_>, groups: &Groups) -> Parts {
+fn parts(followed: &TracedRun<'_>, groups: &Groups) -> Parts {
     let mut parts = Parts::new();
     let slow = |means: &mut Means, seconds| means.slow = seconds;
     let usual = |means: &mut Means, seconds| means.usual = seconds;
@@ -172,11 +178,11 @@ fn parts(followed: &Followed<'_>, groups: &Groups) -> Parts {
         (&groups.usual, usual),
     ] {
         let mut sums: SortedMap<(Delay, Place), u128> = SortedMap::new();
-        for piece in group.iter().flat_map(|request| followed.pieces(*request)) {
-            *sums.entry((piece.delay, piece.place)).or_default() += u128::from(piece.time.0);
+        for segment in group.iter().flat_map(|request| followed.segments(*request)) {
+            *sums.entry((segment.delay, segment.place)).or_default() += u128::from(segment.time.0);
         }
-        for (of, sum) in sums {
-            set(parts.entry(of).or_default(), mean(sum, group.len()));
+        for (component, sum) in sums {
+            set(parts.entry(component).or_default(), mean(sum, group.len()));
         }
     }
     parts
@@ -185,15 +191,15 @@ fn parts(followed: &Followed<'_>, groups: &Groups) -> Parts {
 /// Sums the components of each node's processes.
 fn of_nodes(by_place: &Parts, shape: &Shape) -> Parts {
     let mut by_node = Parts::new();
-    for ((delay, place), own) in by_place {
+    for ((delay, place), at_place) in by_place {
         let means = by_node.entry((*delay, place.of_node(shape))).or_default();
-        means.slow += own.slow;
-        means.usual += own.usual;
+        means.slow += at_place.slow;
+        means.usual += at_place.usual;
     }
     by_node
 }
 
-fn summed_up(followed: &Followed<'_>, requests: &[u32]) -> Group {
+fn summarise_group(followed: &TracedRun<'_>, requests: &[u32]) -> Group {
     let latency = |request: &u32| {
         let (from, to) = followed.span(*request);
         to - from

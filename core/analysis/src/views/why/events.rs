@@ -15,7 +15,7 @@ use netsplit_engine::recording::Recording;
 use netsplit_model::internal::cause;
 use serde::{Deserialize, Serialize};
 
-use super::critical::Followed;
+use super::critical::TracedRun;
 use super::deliveries::{self, Delivery};
 use super::groups::stratified;
 use super::journey::{Attempt, Call, Journey};
@@ -129,31 +129,34 @@ pub(super) struct EventSample {
 impl EventSample {
     /// Slow and typical deliveries of the events that were published in a time range.
     pub(super) fn of(plan: &Plan, recording: &Recording, (from, to): (Instant, Instant)) -> Self {
-        let mut all = deliveries::all(&plan.shape, recording);
-        all.retain(|one| (from..to).contains(&one.published));
-        let total = all.len();
-        all.retain(|one| one.handled.is_some() || !one.is_closed);
-        let handled = all.iter().filter(|one| one.handled.is_some()).count();
-        let mut ranked = stratified(&all, MAX_RANKED);
+        let mut published = deliveries::all(&plan.shape, recording);
+        published.retain(|delivery| (from..to).contains(&delivery.published));
+        let total = published.len();
+        published.retain(|delivery| delivery.handled.is_some() || !delivery.is_closed);
+        let handled = published
+            .iter()
+            .filter(|delivery| delivery.handled.is_some())
+            .count();
+        let mut ranked = stratified(&published, MAX_RANKED);
         let count = ranked.len();
         let (slow, around) = ((count / 100 + 1).min(count), count.div_ceil(10));
-        let end = |one: &Delivery| one.handled.unwrap_or(recording.end);
-        sort::by_key(&mut ranked, |one| end(one) - one.published);
+        let end = |delivery: &Delivery| delivery.handled.unwrap_or(recording.end);
+        sort::by_key(&mut ranked, |delivery| end(delivery) - delivery.published);
         let usual = stratified(&ranked[(count - around) / 2..][..around], MAX_TYPICAL);
         let mut candidates = ranked.split_off(count - slow);
         // The age of its request bounds the time that an event took to publish.
-        let arrived = |one: &Delivery| {
+        let arrived = |delivery: &Delivery| {
             recording
                 .operations
-                .get(one.request as usize)
-                .map_or(one.published, |own| own.arrived)
+                .get(delivery.request as usize)
+                .map_or(delivery.published, |request| request.arrived)
         };
-        sort::by_key(&mut ranked, |one| end(one) - arrived(one));
+        sort::by_key(&mut ranked, |delivery| end(delivery) - arrived(delivery));
         candidates.extend(ranked.iter().rev().take(slow));
         Self {
             handled: handled as u32,
-            pending: (all.len() - handled) as u32,
-            dropped: (total - all.len()) as u32,
+            pending: (published.len() - handled) as u32,
+            dropped: (total - published.len()) as u32,
             candidates,
             slow,
             usual,
@@ -165,19 +168,19 @@ impl EventSample {
         self.candidates
             .iter()
             .chain(&self.usual)
-            .map(|one| one.request)
+            .map(|delivery| delivery.request)
             .collect()
     }
 
     /// Breaks down the delays of the sampled events; `None` if there are no events.
-    pub(super) fn explain(&self, followed: &Followed<'_>) -> Option<EventDelays> {
+    pub(super) fn explain(&self, followed: &TracedRun<'_>) -> Option<EventDelays> {
         if self.handled + self.pending + self.dropped == 0 {
             return None;
         }
         let [mut slow, usual] = [&self.candidates, &self.usual].map(|group| {
             group
                 .iter()
-                .map(|one| followed.delays(one))
+                .map(|delivery| followed.delays(delivery))
                 .collect::<Vec<_>>()
         });
         sort::by_key(&mut slow, |delays| {
@@ -213,13 +216,13 @@ impl EventSample {
             parts,
             says: String::new(),
         };
-        delays.says = delays.in_words();
+        delays.says = delays.describe();
         Some(delays)
     }
 }
 
 impl EventDelays {
-    fn in_words(&self) -> String {
+    fn describe(&self) -> String {
         let [handled, pending, dropped] = [self.handled, self.pending, self.dropped]
             .map(|count| Unit::Count.print(f64::from(count)));
         let counts = format!(
@@ -228,7 +231,7 @@ impl EventDelays {
         let Some(largest) = self
             .parts
             .iter()
-            .max_by(|one, other| one.slow.total_cmp(&other.slow))
+            .max_by(|left, right| left.slow.total_cmp(&right.slow))
         else {
             return counts;
         };
@@ -241,7 +244,7 @@ impl EventDelays {
     }
 }
 
-impl Followed<'_> {
+impl TracedRun<'_> {
     /// The parts of one delivery's delay, which add up to it.
     fn delays(&self, delivery: &Delivery) -> Vec<(Delay, Span)> {
         let shape = &self.plan.shape;
@@ -264,11 +267,13 @@ impl Followed<'_> {
         )];
         let handling = journey.and_then(|journey| Some((journey, handling(journey, delivery)?)));
         let handler_began = if let Some((journey, (call, attempt))) = handling {
-            let pieces = self.attempt_pieces(journey, call, attempt, end).into_iter();
-            delays.extend(pieces.map(|piece| {
+            let segments = self
+                .attempt_segments(journey, call, attempt, end)
+                .into_iter();
+            delays.extend(segments.map(|segment| {
                 (
-                    Delay::Handler(piece.delay, piece.place.of_node(shape)),
-                    piece.time,
+                    Delay::Handler(segment.delay, segment.place.of_node(shape)),
+                    segment.time,
                 )
             }));
             attempt.sent

@@ -15,13 +15,13 @@ use netsplit_engine::vocabulary::Outcome;
 use netsplit_model::internal::cause::{Cause, Delay, Harm, Mechanism};
 use serde::{Deserialize, Serialize};
 
-use super::critical::Followed;
+use super::critical::TracedRun;
 use super::groups::stratified;
 use super::journey::{Attempt, Call, Journey};
 use super::{Place, breakdown, words};
 
 /// The maximum number of failed requests to trace.
-const MAX_FOLLOWED: usize = 1000;
+const MAX_TRACED: usize = 1000;
 
 /// A root-cause breakdown of the requests that failed or never completed in the measurement window.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
@@ -81,7 +81,7 @@ impl FailureSample {
         Self {
             requests,
             failed: failed.len() as u32,
-            followed: stratified(&failed, MAX_FOLLOWED),
+            followed: stratified(&failed, MAX_TRACED),
         }
     }
 
@@ -90,7 +90,7 @@ impl FailureSample {
     }
 
     /// Groups the failures by root cause.
-    pub(super) fn explain(&self, followed: &Followed<'_>) -> Failures {
+    pub(super) fn explain(&self, followed: &TracedRun<'_>) -> Failures {
         let shape = &followed.plan.shape;
         let mut by_cause: SortedMap<Root, Vec<(u32, Place)>> = SortedMap::new();
         for request in &self.followed {
@@ -129,7 +129,9 @@ impl FailureSample {
             example: requests[0].0,
         };
         let mut causes: Vec<_> = by_cause.into_iter().map(cause).collect();
-        sort::by(&mut causes, |one, other| other.share.total_cmp(&one.share));
+        sort::by(&mut causes, |left, right| {
+            right.share.total_cmp(&left.share)
+        });
         Failures {
             requests: self.requests,
             failed: self.failed,
@@ -141,13 +143,13 @@ impl FailureSample {
 
     fn says(&self, main: Option<&FailureCause>) -> String {
         let count = |number: usize| Unit::Count.print(number as f64);
-        let (all, failed) = (count(self.requests as usize), count(self.failed as usize));
+        let (total, failed) = (count(self.requests as usize), count(self.failed as usize));
         let Some(main) = main else {
-            return format!("No request failed ({all} in total).");
+            return format!("No request failed ({total} in total).");
         };
         let ratio = Unit::Share.print(f64::from(self.failed) / f64::from(self.requests));
         let mut says = vec![format!(
-            "{failed} of {all} requests failed ({ratio}). Main cause: {}.",
+            "{failed} of {total} requests failed ({ratio}). Main cause: {}.",
             main.says
         )];
         if self.followed.len() < self.failed as usize {
@@ -179,7 +181,7 @@ impl Root {
     /// The cause in words. A process is named if it is the only one of `places`.
     fn says(self, places: &SortedSet<Place>, shape: &Shape) -> String {
         let (outcome, name) = (self.word(), self.place.name(shape));
-        let what = match places.first() {
+        let description = match places.first() {
             Some(Place::Process(process)) if places.len() == 1 => {
                 format!(
                     "{outcome} at {}",
@@ -195,23 +197,29 @@ impl Root {
                 Mechanism::TimedOut(Delay::FailedAttempt)
                 | Mechanism::Unfinished(Delay::FailedAttempt),
                 _,
-            ) => format!("{what}, with no usable response from {}", place.name(shape)),
+            ) => format!(
+                "{description}, with no usable response from {}",
+                place.name(shape)
+            ),
             (Mechanism::TimedOut(delay) | Mechanism::Unfinished(delay), _)
                 if matches!(self.place, Place::Call(_)) =>
             {
-                format!("{what}, mostly {}", breakdown::label(delay, place, shape))
+                format!(
+                    "{description}, mostly {}",
+                    breakdown::label(delay, place, shape)
+                )
             }
-            (Mechanism::Failed(_), _) if place == self.place => what,
-            (_, None) => what,
+            (Mechanism::Failed(_), _) if place == self.place => description,
+            (_, None) => description,
             (_, Some(predicate)) => format!(
-                "{what}: requests {}",
+                "{description}: requests {}",
                 words::locate(&predicate, place, false, shape)
             ),
         }
     }
 }
 
-impl Followed<'_> {
+impl TracedRun<'_> {
     /// The root cause of a failed request.
     pub(super) fn root(&self, request: u32) -> Root {
         if let Some(journey) = self.journey(request)
@@ -233,7 +241,7 @@ impl Followed<'_> {
         if let Some(attempt) = call.decisive() {
             return self.root_of_attempt(request, journey, call, attempt);
         }
-        // It ended while it waited for a permit, or never did.
+        // The call timed out while waiting for a permit, or never ended.
         let outcome = (call.to != Instant::NEVER).then_some(Outcome::Timeout);
         let delay = self.circumstances.admission(call.route, call.from);
         Root::of_wait(call, outcome, (delay, Place::Call(call.route)))
@@ -290,12 +298,12 @@ impl Followed<'_> {
             .outcome
             .filter(|outcome| *outcome != Outcome::Timeout || attempt.to.is_none())
         else {
-            let pieces =
-                self.attempt_pieces(journey, call, attempt, attempt.over.min(self.recording.end));
+            let segments =
+                self.attempt_segments(journey, call, attempt, attempt.over.min(self.recording.end));
             return Root::of_wait(
                 call,
                 attempt.outcome,
-                self.largest(&pieces).unwrap_or((Delay::Unknown, place)),
+                self.largest(&segments).unwrap_or((Delay::Unknown, place)),
             );
         };
         if let Some(inner) = attempt

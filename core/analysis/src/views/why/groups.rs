@@ -12,10 +12,10 @@ use super::events::EventSample;
 use super::failures::FailureSample;
 
 /// The maximum number of traced requests per group. A larger group is sampled at regular intervals.
-const MOST: usize = 400;
+const MAX_PER_GROUP: usize = 400;
 
 /// The maximum number of waterfalls.
-const SHOWN: usize = 8;
+const MAX_WATERFALLS: usize = 8;
 
 /// The client requests to trace in order to explain a run: samples of slow, typical and failed requests, and the requests that published a
 /// sample of events.
@@ -41,23 +41,26 @@ impl Groups {
     pub fn of(plan: &Plan, recording: &Recording, wanted: WantedRequests) -> Self {
         let (from, to) = Facts::new(plan, recording).window();
         let operations = &recording.operations;
-        let before = |moment| operations.partition_point(|one| one.arrived < moment) as u32;
+        let before = |moment| operations.partition_point(|request| request.arrived < moment) as u32;
         let latency = |number: &u32| operations[*number as usize].latency_until(recording.end);
         let mut requests: Vec<u32> = (before(from)..before(to)).collect();
         sort::by_key(&mut requests, |number| (latency(number), *number));
         let count = requests.len();
-        // From the nearest rank of p99 on.
+        // The slow group starts at the nearest rank of p99.
         let slow = (count / 100 + 1).min(count);
         let around = count.div_ceil(10);
         let first = (count - around) / 2;
-        let slow = thinned(requests[count - slow..].iter().rev(), MOST);
+        let slow = downsample(requests[count - slow..].iter().rev(), MAX_PER_GROUP);
         let shown = match wanted {
-            WantedRequests::Slowest => slow.iter().take(SHOWN).copied().collect(),
+            WantedRequests::Slowest => slow.iter().take(MAX_WATERFALLS).copied().collect(),
             WantedRequests::Took { from, to } => {
                 let [first, last] = [from, to].map(|bound| {
                     requests.partition_point(|number| latency(number).as_secs() < bound)
                 });
-                thinned(requests[first..last.max(first)].iter().rev(), SHOWN)
+                downsample(
+                    requests[first..last.max(first)].iter().rev(),
+                    MAX_WATERFALLS,
+                )
             }
             WantedRequests::At(at) => slowest_at(recording, Instant::from_secs(at)),
             WantedRequests::One(number) => {
@@ -67,7 +70,7 @@ impl Groups {
         };
         Self {
             slow,
-            usual: thinned(requests[first..first + around].iter(), MOST),
+            usual: downsample(requests[first..first + around].iter(), MAX_PER_GROUP),
             wanted,
             shown,
             failed: FailureSample::of(recording, before(from)..before(to)),
@@ -93,32 +96,32 @@ impl Groups {
 fn slowest_at(recording: &Recording, at: Instant) -> Vec<u32> {
     let operations = recording.operations.iter().zip(0..);
     let mut here: Vec<(Span, u32)> = operations
-        .take_while(|(one, _)| one.arrived <= at)
-        .filter(|(one, _)| one.completed >= at)
-        .map(|(one, number)| (one.latency_until(recording.end), number))
+        .take_while(|(request, _)| request.arrived <= at)
+        .filter(|(request, _)| request.completed >= at)
+        .map(|(request, number)| (request.latency_until(recording.end), number))
         .collect();
-    sort::by(&mut here, |one, other| other.cmp(one));
-    here.truncate(SHOWN);
+    sort::by(&mut here, |left, right| right.cmp(left));
+    here.truncate(MAX_WATERFALLS);
     here.into_iter().map(|(_, number)| number).collect()
 }
 
 /// At most `max` items, one at random from each of as many equal ranges. A fixed stride would resonate with round robin.
-pub(super) fn stratified<T: Copy>(all: &[T], max: usize) -> Vec<T> {
-    let (count, luck) = (all.len().min(max) as u64, Luck::new(Seed(0)));
+pub(super) fn stratified<T: Copy>(population: &[T], max: usize) -> Vec<T> {
+    let (count, random) = (population.len().min(max) as u64, Luck::new(Seed(0)));
     let pick = |range: u64| {
-        let [from, to] = [range, range + 1].map(|range| range * all.len() as u64 / count);
-        let draw = luck.draw(
+        let [from, to] = [range, range + 1].map(|range| range * population.len() as u64 / count);
+        let draw = random.draw(
             Entity::named("why"),
             Purpose::Chaos,
             DrawKey::ordinal(range),
         );
-        all[from as usize + draw.below((to - from) as u32) as usize]
+        population[from as usize + draw.below((to - from) as u32) as usize]
     };
     (0..count).map(pick).collect()
 }
 
-/// At most `most` items, at regular intervals.
-fn thinned<'a>(all: impl ExactSizeIterator<Item = &'a u32>, most: usize) -> Vec<u32> {
-    let step = all.len().div_ceil(most).max(1);
-    all.step_by(step).copied().collect()
+/// At most `max` requests, at regular intervals.
+fn downsample<'a>(requests: impl ExactSizeIterator<Item = &'a u32>, max: usize) -> Vec<u32> {
+    let step = requests.len().div_ceil(max).max(1);
+    requests.step_by(step).copied().collect()
 }

@@ -9,7 +9,7 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::Observed;
 
-use super::critical::Followed;
+use super::critical::TracedRun;
 
 /// A follower lags if it lacks an entry that is older than this many round trips.
 const ROUND_TRIPS: f64 = 4.0;
@@ -47,7 +47,7 @@ impl LogGrowth {
     }
 }
 
-impl Followed<'_> {
+impl TracedRun<'_> {
     /// The reachable follower that completes a leader's majority, if it lags at an instant.
     pub(super) fn lagging_follower(&self, leader: u32, at: Instant) -> Option<u32> {
         let (plan, circumstances) = (self.plan, &self.circumstances);

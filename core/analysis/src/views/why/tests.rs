@@ -11,7 +11,7 @@ use netsplit_model::presets;
 use netsplit_model::scenario::Document;
 use serde_json::{Value, json};
 
-use super::critical::Followed;
+use super::critical::TracedRun;
 use super::*;
 use crate::experiment::{self, Run};
 
@@ -20,22 +20,22 @@ fn run(scenario: Value) -> Run {
 }
 
 /// Repeats a run with every request traced.
-fn followed(run: &Run) -> Recording {
-    let all: Vec<u32> = (0..run.recording.operations.len() as u32).collect();
-    let again = Simulation::at_level(Arc::clone(&run.plan), Seed(1), Level::Totals);
-    again.following(&all).run()
+fn trace_all(run: &Run) -> Recording {
+    let requests: Vec<u32> = (0..run.recording.operations.len() as u32).collect();
+    let rerun = Simulation::at_level(Arc::clone(&run.plan), Seed(1), Level::Totals);
+    rerun.following(&requests).run()
 }
 
 /// The total time of all requests, by activity.
-fn spent(run: &Run) -> BTreeMap<Spent, f64> {
-    let steps = followed(run).steps;
-    let followed = Followed::new(&run.plan, &run.recording, &steps);
+fn time_by_activity(run: &Run) -> BTreeMap<Spent, f64> {
+    let steps = trace_all(run).steps;
+    let followed = TracedRun::new(&run.plan, &run.recording, &steps);
     let mut spent = BTreeMap::new();
     for request in 0..run.recording.operations.len() as u32 {
-        for piece in followed.pieces(request) {
+        for segment in followed.segments(request) {
             *spent
-                .entry(super::breakdown::category(piece.delay))
-                .or_default() += piece.time.as_secs();
+                .entry(super::breakdown::category(segment.delay))
+                .or_default() += segment.time.as_secs();
         }
     }
     spent
@@ -43,22 +43,22 @@ fn spent(run: &Run) -> BTreeMap<Spent, f64> {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn the_pieces_of_every_request_of_every_lab_are_its_latency() {
+fn critical_path_segments_sum_to_latency_in_every_lab() {
     for preset in presets::all() {
         let run = experiment::run(&preset.document(), 1).unwrap();
-        let again = followed(&run);
+        let rerun = trace_all(&run);
         assert!(
-            again.operations == run.recording.operations,
+            rerun.operations == run.recording.operations,
             "{}",
             preset.id
         );
-        let followed = Followed::new(&run.plan, &run.recording, &again.steps);
-        for request in 0..again.operations.len() as u32 {
+        let followed = TracedRun::new(&run.plan, &run.recording, &rerun.steps);
+        for request in 0..rerun.operations.len() as u32 {
             let (from, to) = followed.span(request);
             let sum = followed
-                .pieces(request)
+                .segments(request)
                 .iter()
-                .map(|piece| piece.time.0)
+                .map(|segment| segment.time.0)
                 .sum();
             assert_eq!(Span(sum), to - from, "{}: request {request}", preset.id);
         }
@@ -80,9 +80,9 @@ fn queue(load: f64) -> Value {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn the_share_of_waiting_at_one_server_is_its_load() {
+fn mm1_queueing_fraction_equals_utilisation() {
     for load in [0.3, 0.6] {
-        let spent = spent(&run(queue(load)));
+        let spent = time_by_activity(&run(queue(load)));
         let [waiting, work] = [Spent::Queue, Spent::Work].map(|way| spent[&way]);
         let share = waiting / (waiting + work);
         assert!((share - load).abs() < 0.03, "{load}: {share}");
@@ -108,64 +108,73 @@ fn replicas(change: impl Fn(&mut Value)) -> Why {
 }
 
 #[test]
-fn the_bars_of_both_groups_are_their_mean_latencies() {
-    let why = replicas(|_| {});
-    let sum = |time: fn(&Part) -> f64| why.parts.iter().map(time).sum::<f64>();
-    assert!((sum(|part| part.slow) - why.slow.mean).abs() < 1e-9);
-    assert!((sum(|part| part.usual) - why.usual.mean).abs() < 1e-9);
-    assert!(why.says.contains("processing at db"), "{}", why.says);
+fn components_sum_to_the_mean_latency_of_each_group() {
+    let breakdown = replicas(|_| {});
+    let sum = |time: fn(&Part) -> f64| breakdown.parts.iter().map(time).sum::<f64>();
+    assert!((sum(|part| part.slow) - breakdown.slow.mean).abs() < 1e-9);
+    assert!((sum(|part| part.usual) - breakdown.usual.mean).abs() < 1e-9);
     assert!(
-        !why.parts.iter().any(|part| part.says.contains("mail")),
+        breakdown.says.contains("processing at db"),
+        "{}",
+        breakdown.says
+    );
+    assert!(
+        !breakdown
+            .parts
+            .iter()
+            .any(|part| part.says.contains("mail")),
         "nobody waits for it"
     );
 }
 
 #[test]
 fn one_slow_replica_is_named() {
-    let why = replicas(|scenario| {
+    let breakdown = replicas(|scenario| {
         scenario["faults"] =
             json!([{ "fault": "slow", "at": "0s", "target": "db/2", "factor": 8 }]);
     });
     assert!(
-        why.says.ends_with("at db, most of it at db/2."),
+        breakdown.says.ends_with("at db, most of it at db/2."),
         "{}",
-        why.says
+        breakdown.says
     );
 }
 
 #[test]
-fn a_replica_that_stands_still_is_named() {
-    let why = replicas(|scenario| {
+fn a_paused_replica_is_named() {
+    let breakdown = replicas(|scenario| {
         scenario["faults"] =
             json!([{ "fault": "pause", "at": "5s", "lasts": "900ms", "target": "db/3" }]);
     });
     assert!(
-        why.says
+        breakdown
+            .says
             .ends_with("waiting for a replica of db while it is paused, most of it at db/3."),
         "{}",
-        why.says
+        breakdown.says
     );
 }
 
 #[test]
-fn retries_cost_what_was_tried_in_vain_and_the_waits_between() {
-    let why = replicas(|scenario| {
+fn retry_latency_is_failed_attempts_plus_backoff() {
+    let breakdown = replicas(|scenario| {
         scenario["calls"] = json!({ "app->db": { "timeout": "30ms",
             "retry": { "attempts": 3, "backoff": "exponential", "base": "40ms", "jitter": "none" } } });
         scenario["faults"] =
             json!([{ "fault": "pause", "at": "5s", "lasts": "900ms", "target": "db/3" }]);
     });
     let slow = |spent| {
-        why.parts
+        breakdown
+            .parts
             .iter()
             .find(|part| part.spent == spent)
             .map(|part| part.slow)
     };
-    assert!(slow(Spent::InVain) > Some(0.02), "{:?}", why.parts);
-    assert!(slow(Spent::Backoff) > Some(0.03), "{:?}", why.parts);
-    let slowest = &why.shown[0];
-    let has = |says: &str| slowest.rows.iter().any(|row| row.says == says);
-    assert!(has("retry backoff"), "{:?}", slowest.rows);
+    assert!(slow(Spent::InVain) > Some(0.02), "{:?}", breakdown.parts);
+    assert!(slow(Spent::Backoff) > Some(0.03), "{:?}", breakdown.parts);
+    let slowest = &breakdown.shown[0];
+    let has_row = |says: &str| slowest.rows.iter().any(|row| row.says == says);
+    assert!(has_row("retry backoff"), "{:?}", slowest.rows);
     assert!(
         slowest.rows.iter().any(|row| row.outcome == "timeout"),
         "{:?}",
@@ -174,9 +183,9 @@ fn retries_cost_what_was_tried_in_vain_and_the_waits_between() {
 }
 
 #[test]
-fn rows_lie_within_what_they_were_done_for() {
-    let why = replicas(|_| {});
-    for request in &why.shown {
+fn waterfall_rows_nest_within_their_parents() {
+    let breakdown = replicas(|_| {});
+    for request in &breakdown.shown {
         let mut around: Vec<&Row> = Vec::new();
         for row in &request.rows {
             around.truncate(row.depth as usize);
@@ -194,12 +203,12 @@ fn rows_lie_within_what_they_were_done_for() {
 }
 
 #[test]
-fn requests_are_shown_that_were_asked_for() {
+fn waterfalls_match_the_request_query() {
     let run = experiment::run(&presets::first().document(), 1).unwrap();
     let operations = &run.recording.operations;
     let latency = |number: u32| {
-        let one = &operations[number as usize];
-        (one.completed - one.arrived).as_secs()
+        let request = &operations[number as usize];
+        (request.completed - request.arrived).as_secs()
     };
     let shown = |wanted| Groups::of(&run.plan, &run.recording, wanted).shown;
     let took = WantedRequests::Took {
@@ -208,7 +217,10 @@ fn requests_are_shown_that_were_asked_for() {
     };
     let took = shown(took);
     assert!(!took.is_empty() && took.len() <= 8);
-    assert!(took.iter().all(|one| (0.01..0.02).contains(&latency(*one))));
+    assert!(
+        took.iter()
+            .all(|request| (0.01..0.02).contains(&latency(*request)))
+    );
     let none = WantedRequests::Took {
         from: 0.02,
         to: 0.01,
@@ -216,11 +228,11 @@ fn requests_are_shown_that_were_asked_for() {
     assert!(shown(none).is_empty());
     let at = shown(WantedRequests::At(12.0));
     assert!(!at.is_empty());
-    assert!(at.iter().all(|one| {
-        let one = &operations[*one as usize];
-        one.arrived.as_secs() <= 12.0 && one.completed.as_secs() >= 12.0
+    assert!(at.iter().all(|request| {
+        let request = &operations[*request as usize];
+        request.arrived.as_secs() <= 12.0 && request.completed.as_secs() >= 12.0
     }));
-    assert!(at.is_sorted_by(|one, next| latency(*one) >= latency(*next)));
+    assert!(at.is_sorted_by(|request, next| latency(*request) >= latency(*next)));
     assert_eq!(shown(WantedRequests::One(7)), [7]);
     assert!(shown(WantedRequests::One(u32::MAX)).is_empty());
 }

@@ -5,7 +5,7 @@ use netsplit_engine::internal::{Activity, Trigger};
 use netsplit_model::internal::cause::Delay;
 
 use super::Place;
-use super::circumstances::{node_of, standstill};
+use super::circumstances::{node_of, outage_delay};
 use super::critical::Path;
 
 impl Path<'_> {
@@ -186,7 +186,7 @@ impl Path<'_> {
             let (begins, ends) = (outage.from.max(from), outage.to.min(to));
             if begins < ends {
                 self.unless_stalled(process, cause, from, begins);
-                self.add(standstill(outage), Place::Process(process), begins, ends);
+                self.add(outage_delay(outage), Place::Process(process), begins, ends);
                 from = ends;
             }
         }

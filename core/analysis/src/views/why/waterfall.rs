@@ -7,24 +7,24 @@ use netsplit_engine::plan::Shape;
 use netsplit_engine::recording::Step;
 use netsplit_model::internal::cause::Delay;
 
-use super::critical::Followed;
+use super::critical::TracedRun;
 use super::journey::{Attempt, Call, Journey, Task};
 use super::{Place, Row, Spent, Waterfall, breakdown};
 use crate::views::Viewer;
 
 /// The maximum number of rows. A request can make thousands of calls.
-const ROWS: usize = 80;
+const MAX_ROWS: usize = 80;
 
 impl Viewer {
     /// Builds a request's waterfall from traced `steps`; `None` if the request was not traced.
     pub fn request(&self, request: u32, steps: &[Step]) -> Option<Waterfall> {
-        let followed = Followed::new(&self.plan, &self.recording, steps);
+        let followed = TracedRun::new(&self.plan, &self.recording, steps);
         self.waterfall(&followed, request)
     }
 
-    pub(super) fn waterfall(&self, followed: &Followed<'_>, request: u32) -> Option<Waterfall> {
+    pub(super) fn waterfall(&self, followed: &TracedRun<'_>, request: u32) -> Option<Waterfall> {
         let journey = followed.journey(request)?;
-        let mut rows = Listing {
+        let mut rows = RowBuilder {
             followed,
             shape: &self.plan.shape,
             journey,
@@ -33,8 +33,8 @@ impl Viewer {
         rows.call(journey.calls.first()?, 0);
         journey.background().for_each(|call| rows.background(call));
         let mut rows = rows.rows;
-        let more = rows.len().saturating_sub(ROWS) as u32;
-        rows.truncate(ROWS);
+        let omitted = rows.len().saturating_sub(MAX_ROWS) as u32;
+        rows.truncate(MAX_ROWS);
         let (from, to) = followed.span(request);
         Some(Waterfall {
             request,
@@ -43,14 +43,14 @@ impl Viewer {
             failed: !self.recording.operations[request as usize].is_success(),
             says: self.bar(None, request).says,
             rows,
-            more,
+            more: omitted,
         })
     }
 }
 
 /// Writes the rows of a request.
-struct Listing<'a> {
-    followed: &'a Followed<'a>,
+struct RowBuilder<'a> {
+    followed: &'a TracedRun<'a>,
     shape: &'a Shape,
     journey: &'a Journey,
     rows: Vec<Row>,
@@ -65,7 +65,7 @@ enum Part<'a> {
     Call(&'a Call),
 }
 
-impl Listing<'_> {
+impl RowBuilder<'_> {
     /// A call that the request did not wait for. It may end after the request.
     fn background(&mut self, call: &Call) {
         self.rows.push(Row {
@@ -89,7 +89,7 @@ impl Listing<'_> {
         let attempts = call
             .attempts
             .iter()
-            .map(|one| (one.sent, Part::Attempt(one)));
+            .map(|attempt| (attempt.sent, Part::Attempt(attempt)));
         self.all(
             waits.chain(attempts).collect(),
             depth,
@@ -130,7 +130,7 @@ impl Listing<'_> {
                     path.blocked(task, from, to.min(self.followed.recording.end));
                     let largest = self
                         .followed
-                        .largest(&path.pieces)
+                        .largest(&path.segments)
                         .filter(|(delay, _)| *delay != Delay::Unknown);
                     let says = largest.map(|(delay, place)| {
                         format!("mostly {}", breakdown::label(delay, place, self.shape))

@@ -19,10 +19,10 @@ use crate::guidance::advisor::system::{System, readable};
 use crate::guidance::simulator::{Run, Sample, Simulator};
 use crate::views::why::change::{Profile, Profiler};
 
-/// The most causes of one kind.
+/// The maximum number of causes of one kind.
 const MAX_PER_KIND: usize = 3;
 
-/// The most faults that are removed one at a time.
+/// The maximum number of faults to test by removing each in turn.
 const MAX_FAULTS: usize = 8;
 
 /// The causes of a check not passing on `seed`.
@@ -36,7 +36,7 @@ pub(super) fn causes(
     let run = &baseline.runs[seed as usize - 1];
     let mut causes = Vec::new();
     if run.truncated.is_none() {
-        causes.extend(faults(system, check, run, seed, simulator));
+        causes.extend(fault_causes(system, check, run, seed, simulator));
     }
     let profile = experiment::run(system.document, seed)
         .ok()
@@ -45,16 +45,16 @@ pub(super) fn causes(
         profile.map(|run| Profiler::new(&run.plan, &run.recording, run.summary, seed).finish());
     let profile = profile.as_ref();
     let specific = if check.is_about_data() {
-        data(system, check, run)
+        data_causes(system, check, run)
     } else if check.id().starts_with("cost") {
         Vec::from_iter(most_expensive(system))
     } else {
-        load(system, check, run, profile)
+        load_causes(system, check, run, profile)
     };
     causes.extend(specific);
     causes.extend(profile.and_then(|profile| profile.main_cause(check.id())));
     if causes.is_empty() {
-        causes = load(system, check, run, profile);
+        causes = load_causes(system, check, run, profile);
     }
     if causes.is_empty() {
         causes.push(
@@ -65,7 +65,7 @@ pub(super) fn causes(
     causes
 }
 
-fn faults(
+fn fault_causes(
     system: &System<'_>,
     check: &Check,
     run: &Summary,
@@ -100,7 +100,7 @@ fn faults(
         let result = helps(&[*origin])?;
         Some(format!(
             "{}; without this fault, {result}",
-            fault(system, run, *origin)
+            describe_fault(system, run, *origin)
         ))
     });
     let singly: Vec<_> = singly.take(MAX_PER_KIND).collect();
@@ -108,7 +108,9 @@ fn faults(
         return singly;
     }
     let named = origins.iter().take(MAX_PER_KIND);
-    let named: Vec<_> = named.map(|origin| fault(system, run, *origin)).collect();
+    let named: Vec<_> = named
+        .map(|origin| describe_fault(system, run, *origin))
+        .collect();
     vec![format!(
         "{}; with all {} faults removed, {without_all}",
         named.join(", "),
@@ -127,7 +129,7 @@ fn without_faults(document: &Document, removed: &[usize]) -> Option<Document> {
 }
 
 /// A fault of the scenario: its path, and its first occurrence.
-fn fault(system: &System<'_>, run: &Summary, origin: usize) -> String {
+fn describe_fault(system: &System<'_>, run: &Summary, origin: usize) -> String {
     let path = system.scenario.faults[origin].path(origin);
     let spans = run.faults.iter();
     let mut spans = spans.filter(|span| span.origin as usize == origin && span.is_ever_active());
@@ -135,19 +137,19 @@ fn fault(system: &System<'_>, run: &Summary, origin: usize) -> String {
         let [from, to] = [span.from, span.to].map(|time| Unit::Seconds.print(time));
         format!("{}, from {from} to {to}", span.label)
     });
-    let more = match spans.count() {
+    let suffix = match spans.count() {
         0 => String::new(),
-        more => format!(", and {more} more"),
+        repeats => format!(", and {repeats} more"),
     };
     format!(
-        "the fault {} ({}{more})",
+        "the fault {} ({}{suffix})",
         path.as_str(),
         first.unwrap_or_default()
     )
 }
 
 /// The evidence of a verdict, the guarantees that nodes lack, and retried writes.
-fn data(system: &System<'_>, check: &Check, run: &Summary) -> Vec<String> {
+fn data_causes(system: &System<'_>, check: &Check, run: &Summary) -> Vec<String> {
     let id = check.id();
     let is_about = |words: &[&str]| words.iter().any(|word| id.contains(word));
     let is_about_loss = is_about(&["lost", "kept"]);
@@ -165,7 +167,7 @@ fn data(system: &System<'_>, check: &Check, run: &Summary) -> Vec<String> {
         let weaknesses = kind
             .weaknesses()
             .into_iter()
-            .filter(|one| match one.promise {
+            .filter(|weakness| match weakness.promise {
                 Promise::Kept => is_about_loss || id == "linearizable" && !run.faults.is_empty(),
                 Promise::Fresh | Promise::InOrder => is_about_reads,
                 Promise::Spare => false,
@@ -177,7 +179,7 @@ fn data(system: &System<'_>, check: &Check, run: &Summary) -> Vec<String> {
                 .filter(is_weak)
                 .map(|level| format!("{} runs at the isolation level {level}", node.name)),
         );
-        causes.extend(weaknesses.map(|one| format!("at {}, {}", node.name, one.why)));
+        causes.extend(weaknesses.map(|weakness| format!("at {}, {}", node.name, weakness.why)));
     }
     for call in system.calls().filter(|_| !is_about_loss) {
         let route = &run.routes[call.route as usize];
@@ -199,10 +201,11 @@ fn data(system: &System<'_>, check: &Check, run: &Summary) -> Vec<String> {
     }
     causes.truncate(MAX_PER_KIND);
     let verdict = run.verdict(id);
-    let evidence = verdict.and_then(|own| {
-        own.evidence
+    let evidence = verdict.and_then(|verdict| {
+        verdict
+            .evidence
             .as_ref()
-            .filter(|evidence| !own.says.contains(&evidence.says))
+            .filter(|evidence| !verdict.says.contains(&evidence.says))
     });
     causes.extend(evidence.map(|evidence| {
         let at = Unit::Seconds.print(evidence.at);
@@ -214,7 +217,7 @@ fn data(system: &System<'_>, check: &Check, run: &Summary) -> Vec<String> {
 fn most_expensive(system: &System<'_>) -> Option<String> {
     let nodes = system.nodes();
     let prices = nodes.map(|(_, node, _)| (&node.name, monthly_cost(&system.scenario, &node.name)));
-    let (name, price) = prices.max_by(|one, other| one.1.total_cmp(&other.1))?;
+    let (name, price) = prices.max_by(|(_, left), (_, right)| left.total_cmp(right))?;
     let prices = Assumptions::of(&system.plan).prices.as_ref();
     let mark = prices.map_or("", |_| " (placeholder prices)");
     Some(format!(
@@ -224,17 +227,25 @@ fn most_expensive(system: &System<'_>) -> Option<String> {
 }
 
 /// Failed attempts, saturated nodes, and the slowest node if time is the problem.
-fn load(system: &System<'_>, check: &Check, run: &Run, profile: Option<&Profile>) -> Vec<String> {
+fn load_causes(
+    system: &System<'_>,
+    check: &Check,
+    run: &Run,
+    profile: Option<&Profile>,
+) -> Vec<String> {
     let symptoms = Symptoms::of(system, run);
-    let roots = symptoms.failed.iter().filter(|one| !one.is_propagated);
+    let roots = symptoms
+        .failed
+        .iter()
+        .filter(|failed| !failed.is_propagated);
     let roots: Vec<_> = roots.take(MAX_PER_KIND).collect();
-    let has = |outcome| roots.iter().any(|one| one.outcome == outcome);
-    let is_about_time = has(Some(Outcome::Timeout)) || check.time_limit(run).is_some();
+    let has_outcome = |outcome| roots.iter().any(|failed| failed.outcome == outcome);
+    let is_about_time = has_outcome(Some(Outcome::Timeout)) || check.time_limit(run).is_some();
     // The wait for a request that is never answered would count against its caller.
     let is_slow =
-        !has(None) && (is_about_time || roots.is_empty() || !symptoms.saturated.is_empty());
+        !has_outcome(None) && (is_about_time || roots.is_empty() || !symptoms.saturated.is_empty());
     let saturated = symptoms.saturated.iter().take(MAX_PER_KIND);
-    let mut causes = deployment(system, run);
+    let mut causes = deployment_causes(system, run);
     causes.extend(
         symptoms
             .pools
@@ -248,7 +259,11 @@ fn load(system: &System<'_>, check: &Check, run: &Run, profile: Option<&Profile>
                 .map(|path| format!(" (`{path}` is assumed)"))
                 .unwrap_or_default()
     }));
-    causes.extend(roots.iter().map(|one| attempts(system, run, one)));
+    causes.extend(
+        roots
+            .iter()
+            .map(|failed| describe_attempts(system, run, failed)),
+    );
     let backlog = run.metric("backlog").and_then(|metric| metric.value);
     let is_about_events = ["event_", "chain_", "backlog", "drained"]
         .iter()
@@ -279,19 +294,19 @@ fn load(system: &System<'_>, check: &Check, run: &Run, profile: Option<&Profile>
 }
 
 /// Deployment mistakes that the run has exposed.
-fn deployment(system: &System<'_>, run: &Run) -> Vec<String> {
+fn deployment_causes(system: &System<'_>, run: &Run) -> Vec<String> {
     let mut advice = apply_rules(system);
-    advice.retain(|one| match one.rule {
+    advice.retain(|advice| match advice.rule {
         "deep-readiness" => {
             run.value("availability") < 1.0
                 && system
                     .hit_by_faults()
-                    .any(|node| one.trouble["target"] == system.node(node).name)
+                    .any(|node| advice.exposing_fault["target"] == system.node(node).name)
         }
         "connection-limit" => run.value("connections_refused") > 0.0,
         _ => false,
     });
-    advice.into_iter().map(|one| one.problem).collect()
+    advice.into_iter().map(|advice| advice.problem).collect()
 }
 
 fn saturation(run: &Summary, node: u16) -> String {
@@ -307,10 +322,10 @@ fn saturation(run: &Summary, node: u16) -> String {
     )
 }
 
-fn attempts(system: &System<'_>, run: &Summary, failed: &FailedAttempts) -> String {
+fn describe_attempts(system: &System<'_>, run: &Summary, failed: &FailedAttempts) -> String {
     let call = system.call(failed.route);
-    let all = run.routes[failed.route as usize].attempts;
-    let [count, all] = [failed.count, all].map(|count| Unit::Count.print(count as f64));
+    let total = run.routes[failed.route as usize].attempts;
+    let [count, total] = [failed.count, total].map(|count| Unit::Count.print(count as f64));
     let lacks = |field: &str, policy: &str| {
         if system.document.is_assumed(&call.path(field)) {
             format!(", and the model assumes no {policy}")
@@ -334,7 +349,7 @@ fn attempts(system: &System<'_>, run: &Summary, failed: &FailedAttempts) -> Stri
         String::new()
     };
     format!(
-        "{count} of {all} attempts on {} {ending}{retries}",
+        "{count} of {total} attempts on {} {ending}{retries}",
         call.name
     )
 }

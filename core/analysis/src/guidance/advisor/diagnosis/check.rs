@@ -18,7 +18,7 @@ const UNMEASURED: f64 = f64::MAX;
 pub(super) struct Check {
     /// The objective as written, or the id of the verdict.
     pub(super) name: String,
-    /// Its index among the objectives, if it is one.
+    /// The index among the SLOs; `None` for a verdict.
     pub(super) objective: Option<usize>,
     goal: Goal,
 }
@@ -26,30 +26,30 @@ pub(super) struct Check {
 impl Check {
     /// The checks that some run of a sample does not pass, objectives first.
     pub(super) fn not_passed(sample: &Sample) -> Vec<Self> {
-        let mut found: Vec<Self> = Vec::new();
+        let mut unmet: Vec<Self> = Vec::new();
         let goals = &sample.plan.goals;
         // Truncation leaves every verdict open. One inconclusive check is enough to say so.
-        let is_implied = |holds, found: &[Self]| {
-            holds == Holds::Undecided && sample.is_truncated() && !found.is_empty()
+        let is_implied = |holds, unmet: &[Self]| {
+            holds == Holds::Undecided && sample.is_truncated() && !unmet.is_empty()
         };
         for (name, holds, _) in sample.runs.iter().flat_map(|run| checks(run)) {
             let objective = goals.iter().position(|(want, _)| want == name);
-            let is_known = found.iter().any(|check| check.name == name);
-            if holds == Holds::Yes || is_known || objective.is_none() && is_implied(holds, &found) {
+            let is_known = unmet.iter().any(|check| check.name == name);
+            if holds == Holds::Yes || is_known || objective.is_none() && is_implied(holds, &unmet) {
                 continue;
             }
             let verdict = || Goal::Verdict(name.to_owned());
-            found.push(Self {
+            unmet.push(Self {
                 name: name.to_owned(),
                 objective,
                 goal: objective.map_or_else(verdict, |index| goals[index].1.clone()),
             });
         }
-        found.sort_by_key(|check| check.objective.unwrap_or(usize::MAX));
-        found
+        unmet.sort_by_key(|check| check.objective.unwrap_or(usize::MAX));
+        unmet
     }
 
-    /// Stands for harm that breaks no SLO.
+    /// A placeholder check for a degradation that violates no SLO.
     pub(super) fn unstated() -> Self {
         Self {
             name: String::new(),
@@ -58,13 +58,13 @@ impl Check {
         }
     }
 
-    /// The id of its metric or verdict.
+    /// The id of the checked metric or verdict.
     pub(super) fn id(&self) -> &str {
         let (Goal::Metric { id, .. } | Goal::Verdict(id)) = &self.goal;
         id
     }
 
-    /// True if it is about the correctness of data, not about serving requests.
+    /// True if the check concerns data correctness rather than serving requests.
     pub(super) fn is_about_data(&self) -> bool {
         match &self.goal {
             Goal::Metric { id, .. } => is_anomaly(id),
@@ -72,7 +72,7 @@ impl Check {
         }
     }
 
-    /// Its bound in seconds, if it limits a time.
+    /// The threshold in seconds, if the check limits a duration.
     pub(super) fn time_limit(&self, run: &Summary) -> Option<f64> {
         let Goal::Metric { id, bound, .. } = &self.goal else {
             return None;
@@ -81,8 +81,8 @@ impl Check {
     }
 
     pub(super) fn outcome(&self, run: &Summary) -> Option<Holds> {
-        let found = checks(run).find(|(name, ..)| *name == self.name);
-        found.map(|(_, holds, _)| holds)
+        let check = checks(run).find(|(name, ..)| *name == self.name);
+        check.map(|(_, holds, _)| holds)
     }
 
     /// The distance of a run from passing: 0 if it passes.
@@ -99,7 +99,7 @@ impl Check {
         }
     }
 
-    /// The first seed on which it fails, else the first on which it does not pass.
+    /// The first seed on which the check fails, or else the first on which it is inconclusive.
     pub(super) fn first_miss(&self, sample: &Sample) -> Option<u32> {
         let outcomes = || sample.runs.iter().map(|run| self.outcome(run));
         let failed = outcomes().position(|holds| holds == Some(Holds::No));
@@ -110,8 +110,8 @@ impl Check {
     /// The failure, as seen on `seed`, without causes or cure.
     pub(super) fn failure(&self, sample: &Sample, seed: u32) -> Failure {
         let (name, run) = (&self.name, &sample.runs[seed as usize - 1]);
-        let found = checks(run).find(|(known, ..)| known == name);
-        let (_, holds, says) = found.unwrap_or((
+        let check = checks(run).find(|(known, ..)| known == name);
+        let (_, holds, says) = check.unwrap_or((
             name,
             Holds::Undecided,
             "This SLO or verdict was not evaluated",

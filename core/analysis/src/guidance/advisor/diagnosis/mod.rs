@@ -60,8 +60,8 @@ impl Failure {
             lab,
             source: "Simulation of this scenario",
             milder: Vec::new(),
-            trouble: Value::Null,
-            tells: &[],
+            exposing_fault: Value::Null,
+            key_metrics: &[],
         }
     }
 }
@@ -85,7 +85,7 @@ pub fn diagnose(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Fa
         let unconfirmed = &baseline.runs[seed as usize - 1].unconfirmed;
         if check
             .objective
-            .is_some_and(|own| unconfirmed.contains(&own))
+            .is_some_and(|index| unconfirmed.contains(&index))
         {
             failure.no_cure = Some("Supply the assumed values to decide this SLO".to_owned());
             failures.push(failure);
@@ -98,21 +98,21 @@ pub fn diagnose(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Fa
             let advice = "Fixes cannot be evaluated because the run was truncated; shorten the duration or lower the request rate";
             failure.no_cure = Some(advice.to_owned());
         } else if failure.holds == Holds::No || check.objective.is_some() {
-            let found = Search::new(&check, &baseline, &failure, simulator).run(&cures);
-            let assessed = found.steps.as_ref().map(|steps| {
+            let result = Search::new(&check, &baseline, &failure, simulator).run(&cures);
+            let assessed = result.steps.as_ref().map(|steps| {
                 assess(
                     document,
                     &failure.advice(steps.change.clone(), steps.lab),
                     simulator,
                 )
             });
-            let assessed = assessed.filter(|one| one.rating != Rating::Harmful);
-            if found.passes && assessed.is_some() {
+            let assessed = assessed.filter(|assessment| assessment.rating != Rating::Harmful);
+            if result.passes && assessed.is_some() {
                 failure.cure = assessed;
-                cures.extend(found.steps);
+                cures.extend(result.steps);
             } else {
-                failure.mitigation = assessed.filter(|one| one.benefit > 0.0);
-                failure.no_cure = Some(found.to_string());
+                failure.mitigation = assessed.filter(|assessment| assessment.benefit > 0.0);
+                failure.no_cure = Some(result.to_string());
             }
         } else {
             failure.no_cure = Some(
@@ -127,10 +127,10 @@ pub fn diagnose(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Fa
 /// The harm that a stress test found.
 pub(in crate::guidance) struct Incident<'a> {
     pub(in crate::guidance) title: &'a str,
-    /// The SLOs that it breaks.
+    /// The SLOs that the incident violates.
     pub(in crate::guidance) broken: &'a [String],
     pub(in crate::guidance) bottleneck: Option<Resource>,
-    /// The distance of a run from doing no harm.
+    /// Scores the degradation that remains in a run.
     pub(in crate::guidance) gap: &'a dyn Fn(&Run) -> f64,
 }
 
@@ -143,17 +143,17 @@ pub(in crate::guidance) fn remedy(
     let seed = sample.runs.first()?.seed;
     let mut checks = Check::not_passed(sample).into_iter();
     let check = checks
-        .find(|own| incident.broken.contains(&own.name))
+        .find(|check| incident.broken.contains(&check.name))
         .unwrap_or_else(Check::unstated);
     let mut failure = check.failure(sample, seed);
     if check.objective.is_none() {
         (failure.rule, failure.path, failure.problem) =
             ("harm", String::new(), incident.title.to_owned());
     }
-    let found = Search::new(&check, sample, &failure, simulator)
+    let result = Search::new(&check, sample, &failure, simulator)
         .for_incident(incident)
         .run(&[]);
-    let steps = found.steps?;
+    let steps = result.steps?;
     let mut fix = assess(
         &sample.document,
         &failure.advice(steps.change, steps.lab),
@@ -161,12 +161,12 @@ pub(in crate::guidance) fn remedy(
     );
     // The rating sees only totals, in which a rare endpoint or a backlog may weigh less than the cost of the fix.
     if fix.rating == Rating::Harmful {
-        if !found.passes {
+        if !result.passes {
             return None;
         }
         fix.rating = Rating::TradeOff;
     }
-    if let Some((_, difference)) = fix.trials.first_mut().filter(|_| found.passes) {
+    if let Some((_, difference)) = fix.trials.first_mut().filter(|_| result.passes) {
         if difference.better.is_empty() {
             difference.better.push("the harm ends".to_owned());
         }
@@ -177,5 +177,5 @@ pub(in crate::guidance) fn remedy(
             ));
         }
     }
-    Some((fix, found.passes))
+    Some((fix, result.passes))
 }

@@ -17,13 +17,13 @@ use crate::guidance::advisor::system::System;
 use crate::guidance::effect::{Effect, Harm, is_latency};
 use crate::guidance::simulator::{Run, Sample, Simulator};
 
-/// The most changes that are combined.
+/// The maximum number of changes to combine.
 const MAX_STEPS: usize = 5;
 
 /// Candidates that run at once. It is fixed, so that the result does not depend on the number of threads.
 const BATCH: usize = 4;
 
-/// The part of the gap that may remain after a step.
+/// A step makes progress if at most this fraction of the gap remains.
 const PROGRESS: f64 = 0.9;
 
 /// The part of its availability that a design must keep. Correctness may cost more, for example in aborted transactions.
@@ -40,7 +40,7 @@ const MUCH_WORSE: f64 = 2.0;
 /// For an incident: the part of the gap below which a step is taken without trying the other candidates.
 const CLEAR_PROGRESS: f64 = 0.7;
 
-/// For an incident: the runs that the search may take, unless they are fewer events than `MIN_EVENTS`.
+/// The run budget for an incident. Cheap scenarios get at least `MIN_EVENTS` events.
 const MAX_RUNS: f64 = 12.0;
 const MIN_EVENTS: f64 = 5e5;
 
@@ -50,7 +50,7 @@ pub(super) struct Search<'a> {
     baseline: &'a Sample,
     failure: &'a Failure,
     simulator: &'a Simulator<'a>,
-    /// If set, the search ends its harm, and the check only selects the candidates.
+    /// If set, the goal is to remove this incident's degradation, and the check only selects the candidates.
     incident: Option<&'a Incident<'a>>,
     /// The simulator's event count at which the search stops.
     deadline: f64,
@@ -61,16 +61,16 @@ pub(super) struct Search<'a> {
 }
 
 /// The result of a search.
-pub(super) struct Found {
+pub(super) struct SearchResult {
     /// The best combination of changes, if any helped.
     pub(super) steps: Option<Cure>,
-    /// True if the check passes with it on every seed.
+    /// True if these changes make the check pass on every seed.
     pub(super) passes: bool,
     tried: usize,
     is_exhausted: bool,
 }
 
-impl fmt::Display for Found {
+impl fmt::Display for SearchResult {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(
             formatter,
@@ -119,7 +119,7 @@ impl<'a> Search<'a> {
 
     fn gap(&self, run: &Run) -> f64 {
         self.incident
-            .map_or_else(|| self.check.gap(run), |own| (own.gap)(run))
+            .map_or_else(|| self.check.gap(run), |incident| (incident.gap)(run))
     }
 
     fn first_miss(&self, sample: &Sample) -> Option<u32> {
@@ -135,23 +135,23 @@ impl<'a> Search<'a> {
         let Some(incident) = self.incident else {
             return cures::candidates(system, self.check, run, self.check.time_limit(run), false);
         };
-        let mut all = incident
+        let mut candidates = incident
             .bottleneck
-            .map_or_else(Vec::new, |own| cures::relief(system, own));
-        if all.is_empty() || !is_first {
+            .map_or_else(Vec::new, |resource| cures::relief(system, resource));
+        if candidates.is_empty() || !is_first {
             let limit = Check::not_passed(current)
                 .iter()
-                .find_map(|own| own.time_limit(run));
-            all.splice(
+                .find_map(|check| check.time_limit(run));
+            candidates.splice(
                 0..0,
                 cures::candidates(system, self.check, run, limit, true),
             );
         }
-        all
+        candidates
     }
 
     /// Looks for a cure that loses no requests or data, then for one that does. `known` cures of other checks are tried first.
-    pub(super) fn run(mut self, known: &[Cure]) -> Found {
+    pub(super) fn run(mut self, known: &[Cure]) -> SearchResult {
         // The gap of an incident already counts lost requests and data.
         let tolerated = self.incident.map_or(Harm::Overhead, |_| Harm::Loss);
         let (mut steps, mut passes) = self.climb(known, tolerated);
@@ -170,7 +170,7 @@ impl<'a> Search<'a> {
         if passes {
             self.prune(&mut steps);
         }
-        Found {
+        SearchResult {
             steps: Cure::combined(&steps),
             passes,
             tried: self.tried.len(),
@@ -182,8 +182,8 @@ impl<'a> Search<'a> {
     fn has_high_price(&self, steps: &[Cure]) -> bool {
         let sample = self
             .design(steps)
-            .and_then(|own| self.simulator.sample(&own).ok());
-        sample.is_some_and(|own| is_much_worse(&self.baseline.runs[0], &own.runs[0]))
+            .and_then(|design| self.simulator.sample(&design).ok());
+        sample.is_some_and(|sample| is_much_worse(&self.baseline.runs[0], &sample.runs[0]))
     }
 
     fn is_exhausted(&self) -> bool {
@@ -277,14 +277,16 @@ impl<'a> Search<'a> {
     /// A design that fails its requests has low latency and no anomalies. That is no cure.
     fn passes_by_refusing(&self, before: &Sample, after: &Sample) -> bool {
         let (old, new) = (&before.runs[0], &after.runs[0]);
-        let [was, is] = [old, new].map(|run| run.value("availability"));
+        let [old_ratio, new_ratio] = [old, new].map(|run| run.value("availability"));
         let is_for_latency = is_latency(self.check.id());
-        if (is_for_latency || self.incident.is_some()) && is < was - MAX_LOST_FOR_LATENCY {
+        if (is_for_latency || self.incident.is_some())
+            && new_ratio < old_ratio - MAX_LOST_FOR_LATENCY
+        {
             return true;
         }
         // Requests that failed slowly before must not just fail sooner.
-        let still_fails = 1.0 - is > MAX_FAILED_FAST.max(PROGRESS * (1.0 - was));
-        if is_for_latency && still_fails && given_up(new) > 0 {
+        let still_fails = 1.0 - new_ratio > MAX_FAILED_FAST.max(PROGRESS * (1.0 - old_ratio));
+        if is_for_latency && still_fails && abandoned_attempts(new) > 0 {
             return true;
         }
         let kept = if self.check.is_about_data() {
@@ -292,7 +294,7 @@ impl<'a> Search<'a> {
         } else {
             MIN_KEPT
         };
-        is < kept * was
+        new_ratio < kept * old_ratio
     }
 
     /// Drops the steps that later ones made unnecessary.
@@ -306,7 +308,7 @@ impl<'a> Search<'a> {
         for index in (kept..steps.len().saturating_sub(1)).rev() {
             let mut fewer = steps.clone();
             fewer.remove(index);
-            if harm(&fewer).is_some_and(|own| Some(own) <= harm(steps)) {
+            if harm(&fewer).is_some_and(|pruned| Some(pruned) <= harm(steps)) {
                 *steps = fewer;
             }
         }
@@ -341,7 +343,7 @@ fn missing_guarantees(document: &Document) -> Option<usize> {
 }
 
 /// The attempts that a timeout or a limit ended.
-fn given_up(run: &Run) -> u64 {
+fn abandoned_attempts(run: &Run) -> u64 {
     let outcomes = [
         Outcome::Timeout,
         Outcome::Rejected,

@@ -42,8 +42,8 @@ impl Symptoms {
         let rejects = |node: u16| {
             let mut rejected = failed
                 .iter()
-                .filter(|one| one.outcome == Some(Outcome::Rejected));
-            rejected.any(|one| system.call(one.route).to == node)
+                .filter(|attempts| attempts.outcome == Some(Outcome::Rejected));
+            rejected.any(|attempts| system.call(attempts.route).to == node)
         };
         let nodes = || (0u16..).zip(&run.nodes);
         let saturated = nodes().filter(|(node, load)| {
@@ -60,24 +60,24 @@ impl Symptoms {
             calls.any(|call| {
                 system
                     .downstream(&call)
-                    .any(|own| busy(&own.to) >= SATURATED)
+                    .any(|downstream| busy(&downstream.to) >= SATURATED)
             })
         };
-        saturated.sort_by(|one, other| {
-            waits(one)
-                .cmp(&waits(other))
-                .then(busy(other).total_cmp(&busy(one)))
+        saturated.sort_by(|left, right| {
+            waits(left)
+                .cmp(&waits(right))
+                .then(busy(right).total_cmp(&busy(left)))
         });
         let mut pools = usages(system, run);
-        pools.retain(|own| match own.resource {
+        pools.retain(|usage| match usage.resource {
             Resource::Connections(route) => {
-                own.mean >= SATURATED && !saturated.contains(&system.call(route).to)
+                usage.mean >= SATURATED && !saturated.contains(&system.call(route).to)
             }
             _ => false,
         });
-        let times = nodes().filter_map(|(node, _)| Some((node, own_time(system, run, node)?)));
+        let times = nodes().filter_map(|(node, _)| Some((node, self_time(system, run, node)?)));
         Self {
-            slowest: times.max_by(|one, other| one.1.total_cmp(&other.1)),
+            slowest: times.max_by(|(_, left), (_, right)| left.total_cmp(right)),
             failed,
             pools,
             saturated,
@@ -89,13 +89,14 @@ fn failed_attempts(system: &System<'_>, run: &Summary) -> Vec<FailedAttempts> {
     let is_failure = |outcome: Outcome| outcome.is_failure() || outcome == Outcome::Declined;
     let failures = |route: u16| {
         let counts = run.routes[route as usize].outcomes.iter().copied();
-        let all = Outcome::ALL.into_iter().zip(counts);
-        all.filter(move |(outcome, count)| is_failure(*outcome) && *count > 0)
+        let by_outcome = Outcome::ALL.into_iter().zip(counts);
+        by_outcome.filter(move |(outcome, count)| is_failure(*outcome) && *count > 0)
     };
     let availability = run.metric("availability").and_then(|metric| metric.value);
     // Some attempts are in flight at the end of any run.
     let is_stuck = |call: &Call<'_>| {
-        100 * unanswered(run, call) > run.routes[call.route as usize].attempts && !system.ends(call)
+        100 * unanswered(run, call) > run.routes[call.route as usize].attempts
+            && !system.has_time_limit(call)
     };
     let mut failed = Vec::new();
     for call in system.calls() {
@@ -118,9 +119,13 @@ fn failed_attempts(system: &System<'_>, run: &Summary) -> Vec<FailedAttempts> {
             });
         }
     }
-    let max = failed.iter().map(|one| one.count).max().unwrap_or(0);
-    failed.retain(|one| 50 * one.count >= max);
-    failed.sort_by_key(|one| (one.is_propagated, std::cmp::Reverse(one.count)));
+    let max = failed
+        .iter()
+        .map(|attempts| attempts.count)
+        .max()
+        .unwrap_or(0);
+    failed.retain(|attempts| 50 * attempts.count >= max);
+    failed.sort_by_key(|attempts| (attempts.is_propagated, std::cmp::Reverse(attempts.count)));
     failed
 }
 
@@ -139,7 +144,7 @@ pub(super) fn queueing_time(load: &NodeSummary) -> f64 {
 }
 
 /// An estimate from means: parallel calls count as if they were made in sequence.
-fn own_time(system: &System<'_>, run: &Summary, node: u16) -> Option<f64> {
+fn self_time(system: &System<'_>, run: &Summary, node: u16) -> Option<f64> {
     let load = &run.nodes[node as usize];
     // The time in a broker includes its deliveries, which no request waits for.
     if system.traits(node).calls_later {

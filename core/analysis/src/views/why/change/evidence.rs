@@ -26,7 +26,7 @@ const MANY_SEEDS: usize = 20;
 /// The size from which an opposite effect is a trade-off.
 pub(super) const TRADE_OFF: f64 = 0.25;
 
-/// The metrics without parts that matter even if the reader does not see them.
+/// Metrics without a causal breakdown that are reported even when they are not displayed.
 const GENERAL: [&str; 6] = [
     "mean",
     "mean_success",
@@ -36,11 +36,11 @@ const GENERAL: [&str; 6] = [
     "cost",
 ];
 
-/// A result of a run.
+/// The metric or verdict that is being compared.
 #[derive(Clone, Copy)]
 pub(super) enum Subject<'a> {
     Metric(&'a Metric),
-    /// Its value is 1 if it fails, and 0 if it passes.
+    /// A verdict, valued 1 if it fails and 0 if it passes.
     Verdict {
         id: &'static str,
         name: &'static str,
@@ -50,14 +50,14 @@ pub(super) enum Subject<'a> {
 /// A noticeable difference.
 pub(super) struct Effect<'a> {
     pub(super) subject: Subject<'a>,
-    /// Before and after, over the seeds that the reader sees.
+    /// The means before and after, over the displayed seeds.
     pub(super) shown: [f64; 2],
     /// Before and after on each seed, with the index of that seed.
     pub(super) samples: Vec<(usize, [f64; 2])>,
     /// A weighted logarithm of its factor, which is comparable between metrics.
     pub(super) size: f64,
     pub(super) is_confirmed: bool,
-    /// True if the reader sees its numbers.
+    /// True if the metric is displayed to the user.
     pub(super) is_seen: bool,
 }
 
@@ -139,7 +139,7 @@ impl<'a> Subject<'a> {
         };
         // Ratios compare by their odds, so that losing the last successes weighs as much as the first failures.
         let is_ratio = matches!(self, Self::Metric(metric) if Domain::of(&metric.id, metric.unit) == Domain::Ratio);
-        let rest = |harm: f64| {
+        let complement = |harm: f64| {
             if is_ratio {
                 (1.0 - harm).max(0.0) + offset
             } else {
@@ -148,11 +148,11 @@ impl<'a> Subject<'a> {
         };
         let [before, after] = values
             .map(|value| self.harm(value))
-            .map(|harm| (harm + offset) / rest(harm));
+            .map(|harm| (harm + offset) / complement(harm));
         before.max(after) / before.min(after)
     }
 
-    /// True for a metric that matters only to a reader who sees it.
+    /// True for a metric that is reported only when it is displayed.
     pub(super) fn is_minor(self) -> bool {
         !self.is_verdict()
             && !GENERAL.contains(&self.id())
@@ -311,9 +311,9 @@ pub(super) fn effects<'a>(
         effect.is_confirmed = effect.confirm(pairs.len() >= MAX_SEEDS);
         Some(effect)
     };
-    let mut all: Vec<_> = subjects.filter_map(effect).collect();
-    sort::by(&mut all, |left, right| right.size.total_cmp(&left.size));
-    all
+    let mut effects: Vec<_> = subjects.filter_map(effect).collect();
+    sort::by(&mut effects, |left, right| right.size.total_cmp(&left.size));
+    effects
 }
 
 /// True if more seeds could change the sentence: the largest effect, the largest metric or the largest trade-off is in doubt.

@@ -185,11 +185,11 @@ fn remedy(pair: Pair<'_>, growth: &Growth) -> Option<&'static str> {
     };
     let recovered = |run: &Profile| -> Vec<bool> {
         let routes = run.routes_to(&growth.name);
-        let all = run
+        let recoveries = run
             .recoveries
             .iter()
             .filter(|(route, first, _)| *first == outcome && routes.contains(&usize::from(*route)));
-        all.map(|(.., is_elsewhere)| *is_elsewhere).collect()
+        recoveries.map(|(.., is_elsewhere)| *is_elsewhere).collect()
     };
     let retried = recovered(good);
     let is_hidden = 2.0 * growth.low < growth.high

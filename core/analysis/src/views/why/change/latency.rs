@@ -11,7 +11,7 @@ use super::tally::Tally;
 use super::{Clause, Pair};
 
 /// The number of traces around a percentile that are averaged.
-const NEAREST: usize = 24;
+const TRACES_PER_PERCENTILE: usize = 24;
 
 /// The smallest factor by which the mean time of an activity must grow to explain a median.
 const MIN_FACTOR: f64 = 1.08;
@@ -41,7 +41,7 @@ impl<'a> Band<'a> {
         })
     }
 
-    /// The noun for its requests.
+    /// The noun phrase for the requests in this band.
     fn victims(self, runs: &[&Profile]) -> String {
         let rank = match self.statistic {
             "mean" => "",
@@ -71,31 +71,31 @@ impl<'a> Band<'a> {
     /// The traces that stand for the metric, whose value is `latency`.
     fn traces(self, run: &Profile, latency: f64) -> Vec<&Trace> {
         let is_mean = self.statistic == "mean";
-        let mut all: Vec<_> = run.traces.iter().collect();
-        all.retain(|trace| {
+        let mut traces: Vec<_> = run.traces.iter().collect();
+        traces.retain(|trace| {
             run.is_of(trace.request, self.kind)
                 && (trace.is_success || !self.only_successes)
                 && (trace.is_uniform || !is_mean)
         });
         if !is_mean {
             let distance = |trace: &Trace| (trace.latency - latency).abs();
-            sort::by(&mut all, |left, right| {
+            sort::by(&mut traces, |left, right| {
                 distance(left).total_cmp(&distance(right))
             });
-            // Requests with another fate have a quite different latency.
-            let similar = all
+            // Requests with a different outcome can have a very different latency.
+            let similar = traces
                 .iter()
                 .take_while(|trace| distance(trace) < latency / 4.0)
                 .count();
-            all.truncate(similar.clamp(1, NEAREST));
+            traces.truncate(similar.clamp(1, TRACES_PER_PERCENTILE));
         }
-        all
+        traces
     }
 }
 
 fn tally(run: &Profile, traces: &[&Trace]) -> Tally {
     Tally::of_time(
-        traces.iter().flat_map(|trace| &trace.pieces),
+        traces.iter().flat_map(|trace| &trace.segments),
         traces.len(),
         &run.plan.shape,
     )
@@ -129,9 +129,9 @@ pub(super) fn clause(pair: Pair<'_>, band: Band<'_>, id: &str) -> Option<Clause>
         return None;
     };
     // A percentile may fall on another kind of request, although no request spends longer on this activity.
-    let [less, more] =
+    let [good_time, bad_time] =
         [good, bad].map(|run| tally(run, &band.mean().traces(run, 0.0)).sum(mechanism));
-    if band.statistic == "p50" && more < less * MIN_FACTOR {
+    if band.statistic == "p50" && bad_time < good_time * MIN_FACTOR {
         return clause(pair, band.mean(), id);
     }
     let is_spread = high.sum(mechanism) - low.sum(mechanism) > SPREAD * (growth.high - growth.low);
@@ -183,8 +183,8 @@ pub(super) fn main_component(run: &Profile, band: Band<'_>, id: &str) -> Option<
 
 fn witnesses(traces: &[&Trace], cause: Cause) -> Vec<Witness> {
     let delayed = traces.iter().filter(|trace| {
-        trace.pieces.iter().any(|piece| {
-            (Mechanism::Spent(piece.delay), piece.place) == (cause.mechanism, cause.place)
+        trace.segments.iter().any(|segment| {
+            (Mechanism::Spent(segment.delay), segment.place) == (cause.mechanism, cause.place)
         })
     });
     delayed

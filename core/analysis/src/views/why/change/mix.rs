@@ -54,21 +54,22 @@ fn reweighted(run: &Profile, band: Band<'_>, wanted: &[f64]) -> Option<f64> {
 }
 
 fn statistic(run: &Profile, band: Band<'_>, weight: &dyn Fn(&Latency) -> f64) -> Option<f64> {
-    let mut all = requests(run, band);
-    let total: f64 = all.clone().map(weight).sum();
+    let mut latencies = requests(run, band);
+    let total: f64 = latencies.clone().map(weight).sum();
     let Some(digits) = band.statistic.strip_prefix('p') else {
         return Some(
-            all.map(|request| weight(request) * request.seconds)
+            latencies
+                .map(|request| weight(request) * request.seconds)
                 .sum::<f64>()
                 / total,
         );
     };
     let mut left = total * format!("0.{digits}").parse::<f64>().ok()?;
-    let found = all.find(|request| {
+    let at_rank = latencies.find(|request| {
         left -= weight(request);
         left <= 0.0
     });
-    found.map(|request| request.seconds)
+    at_rank.map(|request| request.seconds)
 }
 
 /// True if the successes of one run are slower only because they include requests that fail in the other (survivorship bias).

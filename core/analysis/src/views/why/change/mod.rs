@@ -51,7 +51,7 @@ pub struct Attribution {
     pub subject: String,
     /// The mechanism and its place.
     pub cause: Cause,
-    /// Its occurrences, or a sample of them.
+    /// The occurrences of the cause, or a sample of them.
     pub witnesses: Vec<Witness>,
     /// True if the place and the witnesses belong to the run before a change, which has reduced the harm.
     pub is_before: bool,

@@ -11,7 +11,7 @@ use super::profile::Profile;
 use super::tally::Growth;
 
 /// Jitter has an effect if the retries without it are this many times as many, or peak this many times as high.
-const HERD: f64 = 1.2;
+const HERD_FACTOR: f64 = 1.2;
 
 /// A hedge budget is exhausted from this ratio of it.
 const EXHAUSTED: f64 = 0.9;
@@ -53,15 +53,15 @@ pub(super) fn reason(pair: Pair<'_>, growth: &Growth) -> Option<String> {
 
 /// The extra attempts per original attempt on a route.
 fn extra_attempts(run: &Profile, route: usize) -> f64 {
-    let (all, originals) = run.rates[route];
-    all / originals - 1.0
+    let (attempts, originals) = run.rates[route];
+    attempts / originals - 1.0
 }
 
 fn jitter(pair: Pair<'_>, [good, bad]: [usize; 2]) -> Option<&'static str> {
     let backoff = |run: &Profile, route: usize| run.plan.settings[0].routes[route].retry.backoff;
     let (spread, fixed) = (backoff(pair.good, good), backoff(pair.bad, bad));
-    let is_herd = extra_attempts(pair.bad, bad) > HERD * extra_attempts(pair.good, good)
-        || pair.bad.peaks[bad] > HERD * pair.good.peaks[good];
+    let is_herd = extra_attempts(pair.bad, bad) > HERD_FACTOR * extra_attempts(pair.good, good)
+        || pair.bad.peaks[bad] > HERD_FACTOR * pair.good.peaks[good];
     (is_herd
         && spread.growth == fixed.growth
         && spread.jitter != Jitter::None

@@ -16,7 +16,7 @@ use netsplit_engine::vocabulary::{Outcome, RequestKind};
 use netsplit_model::internal::cause::{Cause, Delay, Harm, Mechanism, Part, Witness};
 
 use super::super::attribution::awaited;
-use super::super::critical::{Followed, Piece};
+use super::super::critical::{Segment, TracedRun};
 use super::super::groups::stratified;
 use super::super::{Place, words};
 use super::evidence::split;
@@ -41,7 +41,7 @@ pub(super) struct Trace {
     pub(super) is_success: bool,
     /// True if it belongs to the uniform sample of all requests.
     pub(super) is_uniform: bool,
-    pub(super) pieces: Vec<Piece>,
+    pub(super) segments: Vec<Segment>,
     /// The route of each of its calls.
     pub(super) calls: Vec<u16>,
 }
@@ -97,17 +97,17 @@ impl Profiler {
         let facts = Facts::new(plan, recording);
         let ((from, to), operations) = (facts.window(), &recording.operations);
         let before = |moment| operations.partition_point(|request| request.arrived < moment) as u32;
-        let mut all: Vec<u32> = (before(from)..before(to)).collect();
-        sort::by_key(&mut all, |id| {
+        let mut measured: Vec<u32> = (before(from)..before(to)).collect();
+        sort::by_key(&mut measured, |id| {
             operations[*id as usize].latency_until(recording.end)
         });
-        let mut successes = all.clone();
+        let mut successes = measured.clone();
         successes.retain(|id| operations[*id as usize].is_success());
         let slowest =
             |ids: &[u32], max| stratified(&ids[ids.len() - ids.len().div_ceil(50)..], max);
         let samples = [
-            stratified(&all, SAMPLES[0]),
-            slowest(&all, SAMPLES[1]),
+            stratified(&measured, SAMPLES[0]),
+            slowest(&measured, SAMPLES[1]),
             slowest(&successes, SAMPLES[2]),
         ];
         let (mut followed, mut harms) = (samples.concat(), Vec::new());
@@ -146,7 +146,7 @@ impl Profiler {
             }
         };
         Self {
-            latencies: all.iter().map(latency).collect(),
+            latencies: measured.iter().map(latency).collect(),
             simulation: again(plan, recording, seed, &followed),
             lineage: Lineage::default(),
             plan: Arc::clone(plan),
@@ -164,7 +164,7 @@ impl Profiler {
 
     /// Joins each failed verdict to the first harm to data whose witness is in its counterexample, or else to a harm that violates it.
     fn violations(&self) -> SortedMap<String, Harm> {
-        let all = self.summary.verdicts.iter().filter_map(|verdict| {
+        let violations = self.summary.verdicts.iter().filter_map(|verdict| {
             let requests = &verdict.evidence.as_ref()?.requests;
             let is_named = |part: &Part| {
                 part.witness
@@ -185,7 +185,7 @@ impl Profiler {
             })?;
             Some((verdict.id.clone(), *harm))
         });
-        all.collect()
+        violations.collect()
     }
 
     /// Completes the rerun.
@@ -195,7 +195,7 @@ impl Profiler {
         let (plan, recording, summary) = (&self.plan, &*self.recording, self.summary);
         let rerun = self.simulation.finish();
         let followed =
-            Followed::new(plan, recording, &rerun.steps).with(self.lineage, rerun.annotations());
+            TracedRun::new(plan, recording, &rerun.steps).with(self.lineage, rerun.annotations());
         let seconds = Facts::new(plan, recording).seconds().max(1e-9);
         let rates = recording.routes.iter().map(|route| {
             (
@@ -220,7 +220,7 @@ impl Profiler {
         let sampled = self
             .harms
             .iter()
-            .filter(|(_, all, sample)| sample.len() < all.len());
+            .filter(|(_, parts, sample)| sample.len() < parts.len());
         Profile {
             traces: traced
                 .map(|(id, is_uniform)| followed.trace(*id, is_uniform))
@@ -260,11 +260,11 @@ fn peak(route: &RouteSeries) -> f64 {
         .attempts
         .iter()
         .zip(&route.refused)
-        .map(|(all, refused)| all - refused);
+        .map(|(attempts, refused)| attempts - refused);
     f64::from(sent.max().unwrap_or(0))
 }
 
-impl Followed<'_> {
+impl TracedRun<'_> {
     fn trace(&self, request: u32, is_uniform: bool) -> Trace {
         let operation = &self.recording.operations[request as usize];
         let calls = self
@@ -276,7 +276,7 @@ impl Followed<'_> {
             latency: operation.latency_until(self.recording.end).as_secs(),
             is_success: operation.is_success(),
             is_uniform,
-            pieces: self.pieces(request),
+            segments: self.segments(request),
             calls: calls.iter().map(|call| call.route).collect(),
         }
     }
@@ -317,15 +317,15 @@ impl Followed<'_> {
                 .iter()
                 .filter(|task| task.begun <= task.left && task.left != Instant::NEVER)
             {
-                let (pieces, count) =
+                let (segments, count) =
                     &mut nodes[usize::from(shape.processes[task.process as usize].node)];
-                pieces.extend(self.thread_pieces(journey, task));
+                segments.extend(self.thread_segments(journey, task));
                 *count += 1;
             }
         }
         nodes
             .iter()
-            .map(|(pieces, count)| Tally::of_time(pieces.iter(), *count, shape))
+            .map(|(segments, count)| Tally::of_time(segments.iter(), *count, shape))
             .collect()
     }
 
@@ -349,7 +349,7 @@ impl Profile {
         &self.plan
     }
 
-    /// Its results.
+    /// The summary of the run.
     pub fn summary(&self) -> &Summary {
         &self.summary
     }
@@ -412,11 +412,11 @@ impl Profile {
     /// The largest part of the mean latency besides queueing, and its description.
     pub(crate) fn main_delay(&self) -> Option<(Delay, String)> {
         let traces = self.traces.iter().filter(|trace| trace.is_uniform);
-        let pieces = traces
+        let segments = traces
             .clone()
-            .flat_map(|trace| &trace.pieces)
-            .filter(|piece| piece.delay != Delay::Queue);
-        let main = Tally::of_time(pieces, traces.count(), &self.plan.shape)
+            .flat_map(|trace| &trace.segments)
+            .filter(|segment| segment.delay != Delay::Queue);
+        let main = Tally::of_time(segments, traces.count(), &self.plan.shape)
             .growth_since(&Tally::default())?;
         let Mechanism::Spent(delay) = main.cause.mechanism else {
             return None;

@@ -107,7 +107,7 @@ fn reason(pair: Pair<'_>, queue: &Growth) -> Option<String> {
     // Contention lengthens each request when there are too few replicas, so their number comes first.
     let is_capacity = pair.is_single && largest == Some(0) && threads > MIN_FACTORS[2];
     let phrase = match if is_capacity { Some(2) } else { largest } {
-        Some(0) => return held(pair, queue, &long.growth_since(short)?),
+        Some(0) => return thread_holder_clause(pair, queue, &long.growth_since(short)?),
         Some(1) => {
             let (rate, _) = Unit::PerSecond.parts(pair.pick(first_high, first_low));
             format!(
@@ -130,7 +130,7 @@ fn reason(pair: Pair<'_>, queue: &Growth) -> Option<String> {
 }
 
 /// The clause for the activity that holds a node's threads for longer.
-fn held(pair: Pair<'_>, queue: &Growth, holder: &Growth) -> Option<String> {
+fn thread_holder_clause(pair: Pair<'_>, queue: &Growth, holder: &Growth) -> Option<String> {
     let shape = &pair.bad.plan.shape;
     let longer = pair.pick("longer", "less time");
     let activity = match holder.cause.mechanism {

@@ -55,19 +55,19 @@ fn describe(study: &ChangeStudy, effects: &[Effect<'_>], seeds: usize) -> Result
             && (study.shown == 1 || effect.shown.contains(&0.0) || effect.is_significant())
     });
     let violation = doubtful.iter().find(|effect| effect.has_risen());
-    let luck = violation
+    let by_chance = violation
         .or(doubtful.first())
-        .and_then(|effect| luck(study, effect));
+        .and_then(|effect| seed_dependent_verdict(study, effect));
     if confirmed.is_empty() {
         return Ok(Change::neutral(
-            &luck.unwrap_or_else(|| unconfirmed(effects, seeds)),
+            &by_chance.unwrap_or_else(|| unconfirmed(effects, seeds)),
         ));
     }
     let index = leading(study, &confirmed)?;
     confirmed[..=index].rotate_right(1);
     let (lead, mut causes) = (confirmed[0], Vec::new());
     let (settings, credit) = responsible(study, lead)?;
-    let mut first = side(study, &confirmed, &credit, &mut causes)?;
+    let mut first = lead_clause(study, &confirmed, &credit, &mut causes)?;
     let is_steady = !effects
         .iter()
         .any(|effect| matches!(effect.subject.id(), "availability" | "p50"));
@@ -78,10 +78,12 @@ fn describe(study: &ChangeStudy, effects: &[Effect<'_>], seeds: usize) -> Result
         .iter()
         .find(|effect| is_trade_off(lead, effect, &confirmed));
     let second = match (
-        luck.filter(|_| violation.is_some() || !lead.subject.is_verdict()),
+        by_chance.filter(|_| violation.is_some() || !lead.subject.is_verdict()),
         trade_off,
     ) {
-        (Some(luck), other) if violation.is_some() || other.is_none() => format!(" {luck}"),
+        (Some(by_chance), other) if violation.is_some() || other.is_none() => {
+            format!(" {by_chance}")
+        }
         (_, Some(other)) => format!(
             " But {}.",
             cite(study, other, &mut causes)?.unwrap_or_else(|| statement(other))
@@ -181,7 +183,7 @@ fn beside_shared_cause(
     Ok(None)
 }
 
-/// The sentence for the reader's first number, if the explanation of a larger effect has displaced it.
+/// The sentence for the first displayed metric, if the explanation of a larger effect has displaced it.
 fn headline(
     study: &ChangeStudy,
     confirmed: &[&Effect<'_>],
@@ -233,7 +235,7 @@ fn is_trade_off(lead: &Effect<'_>, effect: &Effect<'_>, confirmed: &[&Effect<'_>
 }
 
 /// The clause for the largest effect. If that has no measured cause, the next effect in its direction that has one joins it.
-fn side(
+fn lead_clause(
     study: &ChangeStudy,
     confirmed: &[&Effect<'_>],
     credit: &str,
@@ -279,7 +281,7 @@ fn statement(effect: &Effect<'_>) -> String {
 }
 
 /// The sentence for a verdict that differs without a confirmed effect.
-fn luck(study: &ChangeStudy, effect: &Effect<'_>) -> Option<String> {
+fn seed_dependent_verdict(study: &ChangeStudy, effect: &Effect<'_>) -> Option<String> {
     let Subject::Verdict { name, .. } = effect.subject else {
         return None;
     };
@@ -438,18 +440,18 @@ fn influences(
 /// Undoes each of several settings. Returns the paths of those that produce an effect, and the words that name them.
 fn responsible(study: &ChangeStudy, effect: &Effect<'_>) -> Result<(Vec<String>, String), Need> {
     use Influence::{Dispensable, Needed, Unknown};
-    let mut found = influences(study, effect.subject, effect.samples.len().min(MAX_SEEDS))?;
+    let mut by_setting = influences(study, effect.subject, effect.samples.len().min(MAX_SEEDS))?;
     // A harmless setting reshuffles events, and so may seem needed on a few seeds.
-    if found
+    if by_setting
         .iter()
         .filter(|influence| **influence != Dispensable)
         .count()
         != 1
     {
-        found = influences(study, effect.subject, MAX_SEEDS)?;
+        by_setting = influences(study, effect.subject, MAX_SEEDS)?;
     }
     // Undoing one of two settings leaves the other alone.
-    let named = match found[..] {
+    let named = match by_setting[..] {
         [Dispensable, Dispensable] => Dispensable,
         [Dispensable, Unknown] | [Unknown, Dispensable] => Unknown,
         _ => Needed,
@@ -457,7 +459,7 @@ fn responsible(study: &ChangeStudy, effect: &Effect<'_>) -> Result<(Vec<String>,
     let paths = study
         .undone
         .iter()
-        .zip(&found)
+        .zip(&by_setting)
         .filter(|(_, influence)| **influence == named);
     let paths: Vec<_> = paths.map(|((path, _), _)| path.clone()).collect();
     let words = match paths.len() {

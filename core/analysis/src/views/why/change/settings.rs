@@ -33,8 +33,8 @@ pub(super) fn undone(
     after: &Document,
 ) -> Option<Vec<(String, Option<Document>)>> {
     let (old, new) = (before.scenario().ok()?, after.scenario().ok()?);
-    let mut all = Vec::new();
-    differences(&mut Vec::new(), &old.write(), &new.write(), &mut all);
+    let mut changed = Vec::new();
+    differences(&mut Vec::new(), &old.write(), &new.write(), &mut changed);
     let undo = |(path, value): (String, Value)| {
         let mut document = after.clone();
         let is_set = document
@@ -43,11 +43,11 @@ pub(super) fn undone(
         (standard_path(&path), is_set.then_some(document))
     };
     // A group that only one design has lists its defaults too.
-    all.retain(|(path, _)| before.get(path) != after.get(path));
-    if all.len() < 2 || is_one_control(before, after) {
+    changed.retain(|(path, _)| before.get(path) != after.get(path));
+    if changed.len() < 2 || is_one_control(before, after) {
         return Some(Vec::new());
     }
-    (all.len() <= MAX_SETTINGS).then(|| all.into_iter().map(undo).collect())
+    (changed.len() <= MAX_SETTINGS).then(|| changed.into_iter().map(undo).collect())
 }
 
 /// True if one control makes the whole change. To its reader, that is one setting.
@@ -63,7 +63,12 @@ fn is_one_control(before: &Document, after: &Document) -> bool {
 }
 
 /// Collects the path and the old value of each difference.
-fn differences(path: &mut Vec<String>, old: &Value, new: &Value, all: &mut Vec<(String, Value)>) {
+fn differences(
+    path: &mut Vec<String>,
+    old: &Value,
+    new: &Value,
+    changed: &mut Vec<(String, Value)>,
+) {
     let keys: Vec<_> = path.iter().map(String::as_str).collect();
     if old == new
         || matches!(keys[..], [key] if PRESENTATION.contains(&key))
@@ -99,11 +104,11 @@ fn differences(path: &mut Vec<String>, old: &Value, new: &Value, all: &mut Vec<(
         let keys = old_keys.chain(new_keys.filter(|key| old.get(key).is_none()));
         children.extend(keys.map(|key| (key.clone(), &old[key], &new[key])));
     } else {
-        all.push((path.join("."), old.clone()));
+        changed.push((path.join("."), old.clone()));
     }
     for (key, old, new) in children {
         path.push(key);
-        differences(path, old, new, all);
+        differences(path, old, new, changed);
         path.pop();
     }
 }
@@ -111,7 +116,7 @@ fn differences(path: &mut Vec<String>, old: &Value, new: &Value, all: &mut Vec<(
 /// What undoing a setting does to an effect.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Influence {
-    /// It removes a part of the effect, beyond chance.
+    /// Undoing the setting removes a significant part of the effect.
     Needed,
     /// Most of the effect remains.
     Dispensable,

@@ -24,7 +24,7 @@ use crate::experiment::{
 /// The number of designs of earlier questions whose runs are kept.
 const KEPT_DESIGNS: usize = 2;
 
-/// The results that the reader sees.
+/// The displayed results that the explanation must match.
 pub enum Scope {
     /// One run of each design, with these seeds.
     Runs([u32; 2]),
@@ -65,9 +65,9 @@ pub struct ChangeStudy {
     designs: Vec<Runs>,
     /// The first seed of both designs.
     seeds: [u32; 2],
-    /// The number of seeds that the reader sees.
+    /// The number of seeds whose results are displayed.
     pub(super) shown: usize,
-    /// The ids of the metrics that the reader sees.
+    /// The ids of the displayed metrics.
     pub focus: Vec<String>,
     /// The path of each differing setting, and the design without it if that is valid.
     pub(super) undone: Vec<(String, Option<DesignId>)>,
@@ -78,7 +78,7 @@ pub struct ChangeStudy {
 }
 
 impl ChangeStudy {
-    /// Replaces the question.
+    /// Sets the two designs to compare, replacing any earlier comparison.
     ///
     /// # Errors
     /// If a design is invalid. The study then has no question.

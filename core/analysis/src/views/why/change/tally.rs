@@ -5,11 +5,11 @@ use netsplit_engine::plan::Shape;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_model::internal::cause::{Cause, Delay, Mechanism, Part};
 
-use super::super::critical::Piece;
+use super::super::critical::Segment;
 use super::super::{Place, words};
 
-/// A process is named if it has this ratio of its node's amount.
-const EXACT: f64 = 0.95;
+/// A process is named if it accounts for at least this fraction of its node's amount.
+const DOMINANT_SHARE: f64 = 0.95;
 
 /// By mechanism and the name of a node or route: the amount at each of its places.
 #[derive(Clone, Default, Debug)]
@@ -57,17 +57,17 @@ impl Tally {
 
     /// The mean time of `count` critical paths.
     pub(super) fn of_time<'a>(
-        pieces: impl Iterator<Item = &'a Piece>,
+        segments: impl Iterator<Item = &'a Segment>,
         count: usize,
         shape: &Shape,
     ) -> Self {
         let mut tally = Self::default();
-        for piece in pieces {
+        for segment in segments {
             let cause = Cause {
-                mechanism: Mechanism::Spent(piece.delay),
-                place: piece.place,
+                mechanism: Mechanism::Spent(segment.delay),
+                place: segment.place,
             };
-            tally.add(cause, piece.time.as_secs() / count as f64, shape);
+            tally.add(cause, segment.time.as_secs() / count as f64, shape);
         }
         tally
     }
@@ -96,8 +96,8 @@ impl Tally {
 
     /// The mechanism that has grown most since `low` within the origin that has grown most, at the place where it has grown most.
     pub(super) fn growth_since(&self, low: &Self) -> Option<Growth> {
-        let all = self.0.iter().filter_map(|(key, places)| {
-            let (place, most) = places
+        let growths = self.0.iter().filter_map(|(key, places)| {
+            let (place, largest) = places
                 .iter()
                 .max_by(|left, right| left.1.total_cmp(right.1))?;
             let high = places.values().sum::<f64>();
@@ -108,7 +108,7 @@ impl Tally {
                     place: *place,
                 },
                 name: key.1.clone(),
-                is_exact: *most >= EXACT * high,
+                is_exact: *largest >= DOMINANT_SHARE * high,
                 low,
                 high,
             })
@@ -121,7 +121,7 @@ impl Tally {
                 growth.high - growth.low,
             ]
         };
-        all.reduce(|best, growth| {
+        growths.reduce(|best, growth| {
             if rank(&growth) >= rank(&best) {
                 growth
             } else {

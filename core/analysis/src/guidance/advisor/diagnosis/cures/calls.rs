@@ -1,4 +1,4 @@
-//! Cures that change call policies.
+//! Candidate fixes that change call policies.
 
 use netsplit_base::summary::Summary;
 use netsplit_base::time::Span;
@@ -11,10 +11,10 @@ use crate::guidance::advisor::deployment::health_check;
 use crate::guidance::advisor::diagnosis::symptoms::FailedAttempts;
 use crate::guidance::advisor::system::{Call, System, readable};
 
-/// The most layers of callers whose timeouts are raised with that of a call.
+/// The maximum number of upstream layers whose timeouts are raised along with a call's.
 const MAX_LAYERS: u32 = 4;
 
-/// The most attempts that a cure proposes.
+/// The maximum number of attempts that a fix proposes.
 const MAX_ATTEMPTS: u32 = 10;
 
 fn cure(call: &Call<'_>, lab: &'static str, remedy: String, fields: &[(&str, Value)]) -> Cure {
@@ -155,7 +155,7 @@ pub(super) fn longer_timeouts(
     let first = (2.0 * old.as_secs()).max(2.0 * service_time(run, call));
     let longer = |timeout: Span| {
         let mut raised = Vec::new();
-        raise(system, call, timeout, MAX_LAYERS, &mut raised);
+        raise_timeouts(system, call, timeout, MAX_LAYERS, &mut raised);
         let named = raised
             .iter()
             .map(|(name, field, limit)| format!("the {field} of {name} to {}", readable(*limit)));
@@ -169,7 +169,7 @@ pub(super) fn longer_timeouts(
 }
 
 /// Raises the time limits of a call to `limit`, and those of its callers beyond that: call name, field and new value.
-fn raise(
+fn raise_timeouts(
     system: &System<'_>,
     call: &Call<'_>,
     limit: Span,
@@ -189,7 +189,7 @@ fn raise(
     }
     if layers > 0 && !system.traits(call.from).calls_later {
         for caller in system.calls().filter(|caller| caller.to == call.from) {
-            raise(
+            raise_timeouts(
                 system,
                 &caller,
                 round_up(1.5 * limit.as_secs()),
@@ -201,9 +201,9 @@ fn raise(
 }
 
 /// More attempts, with exponential backoff from `base`.
-fn backoff(call: &Call<'_>, more: u32, base: &str) -> (u32, Vec<(&'static str, Value)>) {
+fn backoff(call: &Call<'_>, extra_attempts: u32, base: &str) -> (u32, Vec<(&'static str, Value)>) {
     let old = call.settings.retry.attempts;
-    let attempts = (old + more).min(MAX_ATTEMPTS).max(old);
+    let attempts = (old + extra_attempts).min(MAX_ATTEMPTS).max(old);
     let fields = vec![
         ("retry.attempts", json!(attempts)),
         ("retry.backoff", json!("exponential")),
@@ -224,7 +224,7 @@ fn hides_writes(system: &System<'_>, call: &Call<'_>) -> bool {
 }
 
 /// Restricts the retries of a cure to those that cannot apply a write twice; `None` if the model cannot tell which these are.
-fn safely(system: &System<'_>, call: &Call<'_>, mut cure: Cure) -> Option<Cure> {
+fn without_duplicate_writes(system: &System<'_>, call: &Call<'_>, mut cure: Cure) -> Option<Cure> {
     if hides_writes(system, call) {
         return None;
     }
@@ -241,8 +241,8 @@ fn safely(system: &System<'_>, call: &Call<'_>, mut cure: Cure) -> Option<Cure> 
 fn retries(system: &System<'_>, call: &Call<'_>) -> Vec<Cure> {
     let name = call.name;
     let mut cures = Vec::new();
-    for (more, base, has_budget) in [(2, "10ms", true), (5, "200ms", false)] {
-        let (attempts, mut fields) = backoff(call, more, base);
+    for (extra_attempts, base, has_budget) in [(2, "10ms", true), (5, "200ms", false)] {
+        let (attempts, mut fields) = backoff(call, extra_attempts, base);
         let mut remedy =
             format!("Retry {name}: up to {attempts} attempts, with jittered backoff from {base}");
         if has_budget && call.settings.retry_limits.is_none() {
@@ -286,9 +286,9 @@ fn retry_also(system: &System<'_>, call: &Call<'_>, outcome: Outcome) -> Option<
         call.name,
         outcome.word()
     );
-    outcome
-        .failure()
-        .and_then(|_| safely(system, call, cure(call, "retry-rules", remedy, &fields)))
+    outcome.failure().and_then(|_| {
+        without_duplicate_writes(system, call, cure(call, "retry-rules", remedy, &fields))
+    })
 }
 
 fn timeout_with_retries(system: &System<'_>, call: &Call<'_>, timeout: Span) -> Option<Cure> {
@@ -299,7 +299,7 @@ fn timeout_with_retries(system: &System<'_>, call: &Call<'_>, timeout: Span) -> 
         call.name,
         readable(timeout)
     );
-    safely(
+    without_duplicate_writes(
         system,
         call,
         cure(call, "timeouts-and-deadlines", remedy, &fields),
@@ -352,7 +352,7 @@ pub(super) fn for_latency(system: &System<'_>, call: &Call<'_>, limit: Option<f6
 
 /// A static fallback, with a timeout that fits a latency objective of `limit` seconds.
 pub(super) fn fallback(system: &System<'_>, call: &Call<'_>, limit: Option<f64>) -> Option<Cure> {
-    // Only a service has a response of its own to complete.
+    // Only a service can substitute a fallback in its response.
     system
         .handlers(call.from)
         .filter(|_| !call.settings.fallback && allows_fallback(system, call))?;
@@ -362,7 +362,8 @@ pub(super) fn fallback(system: &System<'_>, call: &Call<'_>, limit: Option<f64>)
         call.name
     );
     let timeout = limit.map(|limit| round_up(limit / 4.0));
-    if let Some(timeout) = timeout.or_else(|| (!system.ends(call)).then(|| round_up(0.2))) {
+    if let Some(timeout) = timeout.or_else(|| (!system.has_time_limit(call)).then(|| round_up(0.2)))
+    {
         fields.push(("timeout", json!(timeout.to_string())));
         remedy = format!("{remedy} or takes longer than {}", readable(timeout));
     }

@@ -12,7 +12,7 @@ use crate::guidance::advisor::system::System;
 use crate::guidance::advisor::{Advice, Change, apply_rules};
 use crate::guidance::simulator::Run;
 
-/// The most failing calls, and the most saturated nodes, for which cures are proposed.
+/// The maximum number of failing calls, and of saturated nodes, for which fixes are proposed.
 const MAX_SYMPTOMS: usize = 3;
 
 /// A candidate change, and the lab that shows its pattern.
@@ -30,14 +30,14 @@ impl Cure {
 
     /// Earlier steps followed by this one, without those that it overwrites completely.
     pub(super) fn after(self, steps: &[Self]) -> Vec<Self> {
-        let sets = |path: &String| self.change.fix.iter().any(|(own, _)| own == path);
+        let sets = |path: &String| self.change.fix.iter().any(|(changed, _)| changed == path);
         let remains = |step: &&Self| !step.change.fix.iter().all(|(path, _)| sets(path));
         let mut steps: Vec<_> = steps.iter().filter(remains).cloned().collect();
         steps.push(self);
         steps
     }
 
-    /// Several cures as one; `None` for none.
+    /// Merges several fixes; `None` if `steps` is empty.
     pub(super) fn combined(steps: &[Self]) -> Option<Self> {
         let lab = steps.first()?.lab;
         let changes = || steps.iter().map(|step| &step.change);
@@ -52,7 +52,7 @@ impl Cure {
     }
 }
 
-/// The candidates that add to a saturated resource.
+/// The candidate fixes that add capacity to a saturated resource.
 pub(super) fn relief(system: &System<'_>, resource: Resource) -> Vec<Cure> {
     match resource {
         Resource::Cpu(node) => nodes::capacity(system, node),
@@ -91,28 +91,28 @@ pub(super) fn candidates(
 ) -> Vec<Cure> {
     let symptoms = Symptoms::of(system, run);
     let failed = || symptoms.failed.iter().take(MAX_SYMPTOMS);
-    let advice = apply_rules(system);
     // Health checks follow retries, which also save the requests that fail before a check does.
-    let rules = || advice.iter().filter(|one| one.rule != "no-health-check");
-    let is_early = |one: &&Advice| {
-        one.rule == "deep-readiness" || !is_injected && !PRECAUTIONS.contains(&one.rule)
+    let mut advice = apply_rules(system);
+    advice.retain(|advice| advice.rule != "no-health-check");
+    let is_early = |advice: &&Advice| {
+        advice.rule == "deep-readiness" || !is_injected && !PRECAUTIONS.contains(&advice.rule)
     };
     let saturated = || symptoms.saturated.iter().take(MAX_SYMPTOMS).copied();
     let slowest = symptoms.slowest.map(|(node, _)| node);
-    let mut all = Vec::new();
+    let mut cures = Vec::new();
     if check.is_about_data() {
-        all.extend(nodes::guarantees(system));
-        all.extend(failed().flat_map(|one| calls::longer_timeouts(system, run, one)));
-        all.extend(rules().map(as_cure));
-        all.extend(nodes::switches(system, true));
-        all.extend(nodes::leases(system));
+        cures.extend(nodes::guarantees(system));
+        cures.extend(failed().flat_map(|attempts| calls::longer_timeouts(system, run, attempts)));
+        cures.extend(advice.iter().map(as_cure));
+        cures.extend(nodes::switches(system, true));
+        cures.extend(nodes::leases(system));
     }
     if check.id().starts_with("cost") {
-        all.extend(nodes::scale_in(system));
+        cures.extend(nodes::scale_in(system));
     }
-    all.extend(nodes::redundancy(system));
-    all.extend(rules().filter(is_early).map(as_cure));
-    all.extend(
+    cures.extend(nodes::redundancy(system));
+    cures.extend(advice.iter().filter(is_early).map(as_cure));
+    cures.extend(
         symptoms
             .pools
             .iter()
@@ -120,12 +120,12 @@ pub(super) fn candidates(
     );
     // Capacity makes up for many mistakes, so it comes first only for a node that is saturated throughout.
     let is_overloaded = |node: &u16| run.nodes[*node as usize].utilisation >= Some(0.8);
-    all.extend(
+    cures.extend(
         saturated()
             .filter(is_overloaded)
             .flat_map(|node| nodes::capacity(system, node)),
     );
-    all.extend(failed().flat_map(|one| for_failed(system, run, one, is_injected)));
+    cures.extend(failed().flat_map(|attempts| for_failed(system, run, attempts, is_injected)));
     let suspects = || {
         slowest
             .into_iter()
@@ -134,22 +134,23 @@ pub(super) fn candidates(
     };
     let into = |node: u16| system.calls().filter(move |call| call.to == node);
     let slow_calls = || suspects().flat_map(into).filter(|_| limit.is_some());
-    all.extend(slow_calls().flat_map(|call| calls::for_latency(system, &call, limit)));
-    all.extend(saturated().flat_map(|node| nodes::capacity(system, node)));
-    all.extend(nodes::partitions(system));
-    let late = rules().map(as_cure).chain(nodes::switches(system, false));
-    // These give up requests, or parts of responses.
+    cures.extend(slow_calls().flat_map(|call| calls::for_latency(system, &call, limit)));
+    cures.extend(saturated().flat_map(|node| nodes::capacity(system, node)));
+    cures.extend(nodes::partitions(system));
+    let switches = nodes::switches(system, false);
+    let late = advice.iter().map(as_cure).chain(switches);
+    // Load shedding drops requests and fallbacks degrade responses, so both follow the lossless fixes above.
     let shedding = saturated().filter_map(|node| nodes::load_shedding(system, node));
     let given_up = failed()
-        .map(|one| system.call(one.route))
+        .map(|attempts| system.call(attempts.route))
         .chain(slow_calls());
     let fallbacks = given_up.filter_map(|call| calls::fallback(system, &call, limit));
     if is_injected {
-        all.extend(fallbacks.chain(late));
+        cures.extend(fallbacks.chain(late));
     } else {
-        all.extend(late.chain(shedding).chain(fallbacks));
+        cures.extend(late.chain(shedding).chain(fallbacks));
     }
-    distinct(all)
+    distinct(cures)
 }
 
 /// A stress test judges writes separately, so retries of reads alone cannot end its harm.
@@ -170,9 +171,9 @@ fn as_cure(advice: &Advice) -> Cure {
     Cure::new(advice.lab, remedy, advice.fix.clone())
 }
 
-fn distinct(all: Vec<Cure>) -> Vec<Cure> {
+fn distinct(cures: Vec<Cure>) -> Vec<Cure> {
     let mut distinct: Vec<Cure> = Vec::new();
-    for cure in all {
+    for cure in cures {
         if distinct
             .iter()
             .all(|known| known.change.fix != cure.change.fix)

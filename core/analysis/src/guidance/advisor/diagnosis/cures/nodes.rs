@@ -11,7 +11,7 @@ use crate::guidance::advisor::calls::deduplication;
 use crate::guidance::advisor::nodes::{below, remedy};
 use crate::guidance::advisor::system::{System, path, readable, typed};
 
-/// The most single-parameter changes that are tried without a symptom to suggest them.
+/// The maximum number of single-parameter changes to try when no symptom suggests a fix.
 const MAX_SWITCHES: usize = 32;
 
 fn set(node: &NodeShape, lab: &'static str, remedy: String, field: &str, value: Value) -> Cure {
@@ -266,13 +266,13 @@ fn replicate(system: &System<'_>, index: u16) -> Option<Cure> {
 pub(super) fn guarantees(system: &System<'_>) -> Vec<Cure> {
     let mut cures = Vec::new();
     for (index, node, kind) in system.nodes() {
-        let own: Vec<_> = kind
+        let node_cures: Vec<_> = kind
             .weaknesses()
             .into_iter()
             .map(|weakness| weakness.fix)
             .collect();
-        let together = (own.len() > 1).then(|| own.concat());
-        cures.extend(own.into_iter().chain(together).map(|fix| {
+        let together = (node_cures.len() > 1).then(|| node_cures.concat());
+        cures.extend(node_cures.into_iter().chain(together).map(|fix| {
             let remedy = format!("{} at {}", remedy(&fix), node.name);
             Cure::new("consistency-spectrum", remedy, below(node, &fix))
         }));

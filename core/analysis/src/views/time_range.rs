@@ -4,7 +4,7 @@ use netsplit_base::time::{Instant, Span};
 use serde::{Deserialize, Serialize};
 
 /// The minimum length of a time range.
-const SHORTEST: Span = Span(1_000);
+const MIN_LENGTH: Span = Span(1_000);
 
 /// The time range that a view shows.
 #[doc(alias = "TimeRange")]
@@ -33,16 +33,16 @@ pub enum Stretch {
 }
 
 /// The start and end of a non-empty time range.
-pub(super) type Limits = (Instant, Instant);
+pub(super) type TimeRange = (Instant, Instant);
 
 /// Clamps a range to the run, and extends it to the minimum length.
-pub(super) fn within(from: Instant, to: Instant, end: Instant) -> Limits {
-    let from = from.min(Instant(end.0.saturating_sub(SHORTEST.0)));
-    (from, to.min(end).max(from + SHORTEST))
+pub(super) fn within(from: Instant, to: Instant, end: Instant) -> TimeRange {
+    let from = from.min(Instant(end.0.saturating_sub(MIN_LENGTH.0)));
+    (from, to.min(end).max(from + MIN_LENGTH))
 }
 
 /// A range with about `about` of the sorted `starts`, half before `at` and half after it.
-pub(super) fn around(starts: &[Instant], at: f64, about: u32, end: Instant) -> Limits {
+pub(super) fn around(starts: &[Instant], at: f64, about: u32, end: Instant) -> TimeRange {
     let middle = starts.partition_point(|start| *start <= Instant::from_secs(at));
     let half = about as usize / 2;
     let first = middle.saturating_sub(half);
@@ -55,11 +55,11 @@ pub(super) fn around(starts: &[Instant], at: f64, about: u32, end: Instant) -> L
 }
 
 /// From the first start to the last end, with a margin on both sides.
-pub(super) fn enclosing(spans: impl Iterator<Item = Limits>, end: Instant) -> Option<Limits> {
+pub(super) fn enclosing(spans: impl Iterator<Item = TimeRange>, end: Instant) -> Option<TimeRange> {
     let (from, to) = spans
         .map(|(from, to)| (from, if to == Instant::NEVER { from } else { to }))
-        .reduce(|one, other| (one.0.min(other.0), one.1.max(other.1)))?;
-    let margin = Span((to - from).0 / 5).0.max(SHORTEST.0);
+        .reduce(|(first, last), (from, to)| (first.min(from), last.max(to)))?;
+    let margin = Span((to - from).0 / 5).0.max(MIN_LENGTH.0);
     let from = Instant(from.0.saturating_sub(margin));
     Some(within(from, to + Span(margin), end))
 }

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use super::{CRASHES, Cell, Design, eject, label};
+use super::{CRASHES, Cell, Design, label, outlier_detection};
 
 impl Design<'_> {
     /// Adds the database, or several shards behind a router.
@@ -23,39 +23,39 @@ impl Design<'_> {
             "read": "exp(1ms)", "write": "exp(1ms)", "fsync": "exp(2ms)",
             "replication": self.part("replication")
         });
-        if cell.is_wide() && self.is("replication", "bounded") {
+        if cell.is_multi_region() && self.has_choice("replication", "bounded") {
             // Failure detection must outlast several round trips between regions.
             store["replication"]["timeout"] = json!("400ms");
         }
-        let balance = if cell.is_wide() {
+        let balance = if cell.is_multi_region() {
             "nearest"
         } else {
             "least-outstanding"
         };
-        // Retries are made here, next to what fails, and nowhere else. They outlast a failover, and leave out a replica that is down.
-        let mut patient = json!({
-            "timeout": if cell.is_wide() { "800ms" } else { "150ms" }, "deadline": "2500ms", "propagate": true, "balance": balance,
+        // Only this layer retries, to avoid amplification. The retries outlast a failover and skip a replica that is down.
+        let mut retrying = json!({
+            "timeout": if cell.is_multi_region() { "800ms" } else { "150ms" }, "deadline": "2500ms", "propagate": true, "balance": balance,
             "retry": {
                 "attempts": 8, "backoff": "exponential", "base": "50ms", "cap": "250ms", "jitter": "equal",
                 "idempotent_only": true, "budget": {}
             },
-            "eject": eject(2),
+            "eject": outlier_detection(2),
             "bulkhead": { "permits": 48 }
         });
         if self.has_leader() {
             // The pools of all replicas fit the limit, even at the autoscaler's maximum.
             store["connections"] = json!({ "most": 300 });
-            patient["connections"] = json!({ "size": 20, "wait": "500ms", "per_instance": true });
+            retrying["connections"] = json!({ "size": 20, "wait": "500ms", "per_instance": true });
         }
         let Some(by) = self.part("partitioning").cloned() else {
             self.add(db.clone(), store, &label("Database", &cell.suffix));
-            self.add_call(&caller, &db, patient);
+            self.add_call(&caller, &db, retrying);
             return self.add_failure(&db);
         };
         let shards = ["1", "2", "3"].map(|number| format!("{db}-{number}"));
         for (shard, number) in shards.iter().zip(1..) {
             self.add(shard.clone(), store.clone(), &format!("Shard {number}"));
-            self.add_call(&db, shard, patient.clone());
+            self.add_call(&db, shard, retrying.clone());
         }
         self.add_failure(&shards[0]);
         let mut router = json!({ "kind": "router", "shards": shards, "keys": 300, "replicas": 3, "zones": cell.zones });
@@ -64,7 +64,7 @@ impl Design<'_> {
         }
         self.add(db.clone(), router, &label("Router", &cell.suffix));
         let policies = json!({
-            "timeout": "2700ms", "propagate": true, "balance": "nearest", "eject": eject(3), "bulkhead": { "permits": 48 }
+            "timeout": "2700ms", "propagate": true, "balance": "nearest", "eject": outlier_detection(3), "bulkhead": { "permits": 48 }
         });
         self.add_call(&caller, &db, policies);
     }
@@ -103,7 +103,7 @@ impl Design<'_> {
     }
 
     pub(super) fn add_saga(&mut self, cell: &Cell) {
-        if !self.is("transactions", "saga") {
+        if !self.has_choice("transactions", "saga") {
             return;
         }
         let [checkout, buyer, seller] = ["checkout", "buyer", "seller"].map(|name| cell.name(name));
@@ -128,16 +128,16 @@ impl Design<'_> {
             self.add_call(
                 &checkout,
                 &name,
-                json!({ "timeout": "300ms", "eject": eject(2) }),
+                json!({ "timeout": "300ms", "eject": outlier_detection(2) }),
             );
             self.add(name, wallet, &label(title, &cell.suffix));
         }
-        self.add_call(&cell.name("app"), &checkout, to_leader());
+        self.add_call(&cell.name("app"), &checkout, leader_call_policies());
     }
 
     /// The event store of event sourcing or CQRS, and the read model of CQRS.
     pub(super) fn add_event_store(&mut self, cell: &Cell) {
-        if self.is("model", "state") {
+        if self.has_choice("model", "state") {
             return;
         }
         let [app, history, reports] = ["app", "history", "reports"].map(|name| cell.name(name));
@@ -145,19 +145,19 @@ impl Design<'_> {
             let projection = json!({
                 "kind": "projection", "follows": history, "replicas": 3, "zones": cell.zones, "queue": 160, "poll": "50ms"
             });
-            let mut policies = side();
-            policies["eject"] = eject(2);
+            let mut policies = side_call_policies();
+            policies["eject"] = outlier_detection(2);
             policies["balance"] = json!("nearest");
             self.add_call(&app, &reports, policies);
             self.add(reports, projection, &label("Read model", &cell.suffix));
         }
         let store = json!({ "kind": "event-store", "zone": cell.zones[0], "queue": 160, "fsync": "exp(2ms)" });
-        self.add_call(&app, &history, side());
+        self.add_call(&app, &history, side_call_policies());
         self.add(history, store, &label("Event store", &cell.suffix));
     }
 
     pub(super) fn add_events(&mut self, cell: &Cell) {
-        if !self.is("transactions", "outbox") {
+        if !self.has_choice("transactions", "outbox") {
             return;
         }
         let [orders, events] = ["orders", "events"].map(|name| cell.name(name));
@@ -166,12 +166,12 @@ impl Design<'_> {
         let mut database = raft_database(cell);
         database["outbox"] = outbox;
         self.add(orders.clone(), database, &label("Orders", &cell.suffix));
-        self.add_call(&cell.name("app"), &orders, to_leader());
+        self.add_call(&cell.name("app"), &orders, leader_call_policies());
         // Without a timeout, the outbox relay would wait forever for a broker whose host is lost.
         self.add_call(
             &orders,
             &events,
-            json!({ "timeout": "500ms", "eject": eject(2) }),
+            json!({ "timeout": "500ms", "eject": outlier_detection(2) }),
         );
         let listeners = [
             ("shipping", "Shipping"),
@@ -179,7 +179,7 @@ impl Design<'_> {
             ("analytics", "Analytics"),
         ];
         let to = listeners.map(|(name, _)| cell.name(name));
-        // An event that fails is delivered again, and put aside in the end, where a person looks at it.
+        // A failed event is redelivered, and finally moved to the dead-letter queue.
         let topics =
             json!({ topic: { "to": to, "parallel": 16, "deliveries": 20, "pause": "200ms" } });
         let broker = json!({ "kind": "broker", "topics": topics, "queue": 1000, "replicated": { "zones": cell.nearby_zones(), "lag": "2s", "timeout": "2s" } });
@@ -205,11 +205,11 @@ fn raft_database(cell: &Cell) -> Value {
 }
 
 /// Policies of a call that only some requests need, to a Raft group that may lose a replica.
-fn to_leader() -> Value {
-    json!({ "timeout": "1s", "propagate": true, "eject": eject(2), "bulkhead": { "permits": 16 } })
+fn leader_call_policies() -> Value {
+    json!({ "timeout": "1s", "propagate": true, "eject": outlier_detection(2), "bulkhead": { "permits": 16 } })
 }
 
 /// Policies of a call that only some requests need.
-fn side() -> Value {
+fn side_call_policies() -> Value {
     json!({ "timeout": "2500ms", "propagate": true, "bulkhead": { "permits": 16 } })
 }

@@ -6,14 +6,14 @@ use crate::experiment::{TrialNumber, TrialResult};
 
 /// A reorder buffer: it numbers trials, and releases their results in that order.
 #[derive(Default, Debug)]
-pub(super) struct Race {
+pub(super) struct ReorderBuffer {
     round: u32,
-    given: u32,
-    taken: u32,
-    early: SortedMap<u32, TrialResult>,
+    issued: u32,
+    released: u32,
+    buffered: SortedMap<u32, TrialResult>,
 }
 
-impl Race {
+impl ReorderBuffer {
     /// Starts a new round. Results of earlier rounds are ignored.
     pub(super) fn restart(&mut self) {
         *self = Self {
@@ -23,10 +23,10 @@ impl Race {
     }
 
     /// Issues the next trial number, if its index is below `end`.
-    pub(super) fn give(&mut self, end: u32) -> Option<TrialNumber> {
-        let place = self.given;
+    pub(super) fn issue(&mut self, end: u32) -> Option<TrialNumber> {
+        let place = self.issued;
         (place < end).then(|| {
-            self.given += 1;
+            self.issued += 1;
             TrialNumber {
                 round: self.round,
                 place,
@@ -35,17 +35,17 @@ impl Race {
     }
 
     /// Buffers a result of the current round.
-    pub(super) fn keep(&mut self, number: TrialNumber, answer: TrialResult) {
-        if number.round == self.round && number.place < self.given {
-            self.early.insert(number.place, answer);
+    pub(super) fn insert(&mut self, number: TrialNumber, result: TrialResult) {
+        if number.round == self.round && number.place < self.issued {
+            self.buffered.insert(number.place, result);
         }
     }
 
     /// The next result in order, if it has arrived.
     pub(super) fn take(&mut self) -> Option<(u32, TrialResult)> {
-        let place = self.taken;
-        let answer = self.early.remove(&place)?;
-        self.taken += 1;
-        Some((place, answer))
+        let place = self.released;
+        let result = self.buffered.remove(&place)?;
+        self.released += 1;
+        Some((place, result))
     }
 }

@@ -15,35 +15,39 @@ use super::plan;
 /// with default settings and a start time of 0 s.
 #[doc(alias = "applicable_faults")]
 pub fn mishaps(document: &Document, part: &str) -> Vec<Value> {
-    let mut all = candidates(document, part);
-    let together = together(document, all.clone());
-    all.retain(|fault| together.contains(fault) || planned(document, from_ref(fault)).is_ok());
-    all
+    let mut faults = candidates(document, part);
+    let together = compatible_subset(document, faults.clone());
+    faults.retain(|fault| {
+        together.contains(fault) || validate_with(document, from_ref(fault)).is_ok()
+    });
+    faults
 }
 
 fn candidates(document: &Document, part: &str) -> Vec<Value> {
     let setting = setting(document, part);
     let node = part.split('/').next().unwrap_or(part);
     let scenario = document.scenario().ok();
-    let node = scenario.as_ref().and_then(|own| own.nodes.get(node));
+    let node = scenario
+        .as_ref()
+        .and_then(|scenario| scenario.nodes.get(node));
     let kinds = FaultKind::WORDS.iter();
     kinds
         .filter(|kind| **kind != "slow" || node.is_none_or(has_service_time))
-        .filter_map(|kind| mishap(part, kind, setting.clone()))
+        .filter_map(|kind| build_fault(part, kind, setting.clone()))
         .collect()
 }
 
 /// A subset of the faults that is valid as a whole. Most faults are in it, which avoids planning each separately.
-fn together(document: &Document, mut faults: Vec<Value>) -> Vec<Value> {
-    let own = document
+fn compatible_subset(document: &Document, mut faults: Vec<Value>) -> Vec<Value> {
+    let existing = document
         .get("faults")
         .and_then(Value::as_array)
         .map_or(0, Vec::len);
     let place = |issue: &Issue| {
         let number = issue.path.strip_prefix("faults.")?.split('.').next()?;
-        number.parse::<usize>().ok()?.checked_sub(own)
+        number.parse::<usize>().ok()?.checked_sub(existing)
     };
-    while let Err(issues) = planned(document, &faults) {
+    while let Err(issues) = validate_with(document, &faults) {
         match issues.0.iter().find_map(place) {
             Some(blamed) if blamed < faults.len() => faults.remove(blamed),
             _ => return Vec::new(),
@@ -52,7 +56,7 @@ fn together(document: &Document, mut faults: Vec<Value>) -> Vec<Value> {
     faults
 }
 
-fn planned(document: &Document, faults: &[Value]) -> Result<(), Issues> {
+fn validate_with(document: &Document, faults: &[Value]) -> Result<(), Issues> {
     let mut changed = document.clone();
     for fault in faults {
         changed.intervene(fault.clone());
@@ -61,7 +65,7 @@ fn planned(document: &Document, faults: &[Value]) -> Result<(), Issues> {
 }
 
 /// Builds a fault of this kind that targets `part`, with the target keys that the kind accepts.
-fn mishap(part: &str, kind: &str, setting: Option<(String, Value)>) -> Option<Value> {
+fn build_fault(part: &str, kind: &str, setting: Option<(String, Value)>) -> Option<Value> {
     let mut fault = match part.split_once("->") {
         Some((from, to)) => {
             json!({ "fault": kind, "at": "0s", "lasts": "5s", "from": [from], "to": [to] })
@@ -76,7 +80,7 @@ fn mishap(part: &str, kind: &str, setting: Option<(String, Value)>) -> Option<Va
         map.insert("path".to_owned(), path.into());
     }
     let mut issues = Issues::default();
-    // Only the issues matter: fields that this kind does not have.
+    // Parse only to learn which fields this kind of fault rejects.
     let _ = Fault::read(&fault, &Path::root(), &mut issues);
     let map = fault.as_object_mut()?;
     let is_cured = issues
@@ -89,9 +93,9 @@ fn mishap(part: &str, kind: &str, setting: Option<(String, Value)>) -> Option<Va
 /// Path and present value of a parameter that a fault could set.
 fn setting(document: &Document, part: &str) -> Option<(String, Value)> {
     let state = parameter(document, part)?;
-    let mut own = document.clone();
-    apply(&mut own, &state.name, &state.text).ok()?;
-    let value = own.get(&state.name).cloned()?;
+    let mut changed = document.clone();
+    apply(&mut changed, &state.name, &state.text).ok()?;
+    let value = changed.get(&state.name).cloned()?;
     Some((state.name, value))
 }
 
@@ -115,30 +119,33 @@ mod tests {
     use super::*;
 
     fn kinds(part: &str) -> Vec<String> {
-        let found = mishaps(&netsplit_model::presets::first().document(), part);
+        let faults = mishaps(&netsplit_model::presets::first().document(), part);
         let kind = |fault: &Value| fault["fault"].as_str().unwrap_or_default().to_owned();
-        found.iter().map(kind).collect()
+        faults.iter().map(kind).collect()
     }
 
     #[test]
-    fn the_faults_that_run_alone_run_together() {
+    fn individually_valid_faults_are_valid_together() {
         let document = netsplit_model::presets::first().document();
         for part in ["users", "app", "app/2", "db", "app->db"] {
             let mut alone = candidates(&document, part);
-            let together = together(&document, alone.clone());
-            alone.retain(|fault| planned(&document, from_ref(fault)).is_ok());
+            let together = compatible_subset(&document, alone.clone());
+            alone.retain(|fault| validate_with(&document, from_ref(fault)).is_ok());
             assert_eq!(together, alone, "{part}");
         }
     }
 
     #[test]
-    fn what_can_go_wrong_follows_from_the_part() {
+    fn applicable_faults_depend_on_the_target() {
         let service = kinds("app");
         for kind in [
             "crash", "restart", "outages", "chaos", "pause", "slow", "cut", "latency", "loss",
             "errors", "clock", "set",
         ] {
-            assert!(service.iter().any(|one| one == kind), "{kind}: {service:?}");
+            assert!(
+                service.iter().any(|offered| offered == kind),
+                "{kind}: {service:?}"
+            );
         }
         assert!(!service.contains(&"flush".to_owned()), "an app is no cache");
         assert_eq!(kinds("app->db"), ["cut", "latency", "loss", "set"]);

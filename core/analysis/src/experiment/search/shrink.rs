@@ -5,13 +5,13 @@
 use netsplit_base::time::Span;
 use serde_json::{Value, json};
 
-use super::space::{Space, milder, span, with};
+use super::space::{Space, milder, span, with_field};
 
 /// A test case: a seed and a list of faults.
 #[derive(Clone, PartialEq, Debug)]
 pub(super) struct Case {
     pub(super) seed: u32,
-    /// All of its faults.
+    /// The original faults, followed by the added faults.
     pub(super) faults: Vec<Value>,
 }
 
@@ -26,10 +26,17 @@ pub(super) struct Limits<'a> {
 }
 
 /// A shrinking strategy, which returns candidate cases, smallest first.
-type Way = fn(&Case, &Limits<'_>) -> Vec<Case>;
+type Strategy = fn(&Case, &Limits<'_>) -> Vec<Case>;
 
 /// The shrinking strategies, in the order of their use.
-pub(super) const WAYS: [Way; 6] = [fewer, first_seed, milder_ones, shorter_ones, later, rounder];
+pub(super) const STRATEGIES: [Strategy; 6] = [
+    fewer_faults,
+    first_seed,
+    milder_faults,
+    shorter_faults,
+    later_starts,
+    rounder_starts,
+];
 
 fn first_seed(case: &Case, limits: &Limits<'_>) -> Vec<Case> {
     let seed = limits.seed;
@@ -41,74 +48,84 @@ fn first_seed(case: &Case, limits: &Limits<'_>) -> Vec<Case> {
 }
 
 /// Removes all faults, then each half, each quarter and so on.
-fn fewer(case: &Case, limits: &Limits<'_>) -> Vec<Case> {
+fn fewer_faults(case: &Case, limits: &Limits<'_>) -> Vec<Case> {
     let count = case.faults.len().saturating_sub(limits.spared);
-    let mut all = Vec::new();
+    let mut cases = Vec::new();
     let mut length = count;
     while length > 0 {
         for from in (limits.spared..case.faults.len()).step_by(length) {
             let mut fewer = case.clone();
             let to = (from + length).min(case.faults.len());
             fewer.faults.drain(from..to);
-            all.push(fewer);
+            cases.push(fewer);
         }
         length /= 2;
     }
-    all
+    cases
 }
 
-fn milder_ones(case: &Case, limits: &Limits<'_>) -> Vec<Case> {
-    each(case, limits, milder)
+fn milder_faults(case: &Case, limits: &Limits<'_>) -> Vec<Case> {
+    replace_each_fault(case, limits, milder)
 }
 
-fn shorter_ones(case: &Case, limits: &Limits<'_>) -> Vec<Case> {
-    each(case, limits, |fault| limits.space.shorter(fault))
+fn shorter_faults(case: &Case, limits: &Limits<'_>) -> Vec<Case> {
+    replace_each_fault(case, limits, |fault| limits.space.shorter(fault))
 }
 
 /// Delays a fault by all, half or a quarter of the available time, which leaves more of the run undisturbed.
-fn later(case: &Case, limits: &Limits<'_>) -> Vec<Case> {
-    each(case, limits, |fault| {
-        let (Some(at), latest) = (span(fault, "at"), limits.space.latest(fault)) else {
+fn later_starts(case: &Case, limits: &Limits<'_>) -> Vec<Case> {
+    replace_each_fault(case, limits, |fault| {
+        let (Some(at), latest) = (span(fault, "at"), limits.space.latest_start(fault)) else {
             return Vec::new();
         };
         let left = latest.0.saturating_sub(at.0);
-        // What is nearly as late already is left alone.
+        // A delay of at most an eighth of the latest start time is not worth a run.
         let is_worth_it = left > latest.0 / 8;
         let by = [1, 2, 4].into_iter().filter(|_| is_worth_it);
-        by.map(|part| with(fault, "at", json!(whole(at + Span(left / part), 1))))
-            .collect()
+        by.map(|part| {
+            with_field(
+                fault,
+                "at",
+                json!(format_rounded_up(at + Span(left / part), 1)),
+            )
+        })
+        .collect()
     })
 }
 
 /// Rounds a fault's start up to a multiple of 1 s, 100 ms or 10 ms.
-fn rounder(case: &Case, limits: &Limits<'_>) -> Vec<Case> {
-    each(case, limits, |fault| {
+fn rounder_starts(case: &Case, limits: &Limits<'_>) -> Vec<Case> {
+    replace_each_fault(case, limits, |fault| {
         let Some(at) = span(fault, "at") else {
             return Vec::new();
         };
         let steps = [1000, 100, 10].into_iter();
         let steps = steps.take_while(|step| !at.0.is_multiple_of(Span::from_millis(*step).0));
         steps
-            .map(|step| with(fault, "at", json!(whole(at, step))))
+            .map(|step| with_field(fault, "at", json!(format_rounded_up(at, step))))
             .collect()
     })
 }
 
 /// Formats a time, rounded up to a multiple of `millis` milliseconds.
-fn whole(time: Span, millis: u64) -> String {
+fn format_rounded_up(time: Span, millis: u64) -> String {
     let step = Span::from_millis(millis);
     (step * time.0.div_ceil(step.0)).to_string()
 }
 
 /// The cases in which one fault is replaced.
-fn each(case: &Case, limits: &Limits<'_>, smaller: impl Fn(&Value) -> Vec<Value>) -> Vec<Case> {
-    let mut all = Vec::new();
+fn replace_each_fault(
+    case: &Case,
+    limits: &Limits<'_>,
+    smaller: impl Fn(&Value) -> Vec<Value>,
+) -> Vec<Case> {
+    let mut cases = Vec::new();
     for place in limits.spared..case.faults.len() {
         for fault in smaller(&case.faults[place]) {
             let mut changed = case.clone();
             changed.faults[place] = fault;
-            all.push(changed);
+            cases.push(changed);
         }
     }
-    all
+    cases
 }
