@@ -4,7 +4,7 @@ pub use crate::figures::cursor::{Focus, Query};
 pub use crate::figures::episode::Episode;
 pub use crate::figures::opening::opening_figure;
 
-/// How the figure `id` shows an occurrence; `None` if it cannot draw it.
+/// The playback schedule with which the figure `id` shows `focus`; `None` if the figure cannot draw it.
 pub fn episode(replay: &crate::replay::Replay, id: &str, focus: Focus) -> Option<Episode> {
     replay.episode(id, focus)
 }

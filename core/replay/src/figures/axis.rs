@@ -10,10 +10,10 @@ use super::drawing::Drawing;
 use super::episode::Episode;
 
 /// Seconds of playback in which the cursor crosses an axis.
-const CROSSING: f64 = 4.0;
+const CROSSING_SECONDS: f64 = 4.0;
 
 /// The cursor's position at the end of an episode. Beyond 1, the finished picture stays.
-const END: f64 = 1.6;
+const END_POSITION: f64 = 1.6;
 
 /// A time axis on which the distance between two events grows with the logarithm of the time between them.
 #[derive(Debug)]
@@ -53,7 +53,12 @@ impl Axis {
         };
         let margin = (last.0 - first.0).scaled(0.02).max(Span(100_000));
         let start = Instant(first.0.0.saturating_sub(margin.0));
-        [&[(start, 0.0)], &self.0[..], &[(last.0 + margin, END)]].concat()
+        [
+            &[(start, 0.0)],
+            &self.0[..],
+            &[(last.0 + margin, END_POSITION)],
+        ]
+        .concat()
     }
 
     /// The position of the cursor.
@@ -62,10 +67,10 @@ impl Axis {
         padded.x(padded.0.last().map_or(at, |last| at.min(last.0)))
     }
 
-    /// Puts the cursor into a drawing. If it is off the axis, the callout gives the time that it is about.
+    /// Adds the cursor to a drawing. If the cursor is off the axis, the callout states the time that is drawn.
     pub(super) fn place(&self, cursor: &Cursor<'_>, drawing: &mut Drawing) {
         drawing.now = self.now(cursor.at);
-        let is_off = cursor.focus.is_none() && (drawing.now <= 0.0 || drawing.now >= END);
+        let is_off = cursor.focus.is_none() && (drawing.now <= 0.0 || drawing.now >= END_POSITION);
         if let Some((first, _)) = self.0.first().filter(|_| is_off) {
             drawing.callout.text =
                 format!("{} (at {:.2} s)", drawing.callout.text, first.as_secs());
@@ -76,7 +81,7 @@ impl Axis {
     pub(super) fn episode(&self, focus: Focus) -> Option<Episode> {
         let mut pace = self.padded();
         for (_, position) in &mut pace {
-            *position *= CROSSING;
+            *position *= CROSSING_SECONDS;
         }
         let [.., (last, _), (end, _)] = pace[..] else {
             return None;

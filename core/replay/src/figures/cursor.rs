@@ -1,7 +1,7 @@
 //! The cursor is the only clock of figures. A paused figure is the exact state at the cursor.
 //!
-//! A *beat* is the simulated time that plays in one second at the default speed. During playback, a value that changes many times a
-//! beat is sampled, so that it can be read.
+//! A *playback second* is the simulated time that plays in one second at the default speed. During playback, a value that
+//! changes many times per playback second is sampled, so that it stays readable.
 
 use std::fmt;
 use std::ops::Deref;
@@ -15,11 +15,11 @@ use serde::{Deserialize, Serialize};
 /// Separates the parts of a [`Query`]. No name of a node contains it.
 const SEPARATOR: char = '|';
 
-pub(super) fn beat(plan: &Plan) -> Span {
+pub(super) fn playback_second(plan: &Plan) -> Span {
     Span((plan.duration.0 / 20).max(1))
 }
 
-/// The occurrence that a figure follows.
+/// The request or event that a figure follows.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Focus {
     /// The arrival of the request, or else the time of the occurrence.
@@ -34,7 +34,7 @@ impl Focus {
         Self { at, request: None }
     }
 
-    /// A request of this run.
+    /// Focuses on a request of this run.
     pub fn request(recording: &Recording, request: u32) -> Option<Self> {
         Some(Self {
             at: recording.operations.get(request as usize)?.arrived,
@@ -61,16 +61,16 @@ impl Focus {
 /// A figure and the way to draw it. Its text is accepted wherever the id of a figure is, and a plain id is a paused figure.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Query<'a> {
-    /// The id or the family.
+    /// The figure's id or family.
     pub id: &'a str,
     /// True for a frame of an animation.
     pub is_playing: bool,
-    /// Without it, the figure follows an operation that is in flight at the cursor.
+    /// The request or event to follow. With `None`, the figure follows an operation in flight at the cursor.
     pub focus: Option<Focus>,
 }
 
 impl<'a> Query<'a> {
-    /// Reads its text.
+    /// Parses the text that `Display` writes.
     pub fn parse(text: &'a str) -> Self {
         let mut parts = text.split(SEPARATOR);
         let id = parts.next().unwrap_or_default();
@@ -149,23 +149,23 @@ impl<'a> Cursor<'a> {
 
     /// The moment at which to read a value that would flicker during playback.
     pub(super) fn steady(&self) -> Moment<'a> {
-        let at = self.sampled(Span(beat(self.plan).0 / 5 + 1));
+        let at = self.sampled(Span(playback_second(self.plan).0 / 5 + 1));
         Moment { at, ..*self.moment }
     }
 
-    /// The time range over which recent outcomes are counted: up to a beat, under the current faults.
+    /// The time range over which recent outcomes are counted: at most one playback second, since the last fault change.
     pub(super) fn recent(&self) -> (Instant, Instant) {
         let (steady, change) = (self.steady().at, self.last_change());
-        let from = Instant(steady.0.saturating_sub(beat(self.plan).0));
+        let from = Instant(steady.0.saturating_sub(playback_second(self.plan).0));
         (
             from.max(change),
             if steady == change { self.at } else { steady },
         )
     }
 
-    /// The instant whose operation is drawn in the absence of a focus. Playback keeps each for a beat.
+    /// The instant whose operation is drawn if there is no focus. It advances once per playback second.
     pub(super) fn example_time(&self) -> Instant {
-        self.sampled(beat(self.plan))
+        self.sampled(playback_second(self.plan))
     }
 }
 
@@ -174,7 +174,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_query_survives_as_text() {
+    fn a_query_round_trips_through_text() {
         let at = Instant(3_400_000_001);
         for focus in [
             None,

@@ -1,6 +1,6 @@
 //! The visual language of all figures: cards, wires and tokens, or lanes on a time axis.
 //!
-//! A family says what there is to see in these terms, and `netsplit-picture` lays it out for a box.
+//! Each figure family describes its content in these terms, and `netsplit-picture` lays it out for a given size.
 
 #![expect(
     missing_docs,
@@ -13,29 +13,29 @@ use serde::{Deserialize, Serialize};
 
 use super::cursor::Focus;
 
-/// A meaning, which selects a colour and a symbol.
+/// A semantic style, which selects a colour and a symbol.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
-pub enum Ink {
-    /// No meaning.
+pub enum Style {
+    /// The neutral style.
     #[default]
     Plain,
     /// A request in progress, or useful work.
     Active,
     /// Succeeded or committed.
     Good,
-    /// Time passes: queued, slow, paused or timed out.
+    /// Queued, slow, paused or timed out.
     Waiting,
     /// Broken: down, failed or wrong.
     Bad,
-    /// Once more: a retry, a hedge, a redelivery or a duplicate.
+    /// A retry, a hedge, a redelivery or a duplicate.
     Repeat,
-    /// Of no use any more: abandoned, outdated or rolled back.
+    /// Abandoned, outdated or rolled back.
     Idle,
     /// Network transit, replication and other messages of a protocol.
     Network,
 }
 
-impl From<Tone> for Ink {
+impl From<Tone> for Style {
     fn from(tone: Tone) -> Self {
         match tone {
             Tone::Plain => Self::Plain,
@@ -46,17 +46,17 @@ impl From<Tone> for Ink {
     }
 }
 
-/// A text with its meaning. An empty one is not drawn.
+/// A styled text. An empty label is not drawn.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Label {
-    pub ink: Ink,
+    pub style: Style,
     pub text: String,
 }
 
-impl Ink {
+impl Style {
     pub(super) fn says(self, text: impl AsRef<str>) -> Label {
         let text = text.as_ref().to_owned();
-        Label { ink: self, text }
+        Label { style: self, text }
     }
 }
 
@@ -91,23 +91,23 @@ pub struct Drawing {
 /// A process, or all processes of a node.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct Card {
-    /// The target of a fault. Empty for a gap through which a wire passes a column.
+    /// The card's name as a fault target. Empty for a placeholder, which lets a wire cross a column.
     pub id: String,
     pub name: Label,
     /// Requests flow from column to column. The cards of a column are adjacent, in their order on screen.
     pub column: u32,
-    /// Its side of a network partition, from 1; 0 if it has none.
+    /// The card's side of a network partition, from 1; 0 if it is on neither side.
     pub side: u8,
-    /// Its index among the shards of the ring figure.
+    /// The card's shard index in the ring figure.
     pub shard: Option<u16>,
-    /// The fault that affects it.
+    /// The active fault, if any.
     pub status: Label,
-    /// True if its process has crashed or is lost with its host.
+    /// True if the process has crashed or its host is down.
     pub is_down: bool,
-    /// Its role or version.
+    /// The role or version of the process.
     pub tag: Label,
     pub rows: Vec<Row>,
-    /// The most important comes first.
+    /// Annotations, the most important first.
     pub notes: Vec<Label>,
     /// The remaining part of a timer, such as a TTL or an election timeout.
     pub timer: Option<f64>,
@@ -119,12 +119,12 @@ pub struct Row {
     pub label: String,
     pub content: Content,
     pub chips: Vec<Label>,
-    /// The queued requests in runs of one meaning, the oldest first.
-    pub queue: Vec<(u32, Ink)>,
+    /// The queued requests as run-length encoded `(count, style)` pairs, oldest first.
+    pub queue: Vec<(u32, Style)>,
     /// The length of a full queue; 0 if the row has none.
     pub queue_scale: u32,
-    /// The occupied threads, connections or tokens, in runs of one meaning.
-    pub slots: Vec<(u32, Ink)>,
+    /// The occupied threads, connections or tokens, as run-length encoded `(count, style)` pairs.
+    pub slots: Vec<(u32, Style)>,
     /// The number of slots to leave room for.
     pub places: u32,
 }
@@ -154,11 +154,11 @@ pub enum Content {
 pub struct Wire {
     /// The cards from the caller to the callee, with the gaps between them.
     pub path: Vec<u32>,
-    /// [`Ink::Bad`] if a network partition blocks it.
+    /// The wire's label, in [`Style::Bad`] if a network partition blocks the wire.
     pub label: Label,
-    /// True if it spans a long distance.
+    /// True for a long-distance link.
     pub is_long: bool,
-    /// The name and the state of the circuit breaker, limit or pool on it.
+    /// The name and state of the wire's circuit breaker, limit or pool.
     pub gate: Vec<Label>,
 }
 
@@ -167,7 +167,7 @@ pub struct Wire {
 pub enum Stop {
     /// Where the wires of callers end.
     #[default]
-    Door,
+    Entrance,
     QueueTail,
     QueueHead,
     /// A thread, or the middle of a wire.
@@ -176,29 +176,29 @@ pub enum Stop {
     Exit,
 }
 
-/// A request or message on its way.
+/// A moving marker for a request or message in flight.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct Token {
-    /// Tells it from the other tokens.
+    /// Identifies the token among those of a drawing.
     pub serial: u32,
     pub is_on_wire: bool,
-    /// The index of its wire or card.
+    /// The index of the wire or card that the token is on.
     pub place: u32,
     pub way: [Stop; 2],
-    /// From 0 to 1.
+    /// The progress of the current move, from 0 to 1.
     pub progress: f64,
-    /// Its state, and the reason for it.
+    /// The request's state, and the reason for it.
     pub label: Label,
-    /// The number of its attempt; 0 for a message of a protocol.
+    /// The attempt number; 0 for a protocol message.
     pub attempt: u32,
-    /// The remaining part of its timeout, if that matters.
+    /// The remaining fraction of the timeout, if it is shown.
     pub timer: Option<f64>,
 }
 
 /// A row on the time axis.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct Lane {
-    /// The target of a fault, if it has one.
+    /// The lane's name as a fault target, if it has one.
     pub id: String,
     pub name: Label,
     /// A box with room for N lanes shows those with a rank below N.
@@ -261,8 +261,8 @@ impl Lane {
             }
         }
         let label = match status {
-            Status::Paused => Ink::Waiting.says("paused"),
-            _ => Ink::Bad.says("down"),
+            Status::Paused => Style::Waiting.says("paused"),
+            _ => Style::Bad.says("down"),
         };
         self.bars.push(label.during(from, to));
     }
@@ -270,7 +270,7 @@ impl Lane {
     pub(super) fn new(id: &str, name: &str) -> Self {
         Self {
             id: id.to_owned(),
-            name: Ink::Plain.says(name),
+            name: Style::Plain.says(name),
             ..Self::default()
         }
     }
@@ -288,7 +288,7 @@ impl Drawing {
         let mut add = |name: &Label, labels: &mut dyn Iterator<Item = &Label>| {
             let mut words: Vec<_> = labels
                 .map(|label| label.text.as_str())
-                .filter(|own| !own.is_empty())
+                .filter(|text| !text.is_empty())
                 .collect();
             words.dedup();
             words.truncate(6);

@@ -1,21 +1,21 @@
-//! The time range in which a figure shows an occurrence, and the speed at which it can be watched.
+//! The time range and playback speed with which a figure shows one request or event.
 
 use netsplit_base::time::Instant;
 
 use super::cursor::Focus;
 
-/// How a figure shows an occurrence.
+/// The playback schedule with which a figure shows one request or event.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Episode {
-    /// The occurrence.
+    /// The request or event that is shown.
     pub focus: Focus,
-    /// The instant that shows most of it.
+    /// The most informative instant, used as the still frame.
     pub still: Instant,
     /// Ascending instants, each with the seconds of playback since the first. Empty if the default speed suffices.
     pub pace: Vec<(Instant, f64)>,
     /// True if the figure's time axis covers only the range of `pace`.
     pub is_excerpt: bool,
-    /// Grows with the unrelated events in the picture.
+    /// A penalty that grows with the number of unrelated events in the picture.
     pub clutter: u64,
 }
 

@@ -5,17 +5,17 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Recording, What};
 use netsplit_engine::vocabulary::{MessageKind, ReplicaRole, ReportName, Status};
 
-use super::cursor::{Cursor, beat};
+use super::cursor::{Cursor, playback_second};
 use crate::replay::spares::is_rolled_out;
 
 /// The state of a process from an instant on.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub(super) struct Life {
+pub(super) struct ProcessState {
     pub since: Instant,
     pub status: Status,
-    /// From 1; 0 if it is not reported.
+    /// The deployed version, from 1; 0 if it is not reported.
     pub version: u64,
-    /// True if it considers itself the leader.
+    /// True if the process considers itself the leader.
     pub leads: bool,
 }
 
@@ -24,29 +24,29 @@ pub(super) type Load = (Instant, u32, u32);
 
 #[derive(Debug)]
 pub(super) struct History {
-    /// By process. Each starts at time zero.
-    pub lives: Vec<Vec<Life>>,
-    /// By process: five samples a beat, so that the picture does not flicker, and one at each large change.
+    /// The state history of each process, from time zero.
+    pub process_states: Vec<Vec<ProcessState>>,
+    /// The load of each process: five samples per playback second to avoid flicker, plus one at each large change.
     pub loads: Vec<Vec<Load>>,
     /// By link: the number of messages that start an exchange.
     pub sent: Vec<u32>,
-    /// By link: when it carried a message of a protocol, at most once a beat.
-    pub pulses: Vec<Vec<Instant>>,
+    /// The times at which each link carried a protocol message, at most one per playback second.
+    pub protocol_sends: Vec<Vec<Instant>>,
 }
 
 impl History {
     pub(super) fn of(plan: &Plan, recording: &Recording) -> Self {
         let (processes, links) = (plan.shape.processes.len(), &plan.shape.topology.links);
-        let mut own = Self {
-            lives: vec![vec![Life::default()]; processes],
+        let mut history = Self {
+            process_states: vec![vec![ProcessState::default()]; processes],
             loads: vec![vec![Load::default()]; processes],
             sent: vec![0; links.len()],
-            pulses: vec![Vec::new(); links.len()],
+            protocol_sends: vec![Vec::new(); links.len()],
         };
         for process in plan.absent_processes() {
-            own.lives[process as usize][0].status = Status::Absent;
+            history.process_states[process as usize][0].status = Status::Absent;
         }
-        let beat = beat(plan);
+        let playback_second = playback_second(plan);
         // By process: its load, and the time of its next sample.
         let mut current = vec![Load::default(); processes];
         for entry in &recording.entries {
@@ -57,28 +57,42 @@ impl History {
                     queued,
                 } => {
                     let (index, load) = (process as usize, (entry.at, busy, queued));
-                    sample(&mut own.loads[index], &mut current[index], load, beat);
+                    sample(
+                        &mut history.loads[index],
+                        &mut current[index],
+                        load,
+                        playback_second,
+                    );
                 }
-                What::Sent { link, kind, .. } => own.send(plan, entry.at, link, kind, beat),
+                What::Sent { link, kind, .. } => {
+                    history.send(plan, entry.at, link, kind, playback_second)
+                }
                 What::Status { process, .. }
                 | What::Report {
                     process,
                     name: ReportName::Version | ReportName::Role | ReportName::Leader,
                     ..
-                } => own.change(plan, entry.at, process, entry.what),
+                } => history.change(plan, entry.at, process, entry.what),
                 _ => {}
             }
         }
-        for (loads, last) in own.loads.iter_mut().zip(current) {
+        for (loads, last) in history.loads.iter_mut().zip(current) {
             loads.push(last);
         }
-        own
+        history
     }
 
     #[inline]
-    fn send(&mut self, plan: &Plan, now: Instant, link: u32, kind: MessageKind, beat: Span) {
+    fn send(
+        &mut self,
+        plan: &Plan,
+        now: Instant,
+        link: u32,
+        kind: MessageKind,
+        playback_second: Span,
+    ) {
         use MessageKind as Kind;
-        let is_pulse = match kind {
+        let is_protocol_message = match kind {
             Kind::Read | Kind::Write => {
                 let route = plan.shape.topology.links[link as usize].route;
                 plan.shape.is_between_peers(route as u16)
@@ -95,9 +109,13 @@ impl History {
             _ => return,
         };
         self.sent[link as usize] += 1;
-        let pulses = &mut self.pulses[link as usize];
-        if is_pulse && pulses.last().is_none_or(|last| now - *last >= beat) {
-            pulses.push(now);
+        let protocol_sends = &mut self.protocol_sends[link as usize];
+        if is_protocol_message
+            && protocol_sends
+                .last()
+                .is_none_or(|last| now - *last >= playback_second)
+        {
+            protocol_sends.push(now);
         }
     }
 
@@ -123,15 +141,15 @@ impl History {
             _ => {}
         }
         if life != before {
-            let lives = &mut self.lives[process as usize];
-            lives.pop_if(|last| last.since == now);
-            lives.push(Life { since: now, ..life });
+            let process_states = &mut self.process_states[process as usize];
+            process_states.pop_if(|last| last.since == now);
+            process_states.push(ProcessState { since: now, ..life });
         }
     }
 
-    pub(super) fn life(&self, process: u32, at: Instant) -> Life {
-        let lives = &self.lives[process as usize];
-        lives[lives.partition_point(|life| life.since <= at) - 1]
+    pub(super) fn life(&self, process: u32, at: Instant) -> ProcessState {
+        let process_states = &self.process_states[process as usize];
+        process_states[process_states.partition_point(|life| life.since <= at) - 1]
     }
 
     /// The load at the cursor, or its last sample during playback.
@@ -146,16 +164,21 @@ impl History {
 
     /// True if a process takes part in the run. A spare replica is absent from the start to the end.
     pub(super) fn exists(&self, process: u32) -> bool {
-        let mut lives = self.lives[process as usize].iter();
-        lives.any(|life| life.status != Status::Absent)
+        let mut process_states = self.process_states[process as usize].iter();
+        process_states.any(|life| life.status != Status::Absent)
     }
 }
 
 #[inline]
-fn sample(loads: &mut Vec<Load>, current: &mut Load, (now, busy, queued): Load, beat: Span) {
+fn sample(
+    loads: &mut Vec<Load>,
+    current: &mut Load,
+    (now, busy, queued): Load,
+    playback_second: Span,
+) {
     if now > current.0 {
         loads.push(*current);
-        let step = beat.0 / 5 + 1;
+        let step = playback_second.0 / 5 + 1;
         current.0 = Instant((now.0 / step + 1) * step);
     }
     (current.1, current.2) = (busy, queued);

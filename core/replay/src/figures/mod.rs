@@ -98,13 +98,13 @@ struct Subject {
 
 /// An index of one recording that yields a figure at any instant.
 trait Source: fmt::Debug + Send + Sync {
-    /// The state and its text alternative. Without a text, the drawing is described.
+    /// The state at the cursor and its text alternative. An empty text is replaced by a description of the drawing.
     fn at(&self, moment: &Cursor<'_>) -> (Body, String);
 
-    /// The picture of that state.
+    /// Draws the state that [`Self::at`] returned.
     fn draw(&self, moment: &Cursor<'_>, body: &Body) -> Drawing;
 
-    /// How the figure shows an occurrence; `None` if it cannot draw it.
+    /// The playback schedule for `focus`; `None` if the figure cannot draw it.
     fn episode(&self, run: (&Plan, &Recording), focus: Focus) -> Option<Episode>;
 }
 
@@ -130,10 +130,10 @@ static FAMILIES: [Family; 9] = [
 
 /// The figures of one run. Each is indexed on first use.
 #[derive(Debug)]
-pub(crate) struct Figures(Vec<Offered>);
+pub(crate) struct Figures(Vec<LazyFigure>);
 
 #[derive(Debug)]
-struct Offered {
+struct LazyFigure {
     name: FigureName,
     family: &'static Family,
     subject: Subject,
@@ -142,23 +142,27 @@ struct Offered {
 
 impl Figures {
     pub(crate) fn of(plan: &Plan) -> Self {
-        let mut all = Vec::new();
+        let mut figures = Vec::new();
         for family in &FAMILIES {
-            all.extend((family.subjects)(plan).into_iter().map(|subject| Offered {
-                name: FigureName {
-                    id: format!("{}:{}", family.word, subject.name),
-                    title: subject.title.clone(),
-                },
-                family,
-                subject,
-                source: OnceLock::new(),
-            }));
+            figures.extend(
+                (family.subjects)(plan)
+                    .into_iter()
+                    .map(|subject| LazyFigure {
+                        name: FigureName {
+                            id: format!("{}:{}", family.word, subject.name),
+                            title: subject.title.clone(),
+                        },
+                        family,
+                        subject,
+                        source: OnceLock::new(),
+                    }),
+            );
         }
-        Self(all)
+        Self(figures)
     }
 
     pub(crate) fn names(&self) -> Vec<FigureName> {
-        self.0.iter().map(|one| one.name.clone()).collect()
+        self.0.iter().map(|figure| figure.name.clone()).collect()
     }
 
     /// The figure with this id, or the first of this family.
@@ -204,7 +208,7 @@ impl Figures {
         let processes = &moment.plan.shape.topology.processes;
         for lane in &mut drawing.lanes {
             if let Some(process) = processes.iter().position(|process| process.name == lane.id) {
-                lane.name.ink = system::cards::status(moment, process as u32).0.ink;
+                lane.name.style = system::cards::status(moment, process as u32).0.style;
             }
         }
         // Lanes follow one operation, which need not be the one that the body describes.

@@ -8,7 +8,7 @@ use super::{DIAGRAM, system};
 /// the architecture diagram if there are too many nodes for that.
 pub fn opening_figure(document: &Document) -> &str {
     let count = |key: &str| Some(document.get(key)?.as_object()?.len());
-    let fits = count("workload") > Some(0) && count("nodes") <= Some(system::board::MAX_NODES);
+    let fits = count("workload") > Some(0) && count("nodes") <= Some(system::graph::MAX_NODES);
     let named = document.get("story.figure").and_then(|id| id.as_str());
     named.unwrap_or(if fits { system::FAMILY.word } else { DIAGRAM })
 }

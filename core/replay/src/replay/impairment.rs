@@ -34,9 +34,9 @@ pub fn of_process(condition: &ProcessCondition) -> Vec<Impairment> {
 pub struct RouteLinks {
     pub all: u32,
     pub cut: u32,
-    /// Longest time that is added to messages.
+    /// The highest added latency of any link.
     pub extra: Span,
-    /// Largest share of transmissions that is lost.
+    /// The highest packet loss ratio of any link.
     pub loss: f64,
 }
 

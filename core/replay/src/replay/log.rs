@@ -21,8 +21,8 @@ fn is_notable(entry: &Entry) -> bool {
 }
 
 /// True if an entry is of that kind.
-fn is_of(kind: EventKind, entry: &Entry) -> bool {
-    let own = match entry.what {
+fn has_kind(kind: EventKind, entry: &Entry) -> bool {
+    let entry_kind = match entry.what {
         What::Sent { .. } | What::Received { .. } | What::Lost { .. } => EventKind::Message,
         What::Invoked { .. } | What::Completed { .. } => EventKind::Request,
         What::Fault { .. } | What::Status { .. } => EventKind::Fault,
@@ -31,7 +31,7 @@ fn is_of(kind: EventKind, entry: &Entry) -> bool {
     match kind {
         EventKind::All => true,
         EventKind::Notable => is_notable(entry),
-        _ => own == kind,
+        _ => entry_kind == kind,
     }
 }
 
@@ -55,7 +55,7 @@ impl Replay {
     }
 
     /// Like [`Self::log`], but only the lines that match the filter.
-    pub fn log_of(&self, at: Instant, lines: usize, sought: &Sought) -> Vec<LogLine> {
+    pub fn log_of(&self, at: Instant, lines: usize, filter: &Sought) -> Vec<LogLine> {
         let Recording {
             entries,
             observations,
@@ -63,27 +63,29 @@ impl Replay {
         } = &*self.recording;
         let middle = entries.partition_point(|entry| entry.at <= at);
         let turn = observations.partition_point(|observation| observation.at <= at);
-        let told = |entry: &Entry| {
-            let wanted = is_of(sought.kind, entry) && self.is_about(sought.node, entry);
-            let line = wanted.then(|| self.tell(entry))?;
-            line.filter(|line| sought.has(line))
+        let matching_line = |entry: &Entry| {
+            let wanted = has_kind(filter.kind, entry) && self.involves_node(filter.node, entry);
+            let line = wanted.then(|| self.format_entry(entry))?;
+            line.filter(|line| filter.has(line))
         };
         let facts = Facts::new(&self.plan, &self.recording);
         let steps = [EventKind::All, EventKind::Notable, EventKind::Step];
         let turned = |observation: &Observation| {
-            let own = self.plan.shape.processes[observation.process as usize].node;
-            let is_here = sought.node.is_none_or(|node| node == u32::from(own));
-            let wanted = steps.contains(&sought.kind) && is_here;
-            let line = wanted.then(|| self.tell_observed(&facts, observation))?;
-            line.filter(|line| sought.has(line))
+            let observed_node = self.plan.shape.processes[observation.process as usize].node;
+            let is_here = filter
+                .node
+                .is_none_or(|node| node == u32::from(observed_node));
+            let wanted = steps.contains(&filter.kind) && is_here;
+            let line = wanted.then(|| self.format_observation(&facts, observation))?;
+            line.filter(|line| filter.has(line))
         };
         let before = merged(
-            entries[..middle].iter().rev().filter_map(told),
+            entries[..middle].iter().rev().filter_map(matching_line),
             observations[..turn].iter().rev().filter_map(turned),
             |entry, turn| entry > turn,
         );
         let after = merged(
-            entries[middle..].iter().filter_map(told),
+            entries[middle..].iter().filter_map(matching_line),
             observations[turn..].iter().filter_map(turned),
             |entry, turn| entry <= turn,
         );
@@ -96,8 +98,8 @@ impl Replay {
     /// A one-line summary of the events logged at exactly `at`: the first event, and a count of the others. `None` if nothing was
     /// logged at that time.
     pub fn told(&self, at: Instant) -> Option<String> {
-        const FEW: usize = 20;
-        let mut lines = self.log(at, FEW);
+        const MAX_LINES: usize = 20;
+        let mut lines = self.log(at, MAX_LINES);
         lines.retain(|line| line.at == at.as_secs());
         let first = lines.first()?;
         let more = match lines.len() {
@@ -119,15 +121,15 @@ impl Replay {
         let observations = self.recording.observations.iter();
         let observations = observations.filter(|observation| is_within(observation.at));
         merged(
-            entries.filter_map(|entry| self.tell(entry)),
-            observations.filter_map(|observation| self.tell_observed(&facts, observation)),
+            entries.filter_map(|entry| self.format_entry(entry)),
+            observations.filter_map(|observation| self.format_observation(&facts, observation)),
             |entry, turn| entry <= turn,
         )
         .collect()
     }
 
     /// The log line of an observation, if an observer formats it.
-    fn tell_observed(&self, facts: &Facts<'_>, observation: &Observation) -> Option<LogLine> {
+    fn format_observation(&self, facts: &Facts<'_>, observation: &Observation) -> Option<LogLine> {
         let mut tells = evaluation::all().flat_map(|observer| observer.tells);
         let (says, bad) = tells.find_map(|tell| tell(facts, observation))?;
         Some(LogLine {
@@ -140,7 +142,7 @@ impl Replay {
     }
 
     /// True if an entry involves the node. A fault involves its targets.
-    fn is_about(&self, node: Option<u32>, entry: &Entry) -> bool {
+    fn involves_node(&self, node: Option<u32>, entry: &Entry) -> bool {
         let Some(node) = node else { return true };
         let shape = &self.plan.shape;
         let hosts = |process: u32| u32::from(shape.processes[process as usize].node) == node;
@@ -166,8 +168,8 @@ impl Replay {
         }
     }
 
-    /// An entry as a sentence.
-    fn tell(&self, entry: &Entry) -> Option<LogLine> {
+    /// Formats a trace entry as a log line.
+    fn format_entry(&self, entry: &Entry) -> Option<LogLine> {
         let (place, says, bad) = match entry.what {
             What::Sent {
                 link,
@@ -177,7 +179,7 @@ impl Replay {
                 ..
             } => (
                 self.plan.shape.topology.way(link),
-                format!("sends {}", about(kind, request, attempt)),
+                format!("sends {}", describe_message(kind, request, attempt)),
                 kind.is_bad(),
             ),
             What::Received {
@@ -187,7 +189,7 @@ impl Replay {
                 attempt,
             } => (
                 self.plan.shape.topology.way(link),
-                format!("delivers {}", about(kind, request, attempt)),
+                format!("delivers {}", describe_message(kind, request, attempt)),
                 kind.is_bad(),
             ),
             What::Lost {
@@ -197,7 +199,7 @@ impl Replay {
                 attempt,
             } => (
                 self.plan.shape.topology.way(link),
-                format!("drops {}", about(kind, request, attempt)),
+                format!("drops {}", describe_message(kind, request, attempt)),
                 true,
             ),
             What::Status { process, status } => (
@@ -213,12 +215,16 @@ impl Replay {
                 let label = self.fault_label(fault);
                 ("fault".to_owned(), format!("{label}: {verb}"), begins)
             }
-            What::Invoked { request } => (self.client_of(request), self.asks(request), false),
+            What::Invoked { request } => (
+                self.client_of(request),
+                self.describe_request(request),
+                false,
+            ),
             What::Completed { request, outcome } => {
                 let says = format!("request {request} completes: {}", outcome.word());
                 (self.client_of(request), says, !outcome.is_success())
             }
-            // A breaker is observed too; changes of load are left to the charts.
+            // Breaker transitions are logged from observations, and the charts show load changes.
             _ => return None,
         };
         Some(LogLine {
@@ -246,7 +252,7 @@ impl Replay {
             .clone()
     }
 
-    fn asks(&self, request: u32) -> String {
+    fn describe_request(&self, request: u32) -> String {
         let operation = &self.recording.operations[request as usize];
         let verb = operation.kind.traits().says;
         format!("{verb} key {}, request {request}", operation.key)
@@ -255,20 +261,20 @@ impl Replay {
 
 /// Merges two sorted sequences of lines. `first` compares their times.
 fn merged(
-    one: impl Iterator<Item = LogLine>,
-    other: impl Iterator<Item = LogLine>,
+    left: impl Iterator<Item = LogLine>,
+    right: impl Iterator<Item = LogLine>,
     first: impl Fn(f64, f64) -> bool,
 ) -> impl Iterator<Item = LogLine> {
-    let (mut one, mut other) = (one.peekable(), other.peekable());
-    iter::from_fn(move || match (one.peek(), other.peek()) {
-        (Some(own), Some(others)) if !first(own.at, others.at) => other.next(),
-        (None, Some(_)) => other.next(),
-        (Some(_), _) | (None, None) => one.next(),
+    let (mut left, mut right) = (left.peekable(), right.peekable());
+    iter::from_fn(move || match (left.peek(), right.peek()) {
+        (Some(left_line), Some(right_line)) if !first(left_line.at, right_line.at) => right.next(),
+        (None, Some(_)) => right.next(),
+        (Some(_), _) | (None, None) => left.next(),
     })
 }
 
 /// A message in a few words.
-fn about(kind: MessageKind, request: u32, attempt: u16) -> String {
+fn describe_message(kind: MessageKind, request: u32, attempt: u16) -> String {
     match (request, attempt) {
         (NO_REQUEST, _) => kind.word().to_owned(),
         (_, 0 | 1) => format!("{} for request {request}", kind.word()),

@@ -29,7 +29,7 @@ use netsplit_scenario::evaluation;
 use retries::{Repeat, Window};
 
 /// Entries between two keyframes.
-const KEYFRAME: usize = 2048;
+const KEYFRAME_INTERVAL: usize = 2048;
 
 /// A seekable view of a recording, which reconstructs the state at any instant.
 #[derive(Debug)]
@@ -71,7 +71,7 @@ impl Replay {
         let mut keyframes = vec![state.clone()];
         for entry in &recording.entries {
             state.apply(&plan, entry, Instant::ZERO);
-            if state.applied.is_multiple_of(KEYFRAME) {
+            if state.applied.is_multiple_of(KEYFRAME_INTERVAL) {
                 keyframes.push(state.clone());
             }
         }
@@ -98,7 +98,7 @@ impl Replay {
         id: &str,
     ) -> (Frame, Option<Figure>) {
         let replay = Self::without_keyframes(plan, recording);
-        replay.look(at, |moment| {
+        replay.with_moment(at, |moment| {
             (replay.frame_of(moment), replay.figures.at(id, moment))
         })
     }
@@ -116,12 +116,12 @@ impl Replay {
     /// Tables of the internal state, such as replica logs, of the node with index `node` at time `at`. Events at exactly `at` are
     /// already applied.
     pub fn state_tables(&self, at: Instant, node: u32) -> Vec<StateTable> {
-        let all = self
+        let all_tables = self
             .tables
             .get_or_init(|| tables(&self.plan, &self.recording));
-        let own = all.iter().filter(|(of, _)| *of == node);
-        self.look(at, |moment| {
-            own.map(|(_, table)| table.at(moment)).collect()
+        let node_tables = all_tables.iter().filter(|(of, _)| *of == node);
+        self.with_moment(at, |moment| {
+            node_tables.map(|(_, table)| table.at(moment)).collect()
         })
     }
 
@@ -133,7 +133,7 @@ impl Replay {
     /// The data of a figure at `at`. `id` is a full id such as `consensus:db`, or a family such as `consensus`, which
     /// selects that family's first figure.
     pub fn figure(&self, id: &str, at: Instant) -> Option<Figure> {
-        self.look(at, |moment| self.figures.at(id, moment))
+        self.with_moment(at, |moment| self.figures.at(id, moment))
     }
 
     pub(crate) fn episode(&self, id: &str, focus: Focus) -> Option<Episode> {
@@ -148,10 +148,10 @@ impl Replay {
 
     /// The state of the whole system at `at`, including the effects of events at exactly that time.
     pub fn frame(&self, at: Instant) -> Frame {
-        self.look(at, |moment| self.frame_of(moment))
+        self.with_moment(at, |moment| self.frame_of(moment))
     }
 
-    fn look<T>(&self, at: Instant, what: impl FnOnce(&Moment<'_>) -> T) -> T {
+    fn with_moment<T>(&self, at: Instant, what: impl FnOnce(&Moment<'_>) -> T) -> T {
         let state = self.state(at);
         let conditions = self.plan.conditions(
             |fault| state.active[fault],
@@ -187,18 +187,18 @@ impl Replay {
                 .flights
                 .iter()
                 .filter(|flight| flight.arrives > at)
-                .map(|flight| flown(flight, at))
+                .map(|flight| flight_at(flight, at))
                 .collect(),
             faults: (0..state.active.len() as u32)
                 .filter(|fault| state.active[*fault as usize])
                 .filter(|fault| self.recording.does_something(&self.plan, *fault))
                 .collect(),
-            cut: self.cut_within(conditions),
+            cut: self.partitioned_peer_links(conditions),
         }
     }
 
     /// The partitioned links between processes of the same node.
-    fn cut_within(&self, conditions: &Conditions) -> Vec<u32> {
+    fn partitioned_peer_links(&self, conditions: &Conditions) -> Vec<u32> {
         let shape = &self.plan.shape;
         let links = shape
             .topology
@@ -215,7 +215,7 @@ impl Replay {
     fn state(&self, at: Instant) -> State {
         let entries = &self.recording.entries;
         let wanted = entries.partition_point(|entry| entry.at <= at);
-        let nearest = (wanted / KEYFRAME).min(self.keyframes.len() - 1);
+        let nearest = (wanted / KEYFRAME_INTERVAL).min(self.keyframes.len() - 1);
         let mut state = self.keyframes[nearest].clone();
         for entry in &entries[state.applied..wanted] {
             state.apply(&self.plan, entry, at);
@@ -226,13 +226,13 @@ impl Replay {
     /// The links of each route, taken together.
     fn links(&self, conditions: &Conditions) -> Vec<RouteLinks> {
         let shape = &self.plan.shape;
-        let mut all = vec![RouteLinks::default(); shape.routes.len()];
+        let mut routes = vec![RouteLinks::default(); shape.routes.len()];
         let links = shape.topology.links.iter().zip(&conditions.links);
         // A replica needs no network to reach itself.
         for (link, condition) in links.filter(|(link, _)| link.from != link.to) {
-            all[link.route as usize].take(condition);
+            routes[link.route as usize].take(condition);
         }
-        all
+        routes
     }
 
     fn route(
@@ -249,7 +249,8 @@ impl Replay {
         let known = |value: f64| if value.is_nan() { 0.0 } else { value };
         let retrying = || {
             let failures = sum(&series.failures);
-            Repeat::on(&self.plan, index).filter(|own| *own != Repeat::Hedge && failures > 0.0)?;
+            Repeat::on(&self.plan, index)
+                .filter(|repeat| *repeat != Repeat::Hedge && failures > 0.0)?;
             window
                 .get_or_init(|| Window::before(moment))
                 .mark(index, failures)
@@ -298,7 +299,7 @@ fn process_frame(moment: &Moment<'_>, process: u32) -> ProcessFrame {
         rows: rows.flat_map(|rows| rows(moment, process)).collect(),
         mark: marks
             .filter_map(|mark| mark(moment, process))
-            .reduce(|one, other| together(one, &other)),
+            .reduce(|first, second| merge_marks(first, &second)),
         impairments: impairment::of_process(&moment.conditions.processes[process as usize]),
     }
 }
@@ -318,7 +319,7 @@ fn utilisation(moment: &Moment<'_>, process: u32) -> f64 {
 }
 
 /// Combines two badges of a process, keeping the worse tone.
-fn together(one: Mark, other: &Mark) -> Mark {
+fn merge_marks(first: Mark, second: &Mark) -> Mark {
     let rank = |tone: Tone| match tone {
         Tone::Plain => 0,
         Tone::Good => 1,
@@ -326,24 +327,24 @@ fn together(one: Mark, other: &Mark) -> Mark {
         Tone::Bad => 3,
     };
     Mark {
-        letter: one.letter + &other.letter,
-        says: format!("{}, {}", one.says, other.says),
-        tone: if rank(one.tone) < rank(other.tone) {
-            other.tone
+        letter: first.letter + &second.letter,
+        says: format!("{}, {}", first.says, second.says),
+        tone: if rank(first.tone) < rank(second.tone) {
+            second.tone
         } else {
-            one.tone
+            first.tone
         },
     }
 }
 
 /// A message in flight at a moment.
-fn flown(flight: &FlightState, at: Instant) -> Flight {
+fn flight_at(flight: &FlightState, at: Instant) -> Flight {
     let gone = (at - flight.sent).0 as f64;
-    let all = (flight.arrives - flight.sent).0 as f64;
+    let transit = (flight.arrives - flight.sent).0 as f64;
     Flight {
         link: flight.link,
-        progress: if all > 0.0 {
-            (gone / all).clamp(0.0, 1.0)
+        progress: if transit > 0.0 {
+            (gone / transit).clamp(0.0, 1.0)
         } else {
             1.0
         },

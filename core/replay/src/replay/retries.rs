@@ -1,4 +1,4 @@
-//! Tells attempts from requests: a request is what a client asks for, and each of its calls makes one or more attempts.
+//! Counts retries and hedges. A client sends a request, and each call of that request makes one or more attempts.
 
 use netsplit_base::panel::{Mark, Tone};
 use netsplit_base::time::Instant;
@@ -19,9 +19,9 @@ pub(crate) enum Repeat {
 impl Repeat {
     /// `None` if the route's calls make one attempt each.
     pub(crate) fn on(plan: &Plan, route: usize) -> Option<Self> {
-        let policies = || plan.settings.iter().map(|all| &all.routes[route]);
-        let retries = policies().any(|own| own.retry.attempts > 1);
-        match (retries, policies().any(|own| own.hedge.is_some())) {
+        let policies = || plan.settings.iter().map(|settings| &settings.routes[route]);
+        let retries = policies().any(|policy| policy.retry.attempts > 1);
+        match (retries, policies().any(|policy| policy.hedge.is_some())) {
             _ if plan.shape.is_between_peers(route as u16) => None,
             (true, true) => Some(Self::Either),
             (true, false) => Some(Self::Retry),
@@ -42,9 +42,9 @@ impl Repeat {
 
 /// The trace of a time range.
 pub(super) fn entries(recording: &Recording, from: Instant, to: Instant) -> &[Entry] {
-    let all = &recording.entries;
-    let [from, to] = [from, to.max(from)].map(|at| all.partition_point(|entry| entry.at < at));
-    &all[from..to]
+    let entries = &recording.entries;
+    let [from, to] = [from, to.max(from)].map(|at| entries.partition_point(|entry| entry.at < at));
+    &entries[from..to]
 }
 
 /// The route on which an entry sends an attempt other than the first.
@@ -89,7 +89,7 @@ impl Window {
         }
     }
 
-    /// The mark of a route that retries. It is busy if the retries hide the route's `failures` from the clients.
+    /// The badge of a route that retries. Its tone is `Busy` if the retries hide the route's `failures` from the clients.
     pub(super) fn mark(&self, route: usize, failures: f64) -> Option<Mark> {
         /// A retry may be sent in the window after the one in which its predecessor failed.
         const RETRIED: f64 = 0.9;

@@ -1,4 +1,4 @@
-//! Processes that a crash at time zero holds back.
+//! Spare processes, which a crash at time zero keeps from starting.
 
 use netsplit_base::time::Instant;
 use netsplit_engine::kernel::Effect;

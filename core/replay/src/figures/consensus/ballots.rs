@@ -10,17 +10,17 @@ use netsplit_engine::vocabulary::{BallotId, DecreeChange, Observed};
 use super::{Caption, Consensus, Event, Member, Timeline, elapsed, fraction};
 use crate::figures::axis::Axis;
 use crate::figures::cursor::{Cursor, Focus};
-use crate::figures::drawing::{Drawing, Ink, Lane};
+use crate::figures::drawing::{Drawing, Lane, Style};
 use crate::figures::episode::Episode;
 use crate::figures::{Body, Source};
 use netsplit_engine::plan::Plan;
 use netsplit_scenario::internal::Decrees;
 
 /// The number of ballots on the timeline.
-const SHOWN: usize = 4;
+const TIMELINE_BALLOTS: usize = 4;
 
 /// The number of ballots on one time axis of the drawing.
-const DRAWN: usize = 6;
+const BALLOTS_PER_AXIS: usize = 6;
 
 #[derive(Debug)]
 pub(super) struct Ballots {
@@ -127,8 +127,9 @@ impl Ballots {
                 DecreeChange::Promised => ("promise", Tone::Busy, "promised"),
                 _ => ("accept", Tone::Good, "accepted"),
             };
-            let is_start =
-                |one: &&&Step| one.change == DecreeChange::Begun && one.ballot == step.ballot;
+            let is_start = |earlier: &&&Step| {
+                earlier.change == DecreeChange::Begun && earlier.ballot == step.ballot
+            };
             let start = steps.iter().find(is_start);
             if let Some(start) = start {
                 events.push(Event {
@@ -168,7 +169,7 @@ impl Source for Ballots {
         if let Some(slot) = self.slots[..number].last() {
             let end = slot.steps.partition_point(|step| step.at <= at);
             let count = slot.ballots.partition_point(|step| *step < end);
-            let start = slot.ballots[count.saturating_sub(SHOWN)..count].first();
+            let start = slot.ballots[count.saturating_sub(TIMELINE_BALLOTS)..count].first();
             let chosen = self.decrees.chosen_by(number as u32, at);
             let steps = &slot.steps[start.map_or(0, |start| *start)..end];
             self.show(&mut figure, steps, chosen);
@@ -181,7 +182,7 @@ impl Source for Ballots {
                         self.ballot(ballot)
                     ),
                 ),
-                None if count > SHOWN => Caption::new(
+                None if count > TIMELINE_BALLOTS => Caption::new(
                     Tone::Bad,
                     format!("Slot {number}: {count} ballots, no value chosen"),
                     format!(
@@ -204,7 +205,7 @@ impl Source for Ballots {
             .focus
             .map_or(moment.example_time(), |focus| self.next_ballot(focus.at));
         let mut drawing = Drawing {
-            callout: Ink::Plain.says("No proposal yet"),
+            callout: Style::Plain.says("No proposal yet"),
             ..Drawing::default()
         };
         for (process, rank) in self.processes.clone().zip(0..) {
@@ -235,14 +236,14 @@ impl Source for Ballots {
                 self.decrees.chosen_by(number as u32, until),
             );
             drawing.callout = match self.decrees.chosen_by(number as u32, now) {
-                Some(_) => Ink::Good.says(format!(
+                Some(_) => Style::Good.says(format!(
                     "A value is chosen after {}",
                     netsplit_base::params::counted(count, "ballot")
                 )),
-                None if count > SHOWN => {
-                    Ink::Bad.says(format!("Livelock: {count} ballots, no value chosen"))
+                None if count > TIMELINE_BALLOTS => {
+                    Style::Bad.says(format!("Livelock: {count} ballots, no value chosen"))
                 }
-                None => Ink::Waiting.says("No value is chosen yet"),
+                None => Style::Waiting.says("No value is chosen yet"),
             };
             axis.place(moment, &mut drawing);
         }
@@ -274,10 +275,10 @@ impl Ballots {
         let count = slot
             .ballots
             .partition_point(|step| slot.steps[*step].at <= at);
-        let first = count.saturating_sub(1) / DRAWN * DRAWN;
+        let first = count.saturating_sub(1) / BALLOTS_PER_AXIS * BALLOTS_PER_AXIS;
         let end = slot
             .ballots
-            .get(first + DRAWN)
+            .get(first + BALLOTS_PER_AXIS)
             .copied()
             .unwrap_or(slot.steps.len());
         let steps = slot.steps[*slot.ballots.get(first)?..end].iter();
@@ -307,23 +308,22 @@ impl Ballots {
                 .map_or(1.0, |next| axis.x(next.at));
             let bars = &mut drawing.lanes[step.member as usize].bars;
             if step.change != DecreeChange::Begun {
-                let ink = if step.change == DecreeChange::Promised {
-                    Ink::Plain
+                let style = if step.change == DecreeChange::Promised {
+                    Style::Plain
                 } else {
-                    Ink::Good
+                    Style::Good
                 };
-                let verb = if ink == Ink::Good {
+                let verb = if style == Style::Good {
                     "accepted"
                 } else {
                     "promised"
                 };
-                bars.push(ink.says(format!("{verb} {name}")).during(from, next));
-                if let Some(start) = steps
-                    .iter()
-                    .find(|own| own.change == DecreeChange::Begun && own.ballot == step.ballot)
-                    && step.change == DecreeChange::Promised
+                bars.push(style.says(format!("{verb} {name}")).during(from, next));
+                if let Some(start) = steps.iter().find(|earlier| {
+                    earlier.change == DecreeChange::Begun && earlier.ballot == step.ballot
+                }) && step.change == DecreeChange::Promised
                 {
-                    let bar = Ink::Network.says("").during(axis.x(start.at), from);
+                    let bar = Style::Network.says("").during(axis.x(start.at), from);
                     drawing.arrows.push(bar.between(start.member, step.member));
                 }
                 continue;
@@ -339,16 +339,16 @@ impl Ballots {
             let accepted = later.iter().rfind(|other| other.ballot == step.ballot);
             let (end, mark) = match (accepted, preempted) {
                 (Some(last), _) if chosen == Some(step.ballot) => {
-                    (axis.x(last.at), Some(Ink::Good.says("chosen")))
+                    (axis.x(last.at), Some(Style::Good.says("chosen")))
                 }
                 (_, Some(by)) => (
                     axis.x(by.at).clamp(from, next),
-                    Some(Ink::Bad.says("preempted")),
+                    Some(Style::Bad.says("preempted")),
                 ),
                 _ => (next, None),
             };
             bars.push(
-                Ink::Active
+                Style::Active
                     .says(format!("ballot {name}"))
                     .during(from, end.max(from + 1e-3)),
             );

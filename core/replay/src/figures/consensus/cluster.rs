@@ -4,11 +4,11 @@ use netsplit_base::panel::Tone;
 use netsplit_engine::observer::Moment;
 
 use super::{Consensus, Member};
-use crate::figures::drawing::{Card, Content, Drawing, Ink, Label, Row, Stop, Token, Wire};
-use crate::figures::system::{board, cards};
+use crate::figures::drawing::{Card, Content, Drawing, Label, Row, Stop, Style, Token, Wire};
+use crate::figures::system::{cards, graph};
 
-/// The log entries that are shown, and how many of them follow the focus at most.
-const ENTRIES: u32 = 12;
+/// The number of log entries shown, and the maximum number of them after the focused entry.
+const SHOWN_ENTRIES: u32 = 12;
 const AFTER_FOCUS: u32 = 4;
 
 /// A larger cluster has too many wires to draw.
@@ -22,20 +22,20 @@ pub(super) fn draw(
     votes: &[Option<u32>],
 ) -> Drawing {
     let mut drawing = Drawing {
-        callout: Ink::from(state.caption.tone).says(&state.caption.headline),
+        callout: Style::from(state.caption.tone).says(&state.caption.headline),
         is_cluster: true,
         ..Drawing::default()
     };
-    let sides = board::sides(moment.plan, moment.conditions);
+    let sides = graph::sides(moment.plan, moment.conditions);
     for &replica in order {
         let (member, process) = (&state.members[replica as usize], first + replica);
         let status = cards::status(moment, process).0;
         let role = format!("{}, {}", member.role, member.term);
         drawing.cards.push(Card {
             id: member.id.clone(),
-            name: status.ink.says(&member.name),
+            name: status.style.says(&member.name),
             side: sides[process as usize],
-            tag: Ink::from(member.tone).says(if member.tone == Tone::Plain {
+            tag: Style::from(member.tone).says(if member.tone == Tone::Plain {
                 &member.role
             } else {
                 &role
@@ -43,7 +43,7 @@ pub(super) fn draw(
             // A follower's timer is reset many times a second while it hears its leader.
             timer: member
                 .timer
-                .filter(|_| state.members.iter().all(|one| one.tone != Tone::Good)),
+                .filter(|_| state.members.iter().all(|peer| peer.tone != Tone::Good)),
             rows: vec![log(state, member)],
             status,
             is_down: cards::is_down(moment, process),
@@ -59,12 +59,12 @@ pub(super) fn draw(
             (low, high)
         };
         let label = match votes[from as usize] {
-            _ if state.partitioned.contains(&(low, high)) => Ink::Bad.says(""),
-            Some(choice) if choice == to => Ink::Good.says("vote"),
+            _ if state.partitioned.contains(&(low, high)) => Style::Bad.says(""),
+            Some(choice) if choice == to => Style::Good.says("vote"),
             _ if order.len() > MAX_MESH => continue,
             _ => Label::default(),
         };
-        let path = vec![seat(order, from), seat(order, to)];
+        let path = vec![circle_index(order, from), circle_index(order, to)];
         drawing.wires.push(Wire {
             path,
             label,
@@ -78,13 +78,16 @@ pub(super) fn draw(
 /// Adds the messages in flight to the wires.
 fn add_messages(drawing: &mut Drawing, state: &Consensus, order: &[u32]) {
     for (message, serial) in state.messages.iter().zip(0..) {
-        let path = [seat(order, message.from), seat(order, message.to)];
+        let path = [
+            circle_index(order, message.from),
+            circle_index(order, message.to),
+        ];
         let joins = |wire: &Wire| path.iter().all(|end| wire.path.contains(end));
         let Some(wire) = drawing.wires.iter().position(joins) else {
             continue;
         };
-        let ink = match message.tone {
-            Tone::Plain | Tone::Busy => Ink::Network,
+        let style = match message.tone {
+            Tone::Plain | Tone::Busy => Style::Network,
             tone => tone.into(),
         };
         drawing.tokens.push(Token {
@@ -92,20 +95,23 @@ fn add_messages(drawing: &mut Drawing, state: &Consensus, order: &[u32]) {
             is_on_wire: true,
             place: wire as u32,
             way: if drawing.wires[wire].path == path {
-                [Stop::Exit, Stop::Door]
+                [Stop::Exit, Stop::Entrance]
             } else {
-                [Stop::Door, Stop::Exit]
+                [Stop::Entrance, Stop::Exit]
             },
             progress: message.progress,
-            label: ink.says(""),
+            label: style.says(""),
             ..Token::default()
         });
     }
 }
 
 /// The position of a replica in the circle.
-fn seat(order: &[u32], replica: u32) -> u32 {
-    order.iter().take_while(|own| **own != replica).count() as u32
+fn circle_index(order: &[u32], replica: u32) -> u32 {
+    order
+        .iter()
+        .take_while(|member| **member != replica)
+        .count() as u32
 }
 
 /// The entries around the first conflict or the commit index, each with its index.
@@ -113,18 +119,18 @@ fn log(state: &Consensus, member: &Member) -> Row {
     let longest = state
         .members
         .iter()
-        .map(|one| one.log.len())
+        .map(|peer| peer.log.len())
         .max()
         .unwrap_or(0) as u32;
     let end = (state.first_index + longest).min(state.focus_index + 1 + AFTER_FOCUS);
     let chip = |index: u32| match member.log.get((index - state.first_index) as usize) {
-        Some((_, Tone::Plain)) => Ink::Idle.says(index.to_string()),
-        Some((_, tone)) => Ink::from(*tone).says(index.to_string()),
+        Some((_, Tone::Plain)) => Style::Idle.says(index.to_string()),
+        Some((_, tone)) => Style::from(*tone).says(index.to_string()),
         None => Label::default(),
     };
     Row {
         content: Content::Log,
-        chips: (end.saturating_sub(ENTRIES).max(state.first_index)..end)
+        chips: (end.saturating_sub(SHOWN_ENTRIES).max(state.first_index)..end)
             .map(chip)
             .collect(),
         ..Row::default()

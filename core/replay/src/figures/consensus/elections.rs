@@ -16,14 +16,14 @@ use super::{ends, fraction};
 #[derive(Clone, Copy, Debug)]
 pub(super) struct State {
     since: Instant,
-    /// `None` while it is down.
+    /// `None` while the replica is down.
     pub(super) role: Option<ReplicaRole>,
     pub(super) term: u32,
     pub(super) members: GroupMembers,
-    /// The last term that it led.
-    led: Option<u32>,
-    /// The last election in which it was a candidate, and since when.
-    stood: Option<(usize, Instant)>,
+    /// The last term in which the replica was leader.
+    last_led_term: Option<u32>,
+    /// The replica's last election as a candidate, and the start of its candidacy.
+    candidacy: Option<(usize, Instant)>,
 }
 
 /// A timeout that made a replica a candidate, or a candidate's request that reached another replica.
@@ -48,11 +48,11 @@ pub(super) struct Election {
 
 #[derive(Debug)]
 pub(super) struct Elections {
-    /// By replica.
+    /// The state history of each replica.
     states: Vec<Vec<State>>,
     /// By replica: each restart of its timer, and whether the timer had fired.
     resets: Vec<Vec<(Instant, bool)>>,
-    /// In the order in which they started.
+    /// All elections, ordered by start time.
     all: Vec<Election>,
 }
 
@@ -69,10 +69,10 @@ impl Elections {
             role: Some(ReplicaRole::Follower),
             term: 0,
             members: GroupMembers::first(processes.len() as u32),
-            led: None,
-            stood: None,
+            last_led_term: None,
+            candidacy: None,
         };
-        let mut own = Self {
+        let mut elections = Self {
             states: vec![vec![start]; processes.len()],
             resets: vec![vec![(Instant::ZERO, false)]; processes.len()],
             all: Vec::new(),
@@ -82,14 +82,14 @@ impl Elections {
         for seen in &recording.observations {
             if processes.contains(&seen.process) {
                 let replica = seen.process - processes.start;
-                own.observe(seen.at, replica, seen.what, (per_round, &mut rounds));
+                elections.observe(seen.at, replica, seen.what, (per_round, &mut rounds));
             }
         }
-        own.read_trace(plan, recording, processes);
-        for resets in &mut own.resets {
+        elections.read_trace(plan, recording, processes);
+        for resets in &mut elections.resets {
             sort::by_key(resets, |(at, fired)| (*at, !fired));
         }
-        own
+        elections
     }
 
     fn observe(
@@ -118,12 +118,12 @@ impl Elections {
                 let round = state.term / per_round;
                 rounds.resize(rounds.len().max(round as usize + 1), None);
                 let election = *rounds[round as usize].get_or_insert(self.all.len());
-                self.stand(election, round, replica, at);
-                state.stood = Some((election, at));
+                self.start_candidacy(election, round, replica, at);
+                state.candidacy = Some((election, at));
             }
             (_, Some(ReplicaRole::Leader)) => {
-                state.led = Some(state.term);
-                if let Some((election, _)) = state.stood {
+                state.last_led_term = Some(state.term);
+                if let Some((election, _)) = state.candidacy {
                     self.all[election].winner = Some((replica, at));
                 }
             }
@@ -133,7 +133,7 @@ impl Elections {
         self.states[replica as usize].push(state);
     }
 
-    fn stand(&mut self, election: usize, round: u32, candidate: u32, at: Instant) {
+    fn start_candidacy(&mut self, election: usize, round: u32, candidate: u32, at: Instant) {
         if election == self.all.len() {
             self.all.push(Election {
                 round,
@@ -154,7 +154,7 @@ impl Elections {
     fn read_trace(&mut self, plan: &Plan, recording: &Recording, processes: &Range<u32>) {
         use MessageKind as Kind;
         // By voter and candidate: the unanswered request, as positions of the election and of the ballot.
-        let mut asked = vec![None; processes.len() * processes.len()];
+        let mut pending_requests = vec![None; processes.len() * processes.len()];
         let pair =
             |voter: u32, candidate: u32| voter as usize * processes.len() + candidate as usize;
         for entry in &recording.entries {
@@ -170,19 +170,19 @@ impl Elections {
             let (at, arrived) = (entry.at, matches!(entry.what, What::Received { .. }));
             match (kind, arrived) {
                 (Kind::Heartbeat | Kind::Entries | Kind::Accept | Kind::Snapshot, true)
-                    if self.state(from, at).led == Some(self.state(to, at).term) =>
+                    if self.state(from, at).last_led_term == Some(self.state(to, at).term) =>
                 {
                     self.resets[to as usize].push((at, false));
                 }
                 (Kind::PreVote, false) if matches!(entry.what, What::Sent { .. }) => {
                     self.resets[from as usize].push((at, true));
                 }
-                (Kind::PreVote, true) => asked[pair(to, from)] = None,
+                (Kind::PreVote, true) => pending_requests[pair(to, from)] = None,
                 (Kind::Vote | Kind::Prepare, true) => {
-                    asked[pair(to, from)] = self.request(from, to, at);
+                    pending_requests[pair(to, from)] = self.request(from, to, at);
                 }
                 (Kind::Granted | Kind::Promise, false) => {
-                    if let Some((election, ballot)) = asked[pair(from, to)].take() {
+                    if let Some((election, ballot)) = pending_requests[pair(from, to)].take() {
                         let ballot: &mut Ballot = &mut self.all[election].ballots[ballot];
                         ballot.granted = true;
                         self.resets[from as usize].push((ballot.at, false));
@@ -198,7 +198,7 @@ impl Elections {
         let term = self.state(voter, at).term;
         let states = &self.states[candidate as usize];
         let known = states.partition_point(|state| state.since <= at && state.term <= term);
-        let (election, started) = states[known.checked_sub(1)?].stood?;
+        let (election, started) = states[known.checked_sub(1)?].candidacy?;
         let ballots = &mut self.all[election].ballots;
         ballots.push(Ballot {
             at,
@@ -215,7 +215,7 @@ impl Elections {
         states[states.partition_point(|state| state.since <= at) - 1]
     }
 
-    /// The fraction of a timer that is left: of its real timeout if it fires, and else of the longest.
+    /// The remaining fraction of an election timer, relative to its actual timeout if it fires, and otherwise to `max`.
     pub(super) fn timer(&self, replica: u32, at: Instant, max: Span) -> Option<f64> {
         let resets = &self.resets[replica as usize];
         let next = resets.partition_point(|(reset, _)| *reset <= at);
@@ -229,7 +229,7 @@ impl Elections {
 
     /// The last election that has started.
     pub(super) fn last(&self, at: Instant) -> Option<&Election> {
-        self.all[..self.all.partition_point(|one| one.started <= at)].last()
+        self.all[..self.all.partition_point(|election| election.started <= at)].last()
     }
 }
 
@@ -237,7 +237,9 @@ impl Election {
     /// The candidate that has a replica's vote. In Multi-Paxos a later promise replaces an earlier one.
     pub(super) fn choice(&self, voter: u32, at: Instant) -> Option<u32> {
         let ballots = self.ballots.iter();
-        let cast = ballots.filter(|one| one.voter == voter && one.granted && one.at <= at);
-        cast.max_by_key(|one| one.at).map(|one| one.candidate)
+        let cast =
+            ballots.filter(|ballot| ballot.voter == voter && ballot.granted && ballot.at <= at);
+        cast.max_by_key(|ballot| ballot.at)
+            .map(|ballot| ballot.candidate)
     }
 }

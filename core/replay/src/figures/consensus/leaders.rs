@@ -14,9 +14,9 @@ use netsplit_machines::consensus::{multi_paxos, raft};
 use super::elections::{Election, Elections};
 use super::{Caption, Consensus, Event, Member, Timeline, elapsed, ends, fraction, joined, outage};
 use crate::figures::cursor::{Cursor, Focus};
-use crate::figures::drawing::{Drawing, Ink};
+use crate::figures::drawing::{Drawing, Style};
 use crate::figures::episode::Episode;
-use crate::figures::system::board;
+use crate::figures::system::graph;
 use crate::figures::{Body, Source};
 use netsplit_scenario::internal::ReplicaGroup;
 
@@ -46,7 +46,7 @@ pub(super) struct Leaders {
 struct InstalledSnapshot {
     at: Instant,
     replica: u32,
-    /// The last index that it covers.
+    /// The last log index that the snapshot covers.
     index: u32,
 }
 
@@ -56,7 +56,7 @@ struct View<'a> {
     plan: &'a Plan,
     at: Instant,
     /// By replica: the running replicas that it can exchange messages with, itself included.
-    reach: Vec<u16>,
+    reachable: Vec<u16>,
 }
 
 impl Leaders {
@@ -65,8 +65,8 @@ impl Leaders {
         let settings = &plan.settings[0].nodes[node];
         let paxos = settings.machine_as::<multi_paxos::Parameters>();
         let raft = settings.machine_as::<raft::Parameters>();
-        let max_timeout = raft.map(|own| own.election_max);
-        let per_round = paxos.map_or(1, |own| own.replicas);
+        let max_timeout = raft.map(|raft| raft.election_max);
+        let per_round = paxos.map_or(1, |paxos| paxos.replicas);
         let snapshots = recording
             .observations
             .iter()
@@ -81,8 +81,8 @@ impl Leaders {
                 _ => None,
             });
         let mut order: Vec<_> = (0..processes.len() as u32).collect();
-        if let Some(conditions) = board::first_partition(plan, recording) {
-            let sides = board::sides(plan, &conditions);
+        if let Some(conditions) = graph::first_partition(plan, recording) {
+            let sides = graph::sides(plan, &conditions);
             netsplit_base::sort::by_key(&mut order, |replica| {
                 sides[(processes.start + replica) as usize]
             });
@@ -90,8 +90,10 @@ impl Leaders {
         Self {
             order,
             snapshots: snapshots.collect(),
-            quorums: paxos.map(|own| (own.election_quorum, own.commit_quorum)),
-            max_timeout: paxos.map_or(max_timeout.unwrap_or(Span::ZERO), |own| own.election_max),
+            quorums: paxos.map(|paxos| (paxos.election_quorum, paxos.commit_quorum)),
+            max_timeout: paxos.map_or(max_timeout.unwrap_or(Span::ZERO), |paxos| {
+                paxos.election_max
+            }),
             is_traced: plan.tracing.share >= 1.0,
             elections: Elections::new(plan, recording, &processes, per_round),
             logs: ReplicaGroup::new(recording, processes.start, processes.len() as u32, "term"),
@@ -106,7 +108,7 @@ impl Source for Leaders {
         let mut figure = Consensus::default();
         figure
             .members
-            .extend(view.all().map(|one| view.member(one)));
+            .extend(view.all().map(|replica| view.member(replica)));
         self.add_logs(moment, &mut figure);
         let election = self.elections.last(moment.at);
         if let Some(election) = election {
@@ -116,16 +118,16 @@ impl Source for Leaders {
             }
         }
         let leaders = view.with_role(ReplicaRole::Leader);
-        let is_recent = election.is_some_and(|one| moment.at.since(one.started) < RECENT);
+        let is_recent = election.is_some_and(|election| moment.at.since(election.started) < RECENT);
         figure.is_voting = election.is_some() && (is_recent || leaders == 0);
         figure.caption = match (leaders.count_ones(), election) {
             (0, Some(election)) if view.with_role(ReplicaRole::Candidate) != 0 => {
-                view.contest(election)
+                view.election_caption(election)
             }
-            (0, _) => view.leaderless(),
+            (0, _) => view.leaderless_caption(),
             (1, _) => (view.recent_snapshot())
-                .unwrap_or_else(|| view.led(leaders.trailing_zeros(), &figure.members)),
-            _ => view.rivals(leaders),
+                .unwrap_or_else(|| view.leader_caption(leaders.trailing_zeros(), &figure.members)),
+            _ => view.rival_leaders_caption(leaders),
         };
         figure.finish(moment, &self.processes)
     }
@@ -133,7 +135,7 @@ impl Source for Leaders {
     fn episode(&self, run: (&Plan, &Recording), focus: Focus) -> Option<Episode> {
         let pace = super::pace::of_messages(run, &self.processes, focus.at);
         let end = pace.last().map_or(focus.at, |last| last.0);
-        // The still shows the votes of an election, or else the first message.
+        // The still frame shows the votes of an election, or else the first message.
         let ballots = self
             .elections
             .last(focus.at)
@@ -164,14 +166,14 @@ impl Source for Leaders {
             .filter(|_| view.with_role(ReplicaRole::Candidate) != 0);
         let votes: Vec<_> = view
             .all()
-            .map(|one| election?.choice(one, moment.at))
+            .map(|voter| election?.choice(voter, moment.at))
             .collect();
         let mut drawing =
             super::cluster::draw(moment, state, (self.processes.start, &self.order), &votes);
         let committed = state
             .members
             .iter()
-            .map(|one| one.commit_index)
+            .map(|member| member.commit_index)
             .max()
             .unwrap_or(0);
         for (card, &replica) in drawing.cards.iter_mut().zip(&self.order) {
@@ -179,27 +181,27 @@ impl Source for Leaders {
             let lag = committed.saturating_sub(member.last_index);
             let votes = votes.iter().filter(|vote| **vote == Some(replica)).count() as u32;
             let note = match member.tone {
-                Tone::Good => match view.blocker(replica, &state.members) {
-                    Ok(()) => Ink::Good.says("commits"),
-                    Err(None) => Ink::Bad.says("no majority"),
+                Tone::Good => match view.check_can_commit(replica, &state.members) {
+                    Ok(()) => Style::Good.says("commits"),
+                    Err(None) => Style::Bad.says("no majority"),
                     Err(Some(follower)) => {
-                        drawing.callout = Ink::Bad.says(format!(
+                        drawing.callout = Style::Bad.says(format!(
                             "Commits wait for {} to catch up",
                             view.name(follower)
                         ));
-                        Ink::Bad.says("cannot commit")
+                        Style::Bad.says("cannot commit")
                     }
                 },
                 Tone::Busy if votes > 0 => {
-                    Ink::Waiting.says(format!("{} of {needed} votes", votes.min(needed)))
+                    Style::Waiting.says(format!("{} of {needed} votes", votes.min(needed)))
                 }
-                _ => Ink::Plain.says(""),
+                _ => Style::Plain.says(""),
             };
             let has = |tone| member.log.iter().any(|entry| entry.1 == tone);
             let log = match lag {
-                _ if has(Tone::Bad) => Ink::Bad.says("conflict"),
-                8.. => Ink::Waiting.says(format!("{lag} entries behind")),
-                _ => Ink::Plain.says(""),
+                _ if has(Tone::Bad) => Style::Bad.says("conflict"),
+                8.. => Style::Waiting.says(format!("{lag} entries behind")),
+                _ => Style::Plain.says(""),
             };
             card.notes = vec![note, log];
         }
@@ -224,15 +226,16 @@ impl<'a> View<'a> {
             store,
             plan: moment.plan,
             at: moment.at,
-            reach: Vec::new(),
+            reachable: Vec::new(),
         };
-        let up = view.set(|one| outage(moment.status(store.processes.start + one)).is_none());
-        view.reach = view.all().map(|one| up * (up >> one & 1)).collect();
+        let up = view
+            .mask_of(|replica| outage(moment.status(store.processes.start + replica)).is_none());
+        view.reachable = view.all().map(|replica| up * (up >> replica & 1)).collect();
         for (link, condition) in (0..).zip(&moment.conditions.links) {
             let cut = ends(moment.plan, &store.processes, link).filter(|_| condition.cut);
             if let Some((from, to)) = cut {
-                view.reach[from as usize] &= !(1 << to);
-                view.reach[to as usize] &= !(1 << from);
+                view.reachable[from as usize] &= !(1 << to);
+                view.reachable[to as usize] &= !(1 << from);
             }
         }
         view
@@ -245,9 +248,13 @@ impl<'a> View<'a> {
 
     /// The names of one or two replicas, or the number of more.
     fn names(&self, set: u16) -> String {
-        let included = self.all().filter(|one| set >> one & 1 == 1);
+        let included = self.all().filter(|replica| set >> replica & 1 == 1);
         match set.count_ones() {
-            ..=2 => joined(&included.map(|one| self.name(one)).collect::<Vec<_>>()),
+            ..=2 => joined(
+                &included
+                    .map(|replica| self.name(replica))
+                    .collect::<Vec<_>>(),
+            ),
             count => format!("{count} replicas"),
         }
     }
@@ -256,14 +263,14 @@ impl<'a> View<'a> {
         0..self.store.processes.len() as u32
     }
 
-    fn set(&self, includes: impl Fn(u32) -> bool) -> u16 {
-        let included = self.all().filter(|one| includes(*one));
-        included.fold(0, |set, one| set | 1 << one)
+    fn mask_of(&self, includes: impl Fn(u32) -> bool) -> u16 {
+        let included = self.all().filter(|replica| includes(*replica));
+        included.fold(0, |set, replica| set | 1 << replica)
     }
 
     fn with_role(&self, role: ReplicaRole) -> u16 {
-        let has = |one| self.store.elections.state(one, self.at).role == Some(role);
-        self.set(|one| has(one) && self.reach[one as usize] != 0)
+        let has = |replica| self.store.elections.state(replica, self.at).role == Some(role);
+        self.mask_of(|replica| has(replica) && self.reachable[replica as usize] != 0)
     }
 
     fn members(&self, replica: u32) -> GroupMembers {
@@ -316,8 +323,8 @@ impl<'a> View<'a> {
 
     /// The snapshots installed so far.
     fn snapshots(&self) -> &[InstalledSnapshot] {
-        let all = &self.store.snapshots;
-        &all[..all.partition_point(|snapshot| snapshot.at <= self.at)]
+        let installed = &self.store.snapshots;
+        &installed[..installed.partition_point(|snapshot| snapshot.at <= self.at)]
     }
 
     fn recent_snapshot(&self) -> Option<Caption> {
@@ -332,7 +339,7 @@ impl<'a> View<'a> {
     }
 
     fn supporters(&self, election: &Election, candidate: u32) -> u16 {
-        self.set(|voter| election.choice(voter, self.at) == Some(candidate))
+        self.mask_of(|voter| election.choice(voter, self.at) == Some(candidate))
     }
 
     fn vote(&self, election: &Election, replica: u32) -> String {
@@ -356,35 +363,39 @@ impl<'a> View<'a> {
     /// Each timeout, each granted request, and the first request that reached a candidate.
     fn timeline(&self, election: &Election) -> Timeline {
         let is_shown = |index: &usize| {
-            let one = election.ballots[*index];
+            let ballot = election.ballots[*index];
             let mut earlier = election.ballots[..*index].iter();
-            one.granted
-                || !earlier.any(|other| other.voter == one.voter && other.candidate != other.voter)
+            ballot.granted
+                || !earlier
+                    .any(|other| other.voter == ballot.voter && other.candidate != other.voter)
         };
         // A request that a partition has held back would squeeze all others into one point.
         let limit = election.started + self.store.max_timeout;
         let shown = (0..election.ballots.len()).filter(is_shown);
         let shown = shown.map(|index| election.ballots[index]);
-        let shown: Vec<_> = shown.filter(|one| one.at <= limit).collect();
+        let shown: Vec<_> = shown.filter(|ballot| ballot.at <= limit).collect();
         let end = shown
             .iter()
-            .fold(election.started, |end, one| end.max(one.at));
+            .fold(election.started, |end, ballot| end.max(ballot.at));
         let x = |at| fraction(election.started, end, at);
-        let events = shown.iter().filter(|one| one.at <= self.at).map(|one| {
-            let is_timeout = one.voter == one.candidate;
-            let (label, tone) = match (is_timeout, one.granted) {
-                (true, _) => ("timeout", Tone::Busy),
-                (false, true) => ("granted", Tone::Good),
-                (false, false) => ("denied", Tone::Bad),
-            };
-            Event {
-                row: one.voter,
-                x: x(one.at),
-                cause: (!is_timeout).then(|| (one.candidate, x(one.started))),
-                label: label.to_owned(),
-                tone,
-            }
-        });
+        let events = shown
+            .iter()
+            .filter(|ballot| ballot.at <= self.at)
+            .map(|ballot| {
+                let is_timeout = ballot.voter == ballot.candidate;
+                let (label, tone) = match (is_timeout, ballot.granted) {
+                    (true, _) => ("timeout", Tone::Busy),
+                    (false, true) => ("granted", Tone::Good),
+                    (false, false) => ("denied", Tone::Bad),
+                };
+                Event {
+                    row: ballot.voter,
+                    x: x(ballot.at),
+                    cause: (!is_timeout).then(|| (ballot.candidate, x(ballot.started))),
+                    label: label.to_owned(),
+                    tone,
+                }
+            });
         let (duration, start) = (elapsed(election.started, end), election.started.as_secs());
         let title = match self.store.quorums {
             Some(_) => "Phase 1".to_owned(),
@@ -396,21 +407,22 @@ impl<'a> View<'a> {
         }
     }
 
-    fn contest(&self, election: &Election) -> Caption {
-        let candidates = self.set(|one| election.choice(one, self.at) == Some(one));
-        let undecided = self.set(|one| election.choice(one, self.at).is_none());
+    fn election_caption(&self, election: &Election) -> Caption {
+        let candidates = self.mask_of(|replica| election.choice(replica, self.at) == Some(replica));
+        let undecided = self.mask_of(|voter| election.choice(voter, self.at).is_none());
         let needed = self.quorums(election.ballots[0].candidate).0;
-        let can_win = self.set(|one| {
-            let open = undecided & self.reach[one as usize] & self.members(one).members;
-            let votes = self.supporters(election, one) | open;
-            candidates >> one & 1 == 1 && votes.count_ones() >= needed
+        let can_win = self.mask_of(|candidate| {
+            let open =
+                undecided & self.reachable[candidate as usize] & self.members(candidate).members;
+            let votes = self.supporters(election, candidate) | open;
+            candidates >> candidate & 1 == 1 && votes.count_ones() >= needed
         });
-        let reach = self.reach.iter().map(|set| set.count_ones()).max();
+        let reachable = self.reachable.iter().map(|set| set.count_ones()).max();
         let (names, term) = (self.names(candidates), election.round);
-        let (tone, headline, reason) = if reach < Some(needed) {
-            let reach = reach.unwrap_or(0);
+        let (tone, headline, reason) = if reachable < Some(needed) {
+            let reachable = reachable.unwrap_or(0);
             let reason = format!(
-                "An election needs a quorum of {needed} votes, but a candidate can get at most {reach}."
+                "An election needs a quorum of {needed} votes, but a candidate can get at most {reachable}."
             );
             (
                 Tone::Bad,
@@ -420,15 +432,15 @@ impl<'a> View<'a> {
         } else if self.store.quorums.is_some() {
             let reason = format!(
                 "{names} timed out and sent Paxos prepare requests. To become leader, a candidate needs promises from {needed} of {} replicas.",
-                self.reach.len()
+                self.reachable.len()
             );
             (Tone::Busy, "Phase 1: electing a leader".to_owned(), reason)
         } else if can_win == 0 && candidates.count_ones() > 1 {
             let timeouts = election
                 .ballots
                 .iter()
-                .filter(|one| one.voter == one.candidate);
-            let last = timeouts.map(|one| one.at).rfind(|at| *at <= self.at);
+                .filter(|ballot| ballot.voter == ballot.candidate);
+            let last = timeouts.map(|ballot| ballot.at).rfind(|at| *at <= self.at);
             let reason = format!(
                 "{names} timed out within {}, before any vote request reached them. Each candidate voted for itself, so none can get {needed} votes.",
                 elapsed(election.started, last.unwrap_or(self.at))
@@ -446,7 +458,7 @@ impl<'a> View<'a> {
         Caption::new(tone, headline, reason)
     }
 
-    fn leaderless(&self) -> Caption {
+    fn leaderless_caption(&self) -> Caption {
         let reason = if self.with_role(ReplicaRole::PreCandidate) == 0 {
             "Without a leader, no heartbeats reset the replicas' election timers. The first replica to time out starts an election."
         } else {
@@ -455,13 +467,13 @@ impl<'a> View<'a> {
         Caption::new(Tone::Busy, "No leader".to_owned(), reason.to_owned())
     }
 
-    fn led(&self, leader: u32, members: &[Member]) -> Caption {
+    fn leader_caption(&self, leader: u32, members: &[Member]) -> Caption {
         let headline = format!(
             "{} is the leader of {}",
             self.name(leader),
             self.term(leader)
         );
-        let (tone, reason) = match self.blocker(leader, members) {
+        let (tone, reason) = match self.check_can_commit(leader, members) {
             Err(None) => (Tone::Bad, self.quorum_of(leader)),
             Ok(()) => {
                 let reason = format!(
@@ -484,18 +496,21 @@ impl<'a> View<'a> {
     }
 
     /// An error if a leader cannot commit, with the follower that must catch up first if that is the reason.
-    fn blocker(&self, leader: u32, members: &[Member]) -> Result<(), Option<u32>> {
-        let reach = self.reach[leader as usize];
-        let behind = reach & self.set(|one| lag(members, leader, one) > MAX_LAG);
-        if self.commits(leader, reach & !behind) {
+    fn check_can_commit(&self, leader: u32, members: &[Member]) -> Result<(), Option<u32>> {
+        let reachable = self.reachable[leader as usize];
+        let behind = reachable & self.mask_of(|follower| lag(members, leader, follower) > MAX_LAG);
+        if self.commits(leader, reachable & !behind) {
             return Ok(());
         }
-        Err(self.commits(leader, reach).then(|| behind.trailing_zeros()))
+        Err(self
+            .commits(leader, reachable)
+            .then(|| behind.trailing_zeros()))
     }
 
-    fn rivals(&self, leaders: u16) -> Caption {
-        let active = leaders & self.set(|one| self.commits(one, self.reach[one as usize]));
-        let first = self.reach[active.trailing_zeros() as usize % self.reach.len()];
+    fn rival_leaders_caption(&self, leaders: u16) -> Caption {
+        let active =
+            leaders & self.mask_of(|leader| self.commits(leader, self.reachable[leader as usize]));
+        let first = self.reachable[active.trailing_zeros() as usize % self.reachable.len()];
         let count = leaders.count_ones();
         let (tone, headline) = if active & !first == 0 {
             (Tone::Busy, format!("{count} replicas act as leader"))
@@ -505,19 +520,20 @@ impl<'a> View<'a> {
                 format!("Split brain: {} leaders commit", active.count_ones()),
             )
         };
-        let all = self.all().filter(|one| leaders >> one & 1 == 1);
-        let reasons: Vec<_> = all.map(|one| self.quorum_of(one)).collect();
+        let rivals = self.all().filter(|leader| leaders >> leader & 1 == 1);
+        let reasons: Vec<_> = rivals.map(|leader| self.quorum_of(leader)).collect();
         Caption::new(tone, headline, reasons.join(" "))
     }
 
     fn quorum_of(&self, leader: u32) -> String {
-        let (reach, members) = (self.reach[leader as usize], self.members(leader));
-        let count = |set: u16| format!("{} of {}", (reach & set).count_ones(), set.count_ones());
+        let (reachable, members) = (self.reachable[leader as usize], self.members(leader));
+        let count =
+            |set: u16| format!("{} of {}", (reachable & set).count_ones(), set.count_ones());
         let reached = match members.outgoing {
             0 => count(members.members),
             old => format!("{} old and {} new", count(old), count(members.members)),
         };
-        let can = if self.commits(leader, reach) {
+        let can = if self.commits(leader, reachable) {
             "can"
         } else {
             "cannot"

@@ -211,7 +211,11 @@ fn prepare(plan: &Plan, recording: &Recording, subject: &Subject) -> Box<dyn Sou
     let node = subject.index as usize;
     let processes = plan.shape.topology.nodes[node].processes();
     match plan.settings[0].nodes[node].machine_as::<paxos::Parameters>() {
-        Some(own) => Box::new(ballots::Ballots::new(recording, processes, own.acceptors)),
+        Some(settings) => Box::new(ballots::Ballots::new(
+            recording,
+            processes,
+            settings.acceptors,
+        )),
         None => Box::new(leaders::Leaders::new(plan, recording, node)),
     }
 }
@@ -240,7 +244,7 @@ fn message_label(kind: MessageKind) -> (&'static str, Tone) {
     }
 }
 
-/// The word for a process that does not run.
+/// The status label of a process that is not running.
 pub(super) fn outage(status: Status) -> Option<&'static str> {
     match status {
         Status::Up | Status::Starting | Status::Terminating => None,

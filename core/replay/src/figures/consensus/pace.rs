@@ -8,22 +8,22 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Recording, What};
 
 use super::ends;
-use crate::figures::cursor::beat;
+use crate::figures::cursor::playback_second;
 
-/// Seconds of playback: of a typical message, of a silence at most, and of the whole episode.
-const FLIGHT: f64 = 0.45;
-const SILENCE: f64 = 0.7;
-const EPISODE: f64 = 6.0;
+/// Playback durations in seconds: a typical message, the longest gap between messages, and the whole episode.
+const MESSAGE_SECONDS: f64 = 0.45;
+const MAX_GAP_SECONDS: f64 = 0.7;
+const EPISODE_SECONDS: f64 = 6.0;
 
 const MAX_MESSAGES: usize = 400;
 
-/// Slow while messages between `processes` are in flight and fast between them, from an instant on.
+/// A playback schedule that slows down while messages between `processes` are in flight, and speeds up between them.
 pub(super) fn of_messages(
     (plan, recording): (&Plan, &Recording),
     processes: &Range<u32>,
     from: Instant,
 ) -> Vec<(Instant, f64)> {
-    let (entries, horizon) = (&recording.entries, from + beat(plan) * 4);
+    let (entries, horizon) = (&recording.entries, from + playback_second(plan) * 4);
     let later = entries[entries.partition_point(|entry| entry.at < from)..].iter();
     let flights = later
         .take_while(|entry| entry.at < horizon)
@@ -39,11 +39,14 @@ pub(super) fn of_messages(
     let Some(typical) = latencies.get(latencies.len() / 2).copied().map(Span) else {
         return Vec::new();
     };
-    let slowly = |span: Span| FLIGHT * span.as_secs() / typical.as_secs();
+    let slowly = |span: Span| MESSAGE_SECONDS * span.as_secs() / typical.as_secs();
     let (mut pace, mut at, mut seconds) = (vec![(from, 0.0)], from, 0.0);
     for (sent, latency) in flights {
-        for (until, max) in [(sent, SILENCE), (sent + latency.min(typical * 3), EPISODE)] {
-            if at < until && seconds < EPISODE {
+        for (until, max) in [
+            (sent, MAX_GAP_SECONDS),
+            (sent + latency.min(typical * 3), EPISODE_SECONDS),
+        ] {
+            if at < until && seconds < EPISODE_SECONDS {
                 (at, seconds) = (until, seconds + slowly(until - at).min(max));
                 pace.push((at, seconds));
             }

@@ -7,27 +7,27 @@ use netsplit_scenario::internal::log_history::{Assignment, SubscriptionHistory};
 
 use super::{Index, Partition, Subscription, subscription};
 use crate::figures::cursor::Cursor;
-use crate::figures::drawing::{Content, Drawing, Ink, Label, Row};
+use crate::figures::drawing::{Content, Drawing, Label, Row, Style};
 
-/// The most rows of the log's card, and the most events of a row.
+/// The maximum number of rows on the log's card, and of events per row.
 const MAX_ROWS: usize = 4;
-const EVENTS: u32 = 10;
+const MAX_ROW_EVENTS: u32 = 10;
 
 pub(super) fn of(index: &Index, moment: &Cursor<'_>) -> Drawing {
     let (log, system, steady) = (&index.log, &index.system, moment.steady());
     let mut drawing = system.drawing(moment);
-    let all = subscriptions(index, &steady);
+    let active = subscriptions(index, &steady);
     let (mut rows, mut notes, mut worst) = (Vec::new(), Vec::new(), (0, Label::default()));
-    for (history, state) in all.iter().take(MAX_ROWS) {
-        let lag: u32 = state.partitions.iter().map(|one| one.lag).sum();
+    for (history, state) in active.iter().take(MAX_ROWS) {
+        let lag: u32 = state.partitions.iter().map(|partition| partition.lag).sum();
         notes.extend(state.counters.iter().map(counter));
-        let mut status = Ink::from(state.tone).says(&state.status);
+        let mut status = Style::from(state.tone).says(&state.status);
         match (history.route, &state.partitions[..]) {
             (None, [only]) => rows.push(Row {
                 label: history.subscriber.clone(),
                 content: Content::Pool,
                 places: only.end,
-                slots: vec![(only.offset, Ink::Good)],
+                slots: vec![(only.offset, Style::Good)],
                 ..Row::default()
             }),
             (_, [only]) if history.poll.is_some() => {
@@ -38,15 +38,19 @@ pub(super) fn of(index: &Index, moment: &Cursor<'_>) -> Drawing {
                 }
                 if lag > 0 && state.tone != Tone::Bad {
                     let reader = &history.subscriber;
-                    status = Ink::Waiting.says(format!("{reader} lacks the newest events"));
+                    status = Style::Waiting.says(format!("{reader} lacks the newest events"));
                 }
             }
             _ => {
-                let shown = state.most_lagging(MAX_ROWS / all.len().min(MAX_ROWS));
+                let shown = state.most_lagging(MAX_ROWS / active.len().min(MAX_ROWS));
                 let scale = log.scale(steady.at);
-                rows.extend(shown.into_iter().map(|one| backlog(state, one, scale)));
+                rows.extend(
+                    shown
+                        .into_iter()
+                        .map(|partition| backlog(state, partition, scale)),
+                );
                 if lag >= super::SIGNIFICANT_LAG && state.tone != Tone::Good {
-                    notes.push(Ink::Waiting.says(format!("{} waiting", counted(lag, "event"))));
+                    notes.push(Style::Waiting.says(format!("{} waiting", counted(lag, "event"))));
                 }
             }
         }
@@ -56,9 +60,9 @@ pub(super) fn of(index: &Index, moment: &Cursor<'_>) -> Drawing {
         let harm = state
             .counters
             .first()
-            .filter(|own| own.1 == Tone::Bad && state.tone != Tone::Bad);
-        let (rank, label) = harm.map_or((state.severity() * 2, status), |own| {
-            (3, Ink::Bad.says(format!("{} so far", own.0)))
+            .filter(|&&(_, tone)| tone == Tone::Bad && state.tone != Tone::Bad);
+        let (rank, label) = harm.map_or((state.severity() * 2, status), |(text, _)| {
+            (3, Style::Bad.says(format!("{} so far", text)))
         });
         if rank.max(2 * u32::from(history.poll.is_some() && lag > 0)) > worst.0 {
             worst = (rank.max(2), label);
@@ -68,9 +72,9 @@ pub(super) fn of(index: &Index, moment: &Cursor<'_>) -> Drawing {
     if let Some(card) = card.filter(|_| !rows.is_empty()) {
         (card.rows, card.notes) = (rows, notes);
     }
-    if let (2.., Label { ink, text }) = worst {
+    if let (2.., Label { style, text }) = worst {
         let text = capital(&text);
-        (drawing.callout, drawing.subject) = (Label { ink, text }, None);
+        (drawing.callout, drawing.subject) = (Label { style, text }, None);
     }
     drawing
 }
@@ -81,36 +85,36 @@ fn subscriptions<'a>(
     moment: &Moment<'_>,
 ) -> Vec<(&'a SubscriptionHistory, Subscription)> {
     let log = &index.log;
-    let mut all: Vec<_> = log
+    let mut active: Vec<_> = log
         .subscriptions
         .iter()
-        .filter(|one| one.assignment != Assignment::Snapshot)
-        .map(|one| (one, subscription(log, one, moment).0))
+        .filter(|history| history.assignment != Assignment::Snapshot)
+        .map(|history| (history, subscription(log, history, moment).0))
         .collect();
-    all.retain(|(history, _)| {
+    active.retain(|(history, _)| {
         history
             .partitions
             .iter()
-            .any(|one| !one.published.is_empty())
+            .any(|partition| !partition.published.is_empty())
     });
-    netsplit_base::sort::by_key(&mut all, |(history, _)| {
+    netsplit_base::sort::by_key(&mut active, |(history, _)| {
         history
             .counters
             .iter()
-            .all(|one| one.series.at(moment.recording.end) == 0)
+            .all(|counter| counter.series.at(moment.recording.end) == 0)
     });
-    all
+    active
 }
 
 fn counter((text, tone): &(String, Tone)) -> Label {
     let is_harm = *tone == Tone::Bad;
-    if is_harm { Ink::Bad } else { Ink::Repeat }.says(text)
+    if is_harm { Style::Bad } else { Style::Repeat }.says(text)
 }
 
 fn staleness(lag: u32) -> Label {
     match lag {
-        0 => Ink::Good.says("up to date"),
-        _ => Ink::Waiting.says(format!("stale: {} behind", counted(lag, "event"))),
+        0 => Style::Good.says("up to date"),
+        _ => Style::Waiting.says(format!("stale: {} behind", counted(lag, "event"))),
     }
 }
 
@@ -118,14 +122,16 @@ fn staleness(lag: u32) -> Label {
 fn events(offset: u32, end: u32) -> Row {
     let chip = |event: u32| {
         if event <= offset {
-            Ink::Active.says(event.to_string())
+            Style::Active.says(event.to_string())
         } else {
             Label::default()
         }
     };
     Row {
         content: Content::Log,
-        chips: (end.saturating_sub(EVENTS) + 1..=end).map(chip).collect(),
+        chips: (end.saturating_sub(MAX_ROW_EVENTS) + 1..=end)
+            .map(chip)
+            .collect(),
         ..Row::default()
     }
 }
@@ -140,10 +146,13 @@ fn backlog(state: &Subscription, partition: &Partition, scale: u32) -> Row {
         label,
         queue: vec![(
             partition.lag.saturating_sub(partition.in_flight),
-            Ink::Waiting,
+            Style::Waiting,
         )],
         queue_scale: scale.max(1),
-        slots: vec![(partition.redelivered, Ink::Repeat), (first, Ink::Active)],
+        slots: vec![
+            (partition.redelivered, Style::Repeat),
+            (first, Style::Active),
+        ],
         places: partition.in_flight.max(16),
         ..Row::default()
     }

@@ -127,7 +127,9 @@ impl Log {
 impl Subscription {
     /// The `count` partitions with the most lag and redeliveries, in their original order. Small lags are ignored in the ranking.
     pub fn most_lagging(&self, count: usize) -> Vec<&Partition> {
-        let rank = |one: &Partition| one.lag / SIGNIFICANT_LAG + one.attempts.saturating_sub(1);
+        let rank = |partition: &Partition| {
+            partition.lag / SIGNIFICANT_LAG + partition.attempts.saturating_sub(1)
+        };
         let ranks = self.partitions.iter().map(rank);
         let kept = highest(ranks.collect(), count).into_iter();
         kept.map(|index| &self.partitions[index]).collect()
@@ -185,19 +187,20 @@ struct Index {
 
 impl Source for Index {
     fn at(&self, moment: &Cursor<'_>) -> (Body, String) {
-        let all = self.log.subscriptions.iter();
-        let (subscriptions, sentences): (Vec<_>, Vec<_>) =
-            all.map(|one| subscription(&self.log, one, moment)).unzip();
+        let histories = self.log.subscriptions.iter();
+        let (subscriptions, sentences): (Vec<_>, Vec<_>) = histories
+            .map(|history| subscription(&self.log, history, moment))
+            .unzip();
         let ranks = subscriptions.iter().map(Subscription::severity);
-        let told = highest(ranks.collect(), 2).into_iter();
-        let told: Vec<_> = told.map(|index| sentences[index].as_str()).collect();
+        let described = highest(ranks.collect(), 2).into_iter();
+        let described: Vec<_> = described.map(|index| sentences[index].as_str()).collect();
         let mut log = Log {
             total: subscriptions.len() as u32 + self.log.omitted,
             subscriptions,
             scale: self.log.scale(moment.at),
         };
         log.subscriptions = log.most_serious(MAX_ROWS).into_iter().cloned().collect();
-        (Body::Log(log), told.join(" "))
+        (Body::Log(log), described.join(" "))
     }
 
     fn episode(&self, run: (&Plan, &Recording), focus: Focus) -> Option<Episode> {
@@ -217,7 +220,8 @@ fn subscription(
 ) -> (Subscription, String) {
     let at = moment.at.min(moment.recording.end);
     let partitions = (1..).zip(&history.partitions);
-    let partitions = partitions.map(|(number, one)| partition(number, one, history, at));
+    let partitions = partitions
+        .map(|(number, partition_history)| partition(number, partition_history, history, at));
     let partitions: Vec<_> = partitions.collect();
     let health = history.processes.clone();
     let health: Vec<_> = health

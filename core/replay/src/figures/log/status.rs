@@ -26,7 +26,7 @@ impl Health {
         let shape = &moment.plan.shape;
         let is_cut = |route: u16| {
             let route = &shape.routes[route as usize];
-            let [log, reader] = [log, process].map(|one| &shape.processes[one as usize]);
+            let [log, reader] = [log, process].map(|index| &shape.processes[index as usize]);
             let link = if route.from == log.node {
                 route.link(log.replica, reader.replica)
             } else {
@@ -57,11 +57,11 @@ impl Health {
 pub(super) struct Cause {
     pub(super) label: String,
     pub(super) tone: Tone,
-    /// Its consequence, as a clause.
+    /// The consequence, as a clause to append to the label.
     detail: &'static str,
 }
 
-fn because(tone: Tone, label: impl Into<String>, detail: &'static str) -> Cause {
+fn new_cause(tone: Tone, label: impl Into<String>, detail: &'static str) -> Cause {
     let label = label.into();
     Cause {
         label,
@@ -72,9 +72,12 @@ fn because(tone: Tone, label: impl Into<String>, detail: &'static str) -> Cause 
 
 /// The total lag, produce rate and consume rate.
 fn totals(partitions: &[Partition]) -> (u32, f64, f64) {
-    partitions.iter().fold((0, 0.0, 0.0), |sum, one| {
-        let (produced, consumed) = (sum.1 + one.produce_rate, sum.2 + one.consume_rate);
-        (sum.0 + one.lag, produced, consumed)
+    partitions.iter().fold((0, 0.0, 0.0), |sum, partition| {
+        let (produced, consumed) = (
+            sum.1 + partition.produce_rate,
+            sum.2 + partition.consume_rate,
+        );
+        (sum.0 + partition.lag, produced, consumed)
     })
 }
 
@@ -88,20 +91,20 @@ pub(super) fn cause(
 ) -> Cause {
     if history.assignment == Assignment::Snapshot {
         let events = counted(totals(partitions).0, "event");
-        return because(Tone::Plain, format!("{events} since the snapshot"), "");
+        return new_cause(Tone::Plain, format!("{events} since the snapshot"), "");
     }
     let leader = log.leader(moment.at);
     let source = Health::of(moment, leader, None, leader);
     if source != Health::Up {
         let label = format!("{} is {}", moment.name(leader), source.word());
-        return because(Tone::Bad, label, ", so no event is accepted or delivered");
+        return new_cause(Tone::Bad, label, ", so no event is accepted or delivered");
     }
     if let Some(first) = health.first().filter(|_| !health.contains(&Health::Up)) {
-        return because(Tone::Bad, format!("consumer {}", first.word()), "");
+        return new_cause(Tone::Bad, format!("consumer {}", first.word()), "");
     }
     if history.replaying.at(moment.at) > 0 {
         let detail = ", and no request is served until the replay ends";
-        return because(Tone::Busy, "replaying the log", detail);
+        return new_cause(Tone::Busy, "replaying the log", detail);
     }
     blocked(history, partitions, health).unwrap_or_else(|| capacity(history, partitions, moment))
 }
@@ -112,73 +115,79 @@ fn blocked(
     health: &[Health],
 ) -> Option<Cause> {
     if history.assignment == Assignment::Group {
-        if partitions.iter().any(|one| one.owner.is_none()) {
+        if partitions.iter().any(|partition| partition.owner.is_none()) {
             let detail = ", and unassigned partitions wait until every consumer has rejoined";
-            return Some(because(Tone::Busy, "rebalancing", detail));
+            return Some(new_cause(Tone::Busy, "rebalancing", detail));
         }
-        let mut owners = partitions.iter().filter_map(|one| one.owner);
-        let failed = owners.find_map(|one| health.get(one as usize).filter(|h| **h != Health::Up));
+        let mut owners = partitions.iter().filter_map(|partition| partition.owner);
+        let failed =
+            owners.find_map(|owner| health.get(owner as usize).filter(|h| **h != Health::Up));
         if let Some(health) = failed {
             let label = format!("partition owner {}", health.word());
             let detail = ", and its partitions are reassigned only after the session timeout";
-            return Some(because(Tone::Bad, label, detail));
+            return Some(new_cause(Tone::Bad, label, detail));
         }
     }
-    let worst = partitions.iter().max_by_key(|one| one.attempts)?;
+    let worst = partitions
+        .iter()
+        .max_by_key(|partition| partition.attempts)?;
     (history.is_ordered && worst.attempts >= POISON_ATTEMPTS).then(|| {
         let (number, attempts) = (worst.number, worst.attempts);
         let label = format!("P{number} stuck on a likely poison message ({attempts} deliveries)");
         let detail = ", and the events behind it wait until it is acknowledged or dead-lettered";
-        because(Tone::Bad, label, detail)
+        new_cause(Tone::Bad, label, detail)
     })
 }
 
 fn capacity(history: &SubscriptionHistory, partitions: &[Partition], moment: &Moment<'_>) -> Cause {
     let (lag, produced, consumed) = totals(partitions);
-    let waiting = |one: &Partition| one.lag.saturating_sub(one.in_flight);
-    let Some(worst) = partitions.iter().max_by_key(|one| waiting(one)) else {
-        return because(Tone::Plain, "no partitions", "");
+    let waiting = |partition: &Partition| partition.lag.saturating_sub(partition.in_flight);
+    let Some(worst) = partitions.iter().max_by_key(|partition| waiting(partition)) else {
+        return new_cause(Tone::Plain, "no partitions", "");
     };
     let published = &history.partitions[worst.number as usize - 1].published;
     let oldest = published.get(worst.offset as usize);
     let age = oldest.map_or(Span::ZERO, |at| moment.at.max(*at) - *at);
     // The margin covers the round trip and the time to apply a batch.
     let is_recent = history.poll.is_some_and(|poll| age <= poll.scaled(1.25));
-    let in_flight: u32 = partitions.iter().map(|one| one.in_flight).sum();
-    let redelivered: u32 = partitions.iter().map(|one| one.redelivered).sum();
+    let in_flight: u32 = partitions.iter().map(|partition| partition.in_flight).sum();
+    let redelivered: u32 = partitions
+        .iter()
+        .map(|partition| partition.redelivered)
+        .sum();
     let is_behind = waiting(worst) >= SIGNIFICANT_LAG;
     let is_idle = history.assignment == Assignment::Group && in_flight == 0;
     if lag > 0 && (is_recent || is_idle) {
-        return because(Tone::Busy, "waiting for the next poll", "");
+        return new_cause(Tone::Busy, "waiting for the next poll", "");
     }
     if redelivered > 0 && (!is_behind || 2 * redelivered >= in_flight) {
         let label = format!("redelivering {}", counted(redelivered, "event"));
-        return because(Tone::Busy, label, " after a failure or a timeout");
+        return new_cause(Tone::Busy, label, " after a failure or a timeout");
     }
-    if partitions.iter().all(|one| one.end == 0) {
-        return because(Tone::Plain, "no events yet", "");
+    if partitions.iter().all(|partition| partition.end == 0) {
+        return new_cause(Tone::Plain, "no events yet", "");
     }
     if !is_behind {
-        return because(Tone::Good, "keeping up", "");
+        return new_cause(Tone::Good, "keeping up", "");
     }
     let others = (produced - worst.produce_rate) / (partitions.len() - 1).max(1) as f64;
     let is_hot = partitions.len() > 1 && worst.produce_rate > 2.0 * others && 2 * worst.lag > lag;
     let has_idle =
         history.assignment == Assignment::Group && history.processes.len() > partitions.len();
     if consumed > produced {
-        because(Tone::Busy, "catching up", "")
+        new_cause(Tone::Busy, "catching up", "")
     } else if is_hot {
         let detail = ", which receives the most events and is consumed one event at a time";
-        because(
+        new_cause(
             Tone::Bad,
             format!("hot partition P{}", worst.number),
             detail,
         )
     } else if has_idle {
         let detail = ", so the extra consumers are idle and add no throughput";
-        because(Tone::Bad, "more consumers than partitions", detail)
+        new_cause(Tone::Bad, "more consumers than partitions", detail)
     } else {
-        because(Tone::Bad, "consumer slower than producer", "")
+        new_cause(Tone::Bad, "consumer slower than producer", "")
     }
 }
 
@@ -198,7 +207,7 @@ pub(super) fn consumers(
         consume_rate,
     };
     if history.assignment == Assignment::Snapshot {
-        let offset = partitions.first().map_or(0, |one| one.offset);
+        let offset = partitions.first().map_or(0, |partition| partition.offset);
         return vec![consumer(
             &history.subscriber,
             (format!("at offset {offset}"), Tone::Good),
@@ -206,19 +215,22 @@ pub(super) fn consumers(
         )];
     }
     if history.assignment == Assignment::Any {
-        let mut failed = health.iter().filter(|one| **one != Health::Up);
-        let (count, all) = (failed.clone().count(), health.len());
+        let mut failed = health.iter().filter(|state| **state != Health::Up);
+        let (count, total) = (failed.clone().count(), health.len());
         let state = match failed.next() {
             None => (String::new(), Tone::Good),
-            Some(one) if count == all => (one.word().to_owned(), Tone::Bad),
-            Some(one) => (format!("{count} of {all} {}", one.word()), Tone::Busy),
+            Some(failure) if count == total => (failure.word().to_owned(), Tone::Bad),
+            Some(failure) => (format!("{count} of {total} {}", failure.word()), Tone::Busy),
         };
         return vec![consumer(&history.subscriber, state, totals(partitions).2)];
     }
     // A member without a partition has no rate.
     let mut rates = vec![None; health.len()];
     for partition in partitions {
-        if let Some(rate) = partition.owner.and_then(|one| rates.get_mut(one as usize)) {
+        if let Some(rate) = partition
+            .owner
+            .and_then(|owner| rates.get_mut(owner as usize))
+        {
             *rate.get_or_insert(0.0) += partition.consume_rate;
         }
     }

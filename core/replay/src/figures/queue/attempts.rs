@@ -20,15 +20,15 @@ pub(in crate::figures) struct Attempt {
     pub route: u16,
     pub link: u32,
     pub request: u32,
-    /// Its number within its call, from 1.
+    /// The attempt number within the call, from 1.
     pub number: u16,
     pub kind: MessageKind,
     pub sent: Instant,
     pub arrived: Instant,
     pub started: Instant,
-    /// When it left the callee.
+    /// When the attempt left the callee.
     pub left: Instant,
-    /// When its caller stopped waiting for it.
+    /// When the caller stopped waiting.
     pub ended: Instant,
     /// When its caller, or a caller further upstream, times out.
     pub expires: Instant,
@@ -37,7 +37,7 @@ pub(in crate::figures) struct Attempt {
     /// The attempt that its caller was handling.
     pub parent: Option<usize>,
     /// The previous attempt with the same link, request and number: upstream retries repeat them.
-    twin: Option<usize>,
+    previous_with_key: Option<usize>,
     is_lost: bool,
     /// True if one of its transmissions was lost.
     pub was_lost: bool,
@@ -73,22 +73,22 @@ pub(in crate::figures) struct Attempts {
 
 /// The queue of one process.
 #[derive(Clone, Default)]
-struct Waiting {
-    /// By priority. Requests that have left are skipped when their turn comes.
+struct ProcessQueue {
+    /// One queue per priority. Requests that have already left are skipped on dequeue.
     classes: Vec<VecDeque<usize>>,
     length: u32,
-    /// When it was last empty.
+    /// When the queue was last empty.
     since: Instant,
     /// The numbers of attempts sent and received before the last crash.
     crashed_after: (usize, usize),
 }
 
-struct Fold<'a> {
+struct TraceReader<'a> {
     plan: &'a Plan,
     recording: &'a Recording,
     settings: &'a Settings,
     attempts: Attempts,
-    queues: Vec<Waiting>,
+    queues: Vec<ProcessQueue>,
     latest: Latest,
     /// The latest attempt that a process has received for a request. The key has the process in place of the link, and no number.
     handling: Latest,
@@ -97,7 +97,7 @@ struct Fold<'a> {
 }
 
 /// The maximum number of attempts with one key that a message is compared with.
-const TWINS: usize = 32;
+const MAX_SAME_KEY: usize = 32;
 
 const NEVER: Instant = Instant::NEVER;
 
@@ -107,7 +107,7 @@ impl Attempts {
         let sends =
             |entry: &&Entry| matches!(entry.what, What::Sent { kind, .. } if is_request(kind));
         let requests = recording.entries.iter().filter(sends).count();
-        let mut fold = Fold {
+        let mut reader = TraceReader {
             plan,
             recording,
             settings: &plan.settings[0],
@@ -117,26 +117,28 @@ impl Attempts {
                 received: vec![Vec::new(); processes],
                 ..Self::default()
             },
-            queues: vec![Waiting::default(); processes],
+            queues: vec![ProcessQueue::default(); processes],
             latest: Latest::with_capacity(requests),
             handling: Latest::with_capacity(requests),
             any_lost: false,
         };
         for entry in &recording.entries {
-            fold.apply(entry.at, entry.what);
+            reader.apply(entry.at, entry.what);
         }
-        let mut own = fold.attempts;
-        for index in 0..own.all.len() {
+        let mut attempts = reader.attempts;
+        for index in 0..attempts.all.len() {
             // A parent that answered in time does not wait for this attempt: the call was asynchronous.
-            let parent = own.all[index].parent.map(|parent| &own.all[parent]);
+            let parent = attempts.all[index]
+                .parent
+                .map(|parent| &attempts.all[parent]);
             if let Some(parent) = parent.filter(|parent| parent.left >= parent.expires) {
-                own.all[index].expires = own.all[index].expires.min(parent.expires);
+                attempts.all[index].expires = attempts.all[index].expires.min(parent.expires);
             }
         }
-        let waited = |index: &usize| own.all[*index].ended - own.all[*index].sent;
+        let waited = |index: &usize| attempts.all[*index].ended - attempts.all[*index].sent;
         let longest = |sent: &Vec<usize>| sent.iter().map(waited).max().unwrap_or(Span::ZERO);
-        own.longest = own.sent.iter().map(longest).collect();
-        own
+        attempts.longest = attempts.sent.iter().map(longest).collect();
+        attempts
     }
 
     /// The attempts that a process has sent up to an instant, newest first.
@@ -145,9 +147,9 @@ impl Attempts {
         process: u32,
         at: Instant,
     ) -> impl Iterator<Item = &Attempt> {
-        let own = &self.sent[process as usize];
-        let end = own.partition_point(|index| self.all[*index].sent <= at);
-        own[..end].iter().rev().map(|index| &self.all[*index])
+        let sent = &self.sent[process as usize];
+        let end = sent.partition_point(|index| self.all[*index].sent <= at);
+        sent[..end].iter().rev().map(|index| &self.all[*index])
     }
 
     /// The attempts for which a process is waiting.
@@ -158,8 +160,8 @@ impl Attempts {
     ) -> impl Iterator<Item = &Attempt> {
         let longest = self.longest[process as usize];
         self.sent_by(process, at)
-            .take_while(move |own| at - own.sent <= longest)
-            .filter(move |own| own.ended > at && !own.is_handshake())
+            .take_while(move |attempt| at - attempt.sent <= longest)
+            .filter(move |attempt| attempt.ended > at && !attempt.is_handshake())
     }
 
     /// The attempts that a process has received up to an instant, newest first, each with its position.
@@ -168,10 +170,10 @@ impl Attempts {
         process: u32,
         at: Instant,
     ) -> impl Iterator<Item = (usize, &Attempt)> {
-        let own = &self.received[process as usize];
-        let end = own.partition_point(|index| self.all[*index].arrived <= at);
-        let all = own[..end].iter().map(|index| &self.all[*index]);
-        all.enumerate().rev()
+        let received = &self.received[process as usize];
+        let end = received.partition_point(|index| self.all[*index].arrived <= at);
+        let attempts = received[..end].iter().map(|index| &self.all[*index]);
+        attempts.enumerate().rev()
     }
 }
 
@@ -180,7 +182,7 @@ fn is_request(kind: MessageKind) -> bool {
     matches!(kind, Read | Write | CompareAndSet | Drop | Event | Connect)
 }
 
-impl Fold<'_> {
+impl TraceReader<'_> {
     fn apply(&mut self, now: Instant, what: What) {
         match what {
             What::Sent {
@@ -218,28 +220,28 @@ impl Fold<'_> {
 
     /// The oldest of the recent attempts with this key that meets a condition.
     #[inline]
-    fn find(&self, key: Key, wanted: impl Fn(&Attempt) -> bool) -> Option<usize> {
+    fn find(&self, key: Key, predicate: impl Fn(&Attempt) -> bool) -> Option<usize> {
         let (mut next, mut oldest) = (self.latest.get(key), None);
-        for _ in 0..TWINS {
+        for _ in 0..MAX_SAME_KEY {
             let Some(index) = next else { break };
-            let own = &self.attempts.all[index];
-            if wanted(own) {
+            let attempt = &self.attempts.all[index];
+            if predicate(attempt) {
                 oldest = next;
             }
-            next = own.twin;
+            next = attempt.previous_with_key;
         }
         oldest
     }
 
     /// A request that is sent into a network partition is recorded only as lost, and its caller waits all the same.
     fn lose(&mut self, now: Instant, key: Key, kind: MessageKind) {
-        let is_underway = |own: &Attempt| own.arrived == NEVER;
-        if is_request(kind) && self.find(key, is_underway).is_none() {
+        let is_in_transit = |attempt: &Attempt| attempt.arrived == NEVER;
+        if is_request(kind) && self.find(key, is_in_transit).is_none() {
             self.send(now, key, kind);
         }
-        if let Some(index) = self.find(key, is_underway) {
-            let own = &mut self.attempts.all[index];
-            (own.is_lost, own.was_lost) = (true, true);
+        if let Some(index) = self.find(key, is_in_transit) {
+            let attempt = &mut self.attempts.all[index];
+            (attempt.is_lost, attempt.was_lost) = (true, true);
             self.any_lost = true;
         }
     }
@@ -248,15 +250,15 @@ impl Fold<'_> {
         let link = &self.plan.shape.topology.links[key.0 as usize];
         if kind.is_response() {
             let key = (key.0 ^ 1, key.1, key.2);
-            let is_inside = |own: &Attempt| own.arrived != NEVER && own.left == NEVER;
-            let is_rejected = |own: &Attempt| own.arrived == now && is_inside(own);
+            let is_inside = |attempt: &Attempt| attempt.arrived != NEVER && attempt.left == NEVER;
+            let is_rejected = |attempt: &Attempt| attempt.arrived == now && is_inside(attempt);
             let rejected = kind.is_bad().then(|| self.find(key, is_rejected)).flatten();
             if let Some(index) = rejected.or_else(|| self.find(key, is_inside)) {
                 self.leave(now, link.from, index);
                 self.attempts.all[index].succeeded = Some(!kind.is_bad());
             }
         } else if self.any_lost
-            && let Some(index) = self.find(key, |own| own.is_lost && own.ended > now)
+            && let Some(index) = self.find(key, |attempt| attempt.is_lost && attempt.ended > now)
         {
             self.attempts.all[index].is_lost = false;
         } else if is_request(kind) && !self.plan.shape.is_between_peers(link.route as u16) {
@@ -278,7 +280,7 @@ impl Fold<'_> {
                 expires: ended,
                 parent: self.handling.get((link.from, key.1, 0)),
                 succeeded: None,
-                twin: self.latest.insert(key, index),
+                previous_with_key: self.latest.insert(key, index),
                 is_lost: false,
                 was_lost: false,
             });
@@ -289,19 +291,22 @@ impl Fold<'_> {
         let process = self.plan.shape.topology.links[key.0 as usize].to;
         if kind.is_response() {
             let key = (key.0 ^ 1, key.1, key.2);
-            if let Some(index) = self.find(key, |own| own.left != NEVER && own.ended > now) {
+            if let Some(index) =
+                self.find(key, |attempt| attempt.left != NEVER && attempt.ended > now)
+            {
                 self.attempts.all[index].ended = now;
             }
         } else if kind == MessageKind::Cancel {
-            if let Some(index) = self.find(key, |own| own.left == NEVER) {
-                let own = &mut self.attempts.all[index];
-                (own.ended, own.expires) = (own.ended.min(now), own.expires.min(now));
-                if own.started != NEVER {
-                    own.left = now;
+            if let Some(index) = self.find(key, |attempt| attempt.left == NEVER) {
+                let attempt = &mut self.attempts.all[index];
+                (attempt.ended, attempt.expires) =
+                    (attempt.ended.min(now), attempt.expires.min(now));
+                if attempt.started != NEVER {
+                    attempt.left = now;
                 }
             }
-        } else if let Some(index) = self.find(key, |own| {
-            own.kind == kind && own.arrived == NEVER && !own.is_lost
+        } else if let Some(index) = self.find(key, |attempt| {
+            attempt.kind == kind && attempt.arrived == NEVER && !attempt.is_lost
         }) {
             self.attempts.all[index].arrived = now;
             self.attempts.received[process as usize].push(index);
@@ -333,9 +338,9 @@ impl Fold<'_> {
     }
 
     fn leave(&mut self, now: Instant, process: u32, index: usize) {
-        let own = &mut self.attempts.all[index];
-        own.left = now;
-        if own.started == NEVER {
+        let attempt = &mut self.attempts.all[index];
+        attempt.left = now;
+        if attempt.started == NEVER {
             self.queues[process as usize].length -= 1;
         }
     }
@@ -357,22 +362,22 @@ impl Fold<'_> {
                     class.pop_front()
                 }
             });
-            let Some(own) = next.map(|index| &mut self.attempts.all[index]) else {
+            let Some(attempt) = next.map(|index| &mut self.attempts.all[index]) else {
                 return;
             };
-            if own.left == NEVER {
-                own.started = now;
+            if attempt.left == NEVER {
+                attempt.started = now;
                 queue.length -= 1;
                 // A cancelled request is dropped when its turn comes.
-                let route = &self.settings.routes[usize::from(own.route)];
-                if route.cancels && own.ended < now {
-                    own.left = now;
+                let route = &self.settings.routes[usize::from(attempt.route)];
+                if route.cancels && attempt.ended < now {
+                    attempt.left = now;
                 }
             }
         }
     }
 
-    /// A process forgets its requests and its calls.
+    /// Drops the requests and outbound calls of a crashed process.
     fn crash(&mut self, now: Instant, process: u32) {
         let Attempts {
             all,
@@ -388,9 +393,9 @@ impl Fold<'_> {
         for index in &received[queue.crashed_after.1..] {
             all[*index].left = all[*index].left.min(now);
         }
-        *queue = Waiting {
+        *queue = ProcessQueue {
             crashed_after: (sent.len(), received.len()),
-            ..Waiting::default()
+            ..ProcessQueue::default()
         };
     }
 }

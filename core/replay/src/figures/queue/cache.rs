@@ -52,23 +52,26 @@ fn operations(
     let writes_around = ops.any(|op| matches!(op, Op::Consult(Deed::Drop)));
     let served = attempts
         .received_by(process, Instant::NEVER)
-        .map(|(_, own)| {
-            let change = match own.kind {
-                MessageKind::Read => return (own, own.arrived, Change::Read),
+        .map(|(_, attempt)| {
+            let change = match attempt.kind {
+                MessageKind::Read => return (attempt, attempt.arrived, Change::Read),
                 MessageKind::Drop => Change::Invalidated,
                 _ if writes_around => Change::Invalidated,
                 _ => Change::Filled,
             };
-            (own, own.left, change)
+            (attempt, attempt.left, change)
         });
     let loaded = attempts.sent_by(process, Instant::NEVER);
-    let loaded = loaded.filter(|own| own.kind == MessageKind::Read && own.left <= own.ended);
-    let mut all = Vec::new();
-    for (own, at, change) in served.chain(loaded.map(|own| (own, own.ended, Change::Filled))) {
-        if let Some(request) = recording.operations.get(own.request as usize)
-            && own.succeeded == Some(true)
+    let loaded =
+        loaded.filter(|attempt| attempt.kind == MessageKind::Read && attempt.left <= attempt.ended);
+    let mut accesses = Vec::new();
+    for (attempt, at, change) in
+        served.chain(loaded.map(|attempt| (attempt, attempt.ended, Change::Filled)))
+    {
+        if let Some(request) = recording.operations.get(attempt.request as usize)
+            && attempt.succeeded == Some(true)
         {
-            all.push((at, request.key, change));
+            accesses.push((at, request.key, change));
         }
     }
     let empty = What::Report {
@@ -77,18 +80,21 @@ fn operations(
         value: 0,
     };
     let cleared = recording.entries.iter().filter(|entry| entry.what == empty);
-    all.extend(cleared.map(|entry| (entry.at, 0, Change::Cleared)));
+    accesses.extend(cleared.map(|entry| (entry.at, 0, Change::Cleared)));
     // The reads are most of the list and already in reverse order, so the sort only has to merge them in.
     let (mut order, others): (Vec<_>, Vec<_>) =
-        (0..all.len()).partition(|index| all[*index].2 == Change::Read);
+        (0..accesses.len()).partition(|index| accesses[*index].2 == Change::Read);
     order.extend(others);
-    sort::by_key(&mut order, |index| (all[*index].0, *index));
-    order.into_iter().map(|index| all[index]).collect()
+    sort::by_key(&mut order, |index| (accesses[*index].0, *index));
+    order.into_iter().map(|index| accesses[index]).collect()
 }
 
 /// The changes of each key, with the evictions that LRU order implies.
-fn histories(all: &[(Instant, u32, Change)], capacity: u32) -> Vec<(u32, Vec<(Instant, Change)>)> {
-    let (mut histories, mut known) = (Vec::new(), Latest::with_capacity(all.len()));
+fn histories(
+    accesses: &[(Instant, u32, Change)],
+    capacity: u32,
+) -> Vec<(u32, Vec<(Instant, Change)>)> {
+    let (mut histories, mut known) = (Vec::new(), Latest::with_capacity(accesses.len()));
     let slot = |&(_, key, _): &(Instant, u32, Change)| {
         known.get((0, key, 0)).unwrap_or_else(|| {
             known.insert((0, key, 0), histories.len());
@@ -96,20 +102,20 @@ fn histories(all: &[(Instant, u32, Change)], capacity: u32) -> Vec<(u32, Vec<(In
             histories.len() - 1
         })
     };
-    let slots: Vec<_> = all.iter().map(slot).collect();
+    let slots: Vec<_> = accesses.iter().map(slot).collect();
     // For each cached key, the position of its last use.
     let mut used = vec![None; histories.len()];
     let (mut size, mut oldest) = (0, 0);
-    for (position, &(at, _, change)) in all.iter().enumerate() {
-        let own = slots[position];
-        histories[own].1.push((at, change));
-        size -= u32::from(used[own].is_some());
-        used[own] = match change {
-            Change::Read => used[own].and(Some(position)),
+    for (position, &(at, _, change)) in accesses.iter().enumerate() {
+        let key_slot = slots[position];
+        histories[key_slot].1.push((at, change));
+        size -= u32::from(used[key_slot].is_some());
+        used[key_slot] = match change {
+            Change::Read => used[key_slot].and(Some(position)),
             Change::Filled => Some(position),
             _ => None,
         };
-        size += u32::from(used[own].is_some());
+        size += u32::from(used[key_slot].is_some());
         let room = if change == Change::Cleared {
             0
         } else {
@@ -125,12 +131,14 @@ fn histories(all: &[(Instant, u32, Change)], capacity: u32) -> Vec<(u32, Vec<(In
             oldest += 1;
         }
     }
-    sort::by_key(&mut histories, |own| (u32::MAX - own.1.len() as u32, own.0));
+    sort::by_key(&mut histories, |(key, changes)| {
+        (u32::MAX - changes.len() as u32, *key)
+    });
     histories.truncate(KEYS);
     for (_, changes) in &mut histories {
-        changes.retain(|own| own.1 != Change::Read);
+        changes.retain(|&(_, change)| change != Change::Read);
     }
-    histories.retain(|own| own.1.iter().any(|own| own.1 == Change::Filled));
+    histories.retain(|(_, changes)| changes.iter().any(|&(_, change)| change == Change::Filled));
     histories
 }
 
@@ -147,7 +155,7 @@ impl CacheIndex {
         for seen in recording
             .observations
             .iter()
-            .filter(|own| own.process == process)
+            .filter(|observation| observation.process == process)
         {
             if let Observed::Lookup { hit } = seen.what {
                 hits += u32::from(hit);
@@ -171,8 +179,10 @@ impl CacheIndex {
 
     /// The hit ratio in a time range that ends at an instant.
     fn hit_ratio(&self, at: Instant, range: Span) -> Option<f64> {
-        let first = self.lookups.partition_point(|own| own.0 + range <= at);
-        let end = self.lookups.partition_point(|own| own.0 <= at);
+        let first = self
+            .lookups
+            .partition_point(|&(time, _)| time + range <= at);
+        let end = self.lookups.partition_point(|&(time, _)| time <= at);
         let hits = |count: usize| count.checked_sub(1).map_or(0, |last| self.lookups[last].1);
         (end > first).then(|| f64::from(hits(end) - hits(first)) / (end - first) as f64)
     }
@@ -181,7 +191,7 @@ impl CacheIndex {
         let (at, cache) = (moment.at, cache_of(&settings.nodes[self.node])?);
         let node = &moment.plan.shape.topology.nodes[self.node];
         let entry = |(key, changes): &(u32, Vec<(Instant, Change)>)| {
-            let last = changes[..changes.partition_point(|own| own.0 <= at)].last();
+            let last = changes[..changes.partition_point(|&(time, _)| time <= at)].last();
             let (left, state) = match (last, cache.ttl) {
                 (Some((filled, Change::Filled)), Some(ttl)) if at - *filled < ttl => {
                     let left = (ttl - (at - *filled)).as_secs();

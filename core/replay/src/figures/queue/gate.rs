@@ -32,7 +32,7 @@ pub(in crate::figures) enum Policy {
 impl Policy {
     const ALL: [Self; 4] = [Self::Breaker, Self::Pool, Self::Bulkhead, Self::Limit];
 
-    fn behind(rejection: Outcome) -> Option<Self> {
+    fn from_rejection(rejection: Outcome) -> Option<Self> {
         match rejection {
             Outcome::BreakerOpen => Some(Self::Breaker),
             Outcome::NoConnection => Some(Self::Pool),
@@ -42,7 +42,7 @@ impl Policy {
         }
     }
 
-    /// Its name, if a route has it.
+    /// The policy's display name, if the route uses the policy.
     pub(in crate::figures) fn name(self, route: &RouteSettings) -> Option<&'static str> {
         match self {
             Self::Breaker => route
@@ -77,7 +77,7 @@ impl Policy {
         let count = |policy| {
             recent
                 .clone()
-                .filter(|failure| Self::behind(failure.outcome) == Some(policy))
+                .filter(|failure| Self::from_rejection(failure.outcome) == Some(policy))
                 .count()
         };
         let present = Self::ALL
@@ -99,9 +99,11 @@ pub(in crate::figures) fn name(route: &RouteSettings) -> Option<&'static str> {
 
 fn limit_name(limit: &RateSettings) -> &'static str {
     match limit {
-        RateSettings::Bucket(own) if own.burst == 1 && own.wait > Span::ZERO => "Leaky bucket",
+        RateSettings::Bucket(bucket) if bucket.burst == 1 && bucket.wait > Span::ZERO => {
+            "Leaky bucket"
+        }
         RateSettings::Bucket(_) => "Token bucket",
-        RateSettings::Window(own) if own.counting == Counting::Fixed => "Fixed window",
+        RateSettings::Window(window) if window.counting == Counting::Fixed => "Fixed window",
         RateSettings::Window(_) => "Sliding window",
     }
 }
@@ -131,8 +133,8 @@ fn unknown() -> (GateState, String) {
 
 impl Gates {
     pub(in crate::figures) fn new(recording: &Recording) -> Self {
-        let all = recording.observations.iter();
-        let changes = all.filter_map(|seen| match seen.what {
+        let observations = recording.observations.iter();
+        let changes = observations.filter_map(|seen| match seen.what {
             Observed::Breaker { route, to, .. } => Some((seen.at, seen.process, route, to)),
             _ => None,
         });
@@ -148,43 +150,44 @@ impl Gates {
         route: u16,
     ) -> Option<Gate> {
         let (index, at) = (usize::from(route), moment.at);
-        let (own, shape) = (&settings.routes[index], &moment.plan.shape);
-        let (policy, rejected) = Policy::shown(moment, own, route)?;
-        let mut title = policy.name(own)?.to_owned();
+        let (policies, shape) = (&settings.routes[index], &moment.plan.shape);
+        let (policy, rejected) = Policy::shown(moment, policies, route)?;
+        let mut title = policy.name(policies)?.to_owned();
         let caller = &shape.topology.nodes[usize::from(shape.routes[index].from)];
         let is_tripped = |process: &u32| moment.breaker(*process, route) != BreakerState::Closed;
         let process = caller.processes().find(is_tripped).unwrap_or(caller.first);
         let in_flight = |process| {
-            let all = attempts.in_flight(process, at);
-            all.filter(|own| own.route == route).count() as u32
+            let outstanding = attempts.in_flight(process, at);
+            outstanding.filter(|attempt| attempt.route == route).count() as u32
         };
-        let state = if let (Policy::Breaker, Some(breaker)) = (policy, own.gate_as()) {
+        let state = if let (Policy::Breaker, Some(breaker)) = (policy, policies.gate_as()) {
             self.breaker(moment, breaker, process, route)
         } else if moment.plan.tracing.share < 1.0 {
             unknown()
-        } else if let (Policy::Pool, Some(pool)) = (policy, own.gate_as::<ResolvedPool>()) {
+        } else if let (Policy::Pool, Some(pool)) = (policy, policies.gate_as::<ResolvedPool>()) {
             let used = caller.processes().map(in_flight);
             let used = used.map(|attempts| attempts.div_ceil(pool.streams)).sum();
             let (first, end) = shape.routes[index].endpoints;
-            let each = if pool.per_instance {
+            let pools_per_caller = if pool.per_instance {
                 end - first + u32::from(pool.follows_dns)
             } else {
                 1
             };
             let exists = |process: &u32| moment.status(*process) != Status::Absent;
             let callers = caller.processes().filter(exists).count().max(1) as u32;
-            let size = pool.pool.size.saturating_mul(each * callers);
+            let size = pool.pool.size.saturating_mul(pools_per_caller * callers);
             return Some(pools(moment, settings, index, used, size));
-        } else if let (Policy::Bulkhead, Some(ResolvedBulkhead(bulkhead))) = (policy, own.gate_as())
+        } else if let (Policy::Bulkhead, Some(ResolvedBulkhead(bulkhead))) =
+            (policy, policies.gate_as())
         {
-            let (used, all) = (in_flight(process), bulkhead.permits);
-            let status = format!("{used} of {all} permits in use");
-            (GateState::Permits(used, 0, all), status)
-        } else if let Some(ResolvedLimit::Rate(limit)) = own.gate_as() {
+            let (used, permits) = (in_flight(process), bulkhead.permits);
+            let status = format!("{used} of {permits} permits in use");
+            (GateState::Permits(used, 0, permits), status)
+        } else if let Some(ResolvedLimit::Rate(limit)) = policies.gate_as() {
             let passed = attempts
                 .sent_by(process, at)
-                .filter(|own| own.route == route);
-            level(limit, at, &mut passed.map(|own| own.sent))
+                .filter(|attempt| attempt.route == route);
+            level(limit, at, &mut passed.map(|attempt| attempt.sent))
         } else {
             (
                 GateState::Unknown,
@@ -211,15 +214,21 @@ impl Gates {
     ) -> (GateState, String) {
         let at = moment.at;
         let before = &self.0[..self.0.partition_point(|change| change.0 <= at)];
-        let own = before
+        let transitions = before
             .iter()
             .rev()
-            .filter(|own| (own.1, own.2) == (process, route));
-        let since = own.clone().next().map_or(Instant::ZERO, |own| own.0);
+            .filter(|&&(_, caller, call, _)| (caller, call) == (process, route));
+        let since = transitions
+            .clone()
+            .next()
+            .map_or(Instant::ZERO, |&(time, _, _, _)| time);
         let (state, progress, status) = match (moment.breaker(process, route), settings.trip) {
             (BreakerState::Open, _) => {
-                let outage = own.take_while(|own| own.3 != BreakerState::Closed);
-                let trials = outage.filter(|own| own.3 == BreakerState::HalfOpen).count();
+                let outage =
+                    transitions.take_while(|&&(_, _, _, state)| state != BreakerState::Closed);
+                let trials = outage
+                    .filter(|&&(_, _, _, state)| state == BreakerState::HalfOpen)
+                    .count();
                 let period = settings.open_after(trials as u32);
                 let left = (period - (at - since)).as_secs();
                 let status = if left > 0.0 {
@@ -252,20 +261,20 @@ fn consecutive_failures(
     since: Instant,
 ) -> u32 {
     /// The most recent calls that are examined.
-    const CALLS: usize = 20_000;
-    let all = &moment.recording.guarded;
-    let before = &all[..all.partition_point(|call| call.asked.at <= moment.at)];
-    let recent = before.iter().rev().take(CALLS);
+    const MAX_CALLS: usize = 20_000;
+    let guarded = &moment.recording.guarded;
+    let before = &guarded[..guarded.partition_point(|call| call.asked.at <= moment.at)];
+    let recent = before.iter().rev().take(MAX_CALLS);
     let recent = recent.take_while(|call| call.asked.at >= since);
-    let own = recent.filter(|call| (call.asked.process, call.asked.route) == breaker);
-    let ended = own.filter_map(|call| {
-        let told = call.told.filter(|told| told.at <= moment.at)?;
-        let took = told.local - call.asked.local;
+    let breaker_calls = recent.filter(|call| (call.asked.process, call.asked.route) == breaker);
+    let ended = breaker_calls.filter_map(|call| {
+        let completion = call.told.filter(|completion| completion.at <= moment.at)?;
+        let took = completion.local - call.asked.local;
         let is_slow = settings
             .slow
-            .is_some_and(|own| own.fails && took > own.longer_than);
-        let failed = is_slow || told.shows == Feedback::Failure;
-        (told.shows != Feedback::Nothing).then_some((told.turn, failed))
+            .is_some_and(|slow| slow.fails && took > slow.longer_than);
+        let failed = is_slow || completion.shows == Feedback::Failure;
+        (completion.shows != Feedback::Nothing).then_some((completion.turn, failed))
     });
     let successes = ended.clone().filter(|(_, failed)| !failed);
     let last_success = successes.map(|(turn, _)| turn).max().unwrap_or(0);
@@ -281,9 +290,9 @@ fn pools(moment: &Moment<'_>, settings: &Settings, route: usize, used: u32, size
     let open = (reports.sum::<u64>() as u32).max(used);
     let limit = settings.nodes[node].accepts;
     let limit = limit.map(|limit| limit.saturating_mul(callee.members()));
-    let all = limit.unwrap_or(size).max(open);
-    let state = GateState::Permits(used, open - used, all);
-    let status = format!("{open} of {all} open, {used} in use");
+    let capacity = limit.unwrap_or(size).max(open);
+    let state = GateState::Permits(used, open - used, capacity);
+    let status = format!("{open} of {capacity} open, {used} in use");
     let rejected = rate(moment, &moment.recording.routes[route].refused);
     let mut gate = gate(
         format!("Connections to {}", callee.label),
@@ -312,17 +321,17 @@ pub(in crate::figures) fn limiter(
             .recording
             .operations
             .get(request as usize)
-            .map(|own| own.key)
+            .map(|operation| operation.key)
     };
-    let passed = attempts.received_by(process, at).filter(|(_, own)| {
-        own.succeeded == Some(true) && (!per_key || key(own.request) == Some(0))
+    let passed = attempts.received_by(process, at).filter(|(_, attempt)| {
+        attempt.succeeded == Some(true) && (!per_key || key(attempt.request) == Some(0))
     });
     let state = if !moment.condition(process).is_running() {
         (GateState::Unknown, moment.status(process).word().to_owned())
     } else if moment.plan.tracing.share < 1.0 {
         unknown()
     } else {
-        level(&limit, at, &mut passed.map(|(_, own)| own.arrived))
+        level(&limit, at, &mut passed.map(|(_, attempt)| attempt.arrived))
     };
     let routes = shape.routes.iter().zip(&moment.recording.routes);
     let incoming = routes.filter(|(route, _)| usize::from(route.to) == node);
@@ -337,22 +346,22 @@ pub(in crate::figures) fn level(
     at: Instant,
     passed: &mut dyn Iterator<Item = Instant>,
 ) -> (GateState, String) {
-    let (used, all, unit) = match limit {
-        RateSettings::Bucket(own) => {
+    let (used, capacity, unit) = match limit {
+        RateSettings::Bucket(bucket) => {
             // The deficit is the largest excess of tokens taken over tokens added in any range that ends now.
             let mut deficit = 0.0_f64;
             for (taken, when) in passed.enumerate() {
-                let excess = (taken + 1) as f64 - (at - when).as_secs() / own.interval.as_secs();
-                if excess + f64::from(own.burst) < deficit && own.wait == Span::ZERO {
+                let excess = (taken + 1) as f64 - (at - when).as_secs() / bucket.interval.as_secs();
+                if excess + f64::from(bucket.burst) < deficit && bucket.wait == Span::ZERO {
                     break;
                 }
                 deficit = deficit.max(excess);
             }
-            (deficit.ceil() as u32, own.burst, "tokens")
+            (deficit.ceil() as u32, bucket.burst, "tokens")
         }
-        RateSettings::Window(own) => {
-            let (window, elapsed) = (own.window.0.max(1), at.0 % own.window.0.max(1));
-            let weight = |when: Instant| match ((at - when).0, own.counting) {
+        RateSettings::Window(settings) => {
+            let (window, elapsed) = (settings.window.0.max(1), at.0 % settings.window.0.max(1));
+            let weight = |when: Instant| match ((at - when).0, settings.counting) {
                 (age, _) if age <= elapsed => 1.0,
                 (age, Counting::Log) if age < window => 1.0,
                 (age, Counting::Sliding) if age <= elapsed + window => {
@@ -361,17 +370,17 @@ pub(in crate::figures) fn level(
                 _ => 0.0,
             };
             let used: f64 = passed.map(weight).take_while(|weight| *weight > 0.0).sum();
-            (used as u32, own.limit, "requests")
+            (used as u32, settings.limit, "requests")
         }
     };
-    let left = all.saturating_sub(used);
-    let unit = if all == 1 {
+    let left = capacity.saturating_sub(used);
+    let unit = if capacity == 1 {
         unit.trim_end_matches('s')
     } else {
         unit
     };
     (
-        GateState::Tokens(left, all),
-        format!("{left} of {all} {unit} left"),
+        GateState::Tokens(left, capacity),
+        format!("{left} of {capacity} {unit} left"),
     )
 }

@@ -34,7 +34,7 @@ impl Latest {
         (index != VACANT).then_some(index as usize)
     }
 
-    /// Returns the index that it replaces.
+    /// Inserts an index, and returns the key's previous index.
     #[inline]
     pub fn insert(&mut self, key: Key, index: usize) -> Option<usize> {
         let position = self.position(key);

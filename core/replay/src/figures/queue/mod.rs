@@ -177,7 +177,7 @@ fn subjects(plan: &Plan) -> Vec<Subject> {
     let (shape, topology) = (&plan.shape, &plan.shape.topology);
     let count = topology.nodes.len();
     let mut order: Vec<_> = (0..count).filter(|n| shape.traits[*n].sends).collect();
-    let mut all = Vec::new();
+    let mut subjects = Vec::new();
     for next in 0..count {
         if next == order.len() {
             order.extend((0..count).find(|node| !order.contains(node)));
@@ -188,9 +188,10 @@ fn subjects(plan: &Plan) -> Vec<Subject> {
                 order.push(route.to as usize);
             }
             let mut settings = plan.settings.iter();
-            if let Some(kind) = settings.find_map(|own| gate::name(&own.routes[usize::from(index)]))
+            if let Some(kind) =
+                settings.find_map(|settings| gate::name(&settings.routes[usize::from(index)]))
             {
-                all.push(Subject {
+                subjects.push(Subject {
                     name: route.name.clone(),
                     title: format!("{kind}: {}", route.label),
                     index: index.into(),
@@ -206,11 +207,11 @@ fn subjects(plan: &Plan) -> Vec<Subject> {
             kind if KINDS.contains(&kind) => "Queue and threads",
             _ => continue,
         };
-        all.push(Subject {
+        subjects.push(Subject {
             name: node.name.clone(),
             title: format!("{kind}: {}", node.label),
             index: index as u32,
         });
     }
-    all
+    subjects
 }

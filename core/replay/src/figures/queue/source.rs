@@ -23,7 +23,7 @@ use crate::figures::system::System;
 use netsplit_scenario::internal::NOT_STARTED;
 
 /// The maximum number of replicas whose requests are shown one by one.
-const DETAILED: u32 = 8;
+const MAX_DETAILED_REPLICAS: u32 = 8;
 
 /// The maximum number of ages per queue, and messages per replica.
 const SAMPLES: usize = 120;
@@ -32,10 +32,10 @@ const SAMPLES: usize = 120;
 const MAX_INSIDE: usize = 20_000;
 
 /// A message is visible for this fraction of the run.
-const TRAVEL: f64 = 1.0 / 40.0;
+const TRANSIT_FRACTION: f64 = 1.0 / 40.0;
 
 /// The mean number of requests that are visible on their way to a replica.
-const VISIBLE: f64 = 4.0;
+const MEAN_VISIBLE_REQUESTS: f64 = 4.0;
 
 #[derive(Debug)]
 pub(super) struct Index {
@@ -43,11 +43,11 @@ pub(super) struct Index {
     traffic: Option<Traffic>,
     /// The node that is shown in detail.
     node: usize,
-    /// The route on which its requests arrive.
+    /// The route on which the node's requests arrive.
     route: Option<u16>,
-    /// The routes to its dependencies.
+    /// The routes to the node's dependencies.
     calls: Vec<u16>,
-    /// The routes from the users to it.
+    /// The routes from the clients to the node.
     path: Vec<u16>,
     /// The subject, if it is a cache or a limiter.
     front: Option<usize>,
@@ -55,18 +55,19 @@ pub(super) struct Index {
 }
 
 /// The route on which a node receives the most attempts.
-fn busiest(plan: &Plan, recording: &Recording, node: usize) -> Option<u16> {
+fn busiest_route(plan: &Plan, recording: &Recording, node: usize) -> Option<u16> {
     let routes = plan.shape.routes.iter().zip(&recording.routes).enumerate();
-    let own = routes.filter(|(_, (own, _))| usize::from(own.to) == node && own.from != own.to);
+    let inbound =
+        routes.filter(|(_, (route, _))| usize::from(route.to) == node && route.from != route.to);
     let attempts = |series: &RouteSeries| series.outcomes.iter().sum::<u64>();
-    let (index, _) = own.max_by_key(|(_, (_, series))| attempts(series))?;
+    let (index, _) = inbound.max_by_key(|(_, (_, series))| attempts(series))?;
     Some(index as u16)
 }
 
 /// The call that a cache or a limiter protects: its own call, or the next call of its caller.
-fn protected(plan: &Plan, node: usize, incoming: Option<u16>) -> Option<u16> {
-    if let Some(own) = plan.shape.routes_of[node].first() {
-        return Some(*own);
+fn protected_route(plan: &Plan, node: usize, incoming: Option<u16>) -> Option<u16> {
+    if let Some(route) = plan.shape.routes_of[node].first() {
+        return Some(*route);
     }
     let incoming = incoming?;
     let caller = plan.shape.routes[usize::from(incoming)].from;
@@ -96,22 +97,22 @@ impl Index {
         let kind = is_node.then(|| shape.topology.nodes[index].kind.as_str());
         let front = matches!(kind, Some("cache" | "limiter")).then_some(index);
         let mut route = if is_node {
-            busiest(plan, recording, index)
+            busiest_route(plan, recording, index)
         } else {
             Some(index as u16)
         };
         if front.is_some() {
-            route = protected(plan, index, route).or(route);
+            route = protected_route(plan, index, route).or(route);
         }
         let node = route.map_or(index, |route| usize::from(ends(route).to));
         let upstream = |route: &u16| {
             let caller = usize::from(ends(*route).from);
-            busiest(plan, recording, caller).filter(|_| !shape.traits[caller].calls_later)
+            busiest_route(plan, recording, caller).filter(|_| !shape.traits[caller].calls_later)
         };
         let calls = shape.routes_of[node].iter().copied();
         let calls = calls.filter(|route| !shape.is_between_peers(*route));
         let processes = shape.topology.nodes[node].processes();
-        let mut bins = processes.flat_map(|own| &recording.processes[own as usize].bins);
+        let mut bins = processes.flat_map(|process| &recording.processes[process as usize].bins);
         let mut system = System::new(plan, recording, Some(node), front.as_slice());
         if let Some(route) = route.filter(|_| !is_node) {
             system.gated[usize::from(route)] = true;
@@ -133,20 +134,20 @@ impl Index {
         let shape = &moment.plan.shape.topology.nodes[node];
         let pool = settings.nodes[node].pool;
         let replica = |process| {
-            let mut own = replica(moment, process);
+            let mut state = replica(moment, process);
             requests(
                 moment,
                 &self.system.attempts,
                 (moment.at, process),
                 calls,
-                &mut own,
+                &mut state,
             );
-            if node == self.node && shape.members() <= DETAILED {
-                own.messages = self.messages(moment, process);
+            if node == self.node && shape.members() <= MAX_DETAILED_REPLICAS {
+                state.messages = self.messages(moment, process);
             } else {
-                own.ages.clear();
+                state.ages.clear();
             }
-            own
+            state
         };
         let exists = |process: &u32| {
             moment.status(*process) != Status::Absent && self.system.history.exists(*process)
@@ -165,31 +166,34 @@ impl Index {
     }
 
     fn messages(&self, moment: &Moment<'_>, process: u32) -> Vec<(Message, f64)> {
-        let (at, travel) = (moment.at, moment.plan.duration.scaled(TRAVEL));
+        let (at, travel) = (moment.at, moment.plan.duration.scaled(TRANSIT_FRACTION));
         let processes = moment.plan.shape.topology.nodes[self.node].member_processes();
-        let received = processes.map(|own| self.system.attempts.received[own as usize].len());
-        let stride = (received.max().unwrap_or(0) as f64 * TRAVEL / VISIBLE) as usize + 1;
+        let received = processes.map(|member| self.system.attempts.received[member as usize].len());
+        let stride = (received.max().unwrap_or(0) as f64 * TRANSIT_FRACTION / MEAN_VISIBLE_REQUESTS)
+            as usize
+            + 1;
         // Retries often alternate with first attempts, and an even stride would show only one kind.
         let stride = stride | 1;
         let part = |span: Span| span.as_secs() / travel.as_secs();
         let sample = self.system.attempts.received_by(process, at + travel);
         let sample = sample.filter(|(position, _)| position % stride == 0);
-        let visible = sample.filter_map(|(_, own)| {
-            if own.arrived > at {
-                let kind = if own.number > 1 {
+        let visible = sample.filter_map(|(_, attempt)| {
+            if attempt.arrived > at {
+                let kind = if attempt.number > 1 {
                     Message::Retry
                 } else {
                     Message::Request
                 };
-                return Some((kind, 1.0 - part(own.arrived - at)));
+                return Some((kind, 1.0 - part(attempt.arrived - at)));
             }
-            let is_good = own.succeeded.unwrap_or(false) && own.left <= own.ended;
+            let is_good = attempt.succeeded.unwrap_or(false) && attempt.left <= attempt.ended;
             let kind = if is_good {
                 Message::Success
             } else {
                 Message::Failure
             };
-            (own.left <= at && at - own.left < travel).then(|| (kind, part(at - own.left)))
+            (attempt.left <= at && at - attempt.left < travel)
+                .then(|| (kind, part(at - attempt.left)))
         });
         visible.take(SAMPLES).collect()
     }
@@ -209,26 +213,26 @@ pub(in crate::figures) fn requests(
     if !is_known || replica.busy + replica.queued == 0 {
         return Default::default();
     }
-    let blocking = attempts.in_flight(process, at).filter_map(|own| {
+    let blocking = attempts.in_flight(process, at).filter_map(|outbound| {
         Some((
-            own.request,
-            calls.iter().position(|call| *call == own.route)?,
+            outbound.request,
+            calls.iter().position(|call| *call == outbound.route)?,
         ))
     });
     let mut blocking: Vec<_> = blocking.collect();
     sort::by_key(&mut blocking, |(request, _)| *request);
     let (mut busy, mut queued, mut ages) = (Vec::new(), Vec::new(), Vec::new());
     let inside = attempts.received_by(process, at).take(MAX_INSIDE);
-    for (_, own) in inside.filter(|(_, own)| own.left > at) {
-        let is_expired = own.expires <= at;
-        if own.started > at && ages.len() < replica.queued as usize {
-            ages.push(((at - own.arrived).as_secs(), is_expired));
-            queued.push(own.request);
+    for (_, attempt) in inside.filter(|(_, attempt)| attempt.left > at) {
+        let is_expired = attempt.expires <= at;
+        if attempt.started > at && ages.len() < replica.queued as usize {
+            ages.push(((at - attempt.arrived).as_secs(), is_expired));
+            queued.push(attempt.request);
             replica.expired += u32::from(is_expired);
-        } else if own.started <= at && busy.len() < replica.busy as usize {
-            busy.push(own.request);
-            match blocking.binary_search_by_key(&own.request, |(request, _)| *request) {
-                Ok(found) => replica.blocked[blocking[found].1] += 1,
+        } else if attempt.started <= at && busy.len() < replica.busy as usize {
+            busy.push(attempt.request);
+            match blocking.binary_search_by_key(&attempt.request, |(request, _)| *request) {
+                Ok(position) => replica.blocked[blocking[position].1] += 1,
                 Err(_) => replica.wasted += u32::from(is_expired),
             }
         }
@@ -237,9 +241,9 @@ pub(in crate::figures) fn requests(
         }
     }
     if ages.len() == replica.queued as usize {
-        let (all, shown) = (ages.len(), ages.len().min(SAMPLES));
+        let (total, shown) = (ages.len(), ages.len().min(SAMPLES));
         replica.ages = (0..shown)
-            .map(|n| ages[all - 1 - n * all / shown])
+            .map(|n| ages[total - 1 - n * total / shown])
             .collect();
     }
     (busy, queued)
@@ -296,7 +300,7 @@ impl Source for Index {
                 .at(moment, settings, &self.system.attempts, route)
         };
         let dependency = |route: &u16| Stage {
-            note: gate_of(*route).map_or(String::new(), |own| text::gate(&own)),
+            note: gate_of(*route).map_or(String::new(), |gate| text::gate(&gate)),
             ..self.stage(moment, settings, usize::from(ends(*route).to), &[])
         };
         let caller = |route| self.stage(moment, settings, usize::from(ends(route).from), &[]);

@@ -17,16 +17,30 @@ pub(super) fn gate(gate: &Gate) -> String {
 pub(super) fn describe(queue: &Queue) -> String {
     let node = &queue.node;
     let mut sentences = Vec::new();
-    if let Some(own) = &queue.gate {
-        let separator = if own.effect.is_empty() { "" } else { "; " };
-        sentences.push(format!("{}{separator}{}.", gate(own), own.effect));
+    if let Some(admission) = &queue.gate {
+        let separator = if admission.effect.is_empty() {
+            ""
+        } else {
+            "; "
+        };
+        sentences.push(format!(
+            "{}{separator}{}.",
+            gate(admission),
+            admission.effect
+        ));
     }
-    let (busy, queued) = (node.total(|own| own.busy), node.total(|own| own.queued));
+    let (busy, queued) = (
+        node.total(|replica| replica.busy),
+        node.total(|replica| replica.queued),
+    );
     let load = match node.threads {
         Some(threads) => {
-            let all = u64::from(threads) * node.replicas.len() as u64;
-            let plural = if all == 1 { "" } else { "s" };
-            format!("{} of {all} thread{plural} busy", all.min(busy.into()))
+            let total_threads = u64::from(threads) * node.replicas.len() as u64;
+            let plural = if total_threads == 1 { "" } else { "s" };
+            format!(
+                "{} of {total_threads} thread{plural} busy",
+                total_threads.min(busy.into())
+            )
         }
         None => format!("{busy} in service"),
     };
@@ -46,27 +60,30 @@ fn cause(queue: &Queue) -> Option<String> {
     let blocked = |index: usize| {
         node.replicas
             .iter()
-            .map(|own| own.blocked[index])
+            .map(|replica| replica.blocked[index])
             .sum::<u32>()
     };
     let mut dependencies = queue.dependencies.iter().enumerate();
     let bottleneck =
-        dependencies.find(|(index, _)| blocked(*index) * 2 > node.total(|own| own.busy));
-    let is_queueing = node.total(|own| own.queued) > 0;
+        dependencies.find(|(index, _)| blocked(*index) * 2 > node.total(|replica| replica.busy));
+    let is_queueing = node.total(|replica| replica.queued) > 0;
     let mut clauses = Vec::new();
     let stages = [node]
         .into_iter()
         .chain(&queue.dependencies)
         .chain(&queue.caller);
     for stage in stages {
-        let mut faulty = stage.replicas.iter().filter(|own| !own.fault.is_empty());
-        if let Some(own) = faulty.next() {
+        let mut faulty = stage
+            .replicas
+            .iter()
+            .filter(|replica| !replica.fault.is_empty());
+        if let Some(replica) = faulty.next() {
             clauses.push(match faulty.count() {
-                0 => format!("{}: {}", own.label, own.fault),
+                0 => format!("{}: {}", replica.label, replica.fault),
                 more => format!(
                     "{}: {} ({} replicas are affected)",
-                    own.label,
-                    own.fault,
+                    replica.label,
+                    replica.fault,
                     more + 1
                 ),
             });
@@ -79,15 +96,18 @@ fn cause(queue: &Queue) -> Option<String> {
             dependency.label
         ));
     }
-    let oldest = node.replicas.iter().filter_map(|own| own.ages.first());
-    if let Some(age) = oldest.map(|own| own.0).reduce(f64::max) {
+    let oldest = node
+        .replicas
+        .iter()
+        .filter_map(|replica| replica.ages.first());
+    if let Some(age) = oldest.map(|&(age, _)| age).reduce(f64::max) {
         let age = Unit::Seconds.print(age);
         clauses.push(format!("The oldest queued request has waited {age}"));
     }
     if node
         .replicas
         .iter()
-        .any(|own| own.queued > 0 && Some(own.queued) == queue.capacity)
+        .any(|replica| replica.queued > 0 && Some(replica.queued) == queue.capacity)
     {
         clauses.push("A full queue rejects new requests".to_owned());
     }
@@ -97,7 +117,10 @@ fn cause(queue: &Queue) -> Option<String> {
 
 /// The requests inside a node whose callers no longer wait.
 fn timed_out(node: &Stage) -> Option<String> {
-    let requests = match (node.total(|own| own.expired), node.total(|own| own.wasted)) {
+    let requests = match (
+        node.total(|replica| replica.expired),
+        node.total(|replica| replica.wasted),
+    ) {
         (0, 0) => return None,
         (queued, 0) => counted(queued, "queued request"),
         (0, running) => counted(running, "running request"),

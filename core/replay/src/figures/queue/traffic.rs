@@ -34,16 +34,20 @@ impl Traffic {
         }
         let course = Course::of(recording);
         traffic.repeats = vec![0; course.bins()];
-        let all = attempts.all.iter().enumerate();
-        let all = all.filter(|(_, own)| own.route == route && !own.is_handshake());
-        let mut latest = Latest::with_capacity(all.clone().count());
-        for (index, own) in all {
-            let before = latest.insert((own.parent.unwrap_or(0) as u32, own.request, 0), index);
-            if own.number > 1 {
-                traffic.repeats[course.bin_of(own.sent)] += 1;
+        let indexed = attempts.all.iter().enumerate();
+        let on_route =
+            indexed.filter(|(_, attempt)| attempt.route == route && !attempt.is_handshake());
+        let mut latest = Latest::with_capacity(on_route.clone().count());
+        for (index, attempt) in on_route {
+            let before = latest.insert(
+                (attempt.parent.unwrap_or(0) as u32, attempt.request, 0),
+                index,
+            );
+            if attempt.number > 1 {
+                traffic.repeats[course.bin_of(attempt.sent)] += 1;
                 let ended = before.map(|before| attempts.all[before].ended);
-                if let Some(failed) = ended.filter(|ended| *ended <= own.sent) {
-                    traffic.retried.push((course.bin_of(failed), own.sent));
+                if let Some(failed) = ended.filter(|ended| *ended <= attempt.sent) {
+                    traffic.retried.push((course.bin_of(failed), attempt.sent));
                 }
             }
         }
@@ -59,12 +63,16 @@ impl Traffic {
             .map(|(ended, failed)| (ended.saturating_sub(*failed), *failed))
             .collect();
         queue.retried = vec![0; queue.history.len()];
-        for (bin, _) in self.retried.iter().take_while(|own| own.1 <= moment.at) {
+        for (bin, _) in self
+            .retried
+            .iter()
+            .take_while(|&&(_, retried_at)| retried_at <= moment.at)
+        {
             if let Some(count) = queue.retried.get_mut(*bin) {
                 *count = (*count + 1).min(series.failures[*bin]);
             }
         }
-        queue.retry_label = self.repeat.map_or("", |own| own.nouns().0).into();
+        queue.retry_label = self.repeat.map_or("", |repeat| repeat.nouns().0).into();
         self.describe(moment, queue);
     }
 

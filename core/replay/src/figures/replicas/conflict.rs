@@ -1,4 +1,4 @@
-//! Draws two concurrent writes of a multi-leader store, and what is left of them.
+//! Draws two concurrent writes of a multi-leader store, and the result of their merge.
 
 use netsplit_base::time::Instant;
 use netsplit_engine::internal::writer_of;
@@ -9,10 +9,10 @@ use netsplit_machines::replication::multi_leader::{Data, Update};
 use super::multi_leader::{Index, State, Write, item};
 use crate::figures::axis::Axis;
 use crate::figures::cursor::{Cursor, Focus};
-use crate::figures::drawing::{Bar, Drawing, Ink, Label};
+use crate::figures::drawing::{Bar, Drawing, Label, Style};
 
 /// The number of conflicts before an instant that are examined.
-const NEARBY: usize = 200;
+const MAX_EXAMINED: usize = 200;
 
 /// One side of a conflict: a write, and the states of its replica from just before it until both writes have arrived.
 struct Side<'a> {
@@ -24,20 +24,23 @@ struct Side<'a> {
 impl Index {
     fn sides(&self, pair: [u32; 2]) -> [Side<'_>; 2] {
         let writes = pair.map(|write| &self.writes[write as usize]);
-        let histories = &self.keys[self.keys.partition_point(|own| own.0 < writes[0].key)].1;
+        let histories = &self.keys[self.keys.partition_point(|&(key, _)| key < writes[0].key)].1;
         writes.map(|write| {
-            let all = &histories[write.replica as usize];
-            let from = all
+            let history = &histories[write.replica as usize];
+            let from = history
                 .partition_point(|state| state.at < write.at)
                 .saturating_sub(1);
-            let has_both = |state: &State| writes.iter().all(|own| state.clock.covers(own.dot()));
-            let both = all[from..].iter().take(64).position(has_both);
-            let last = &all[both.map_or(from + 1, |both| from + both).min(all.len() - 1)];
+            let has_both =
+                |state: &State| writes.iter().all(|write| state.clock.covers(write.dot()));
+            let both = history[from..].iter().take(64).position(has_both);
+            let last = &history[both
+                .map_or(from + 1, |both| from + both)
+                .min(history.len() - 1)];
             // One merge changes the state several times.
-            let to = all.partition_point(|state| state.at <= last.at);
+            let to = history.partition_point(|state| state.at <= last.at);
             Side {
                 write,
-                states: &all[from..to],
+                states: &history[from..to],
                 has_both: both.is_some(),
             }
         })
@@ -50,22 +53,22 @@ impl Index {
         if last.clock.of(side.write.replica) > side.write.dot().number {
             return None;
         }
-        let has = |own: u8| last.content >> own & 1 == 1;
+        let has = |element: u8| last.content >> element & 1 == 1;
         let is_kept = last
             .siblings
             .iter()
-            .any(|own| self.writes[*own as usize].value == side.write.value);
+            .any(|sibling| self.writes[*sibling as usize].value == side.write.value);
         match side.write.update {
-            Some(Update::Remove(own)) if other.update != Some(Update::Add(own)) => {
+            Some(Update::Remove(removed)) if other.update != Some(Update::Add(removed)) => {
                 let was_gone = side
                     .states
                     .iter()
-                    .any(|state| state.content >> own & 1 == 0);
-                (has(own) && was_gone && side.states[0].content >> own & 1 == 1)
-                    .then(|| format!("{} is back", item(own.into())))
+                    .any(|state| state.content >> removed & 1 == 0);
+                (has(removed) && was_gone && side.states[0].content >> removed & 1 == 1)
+                    .then(|| format!("{} is back", item(removed.into())))
             }
-            Some(Update::Add(own)) if other.update != Some(Update::Remove(own)) => {
-                (!has(own)).then(|| format!("{} is lost", item(own.into())))
+            Some(Update::Add(added)) if other.update != Some(Update::Remove(added)) => {
+                (!has(added)).then(|| format!("{} is lost", item(added.into())))
             }
             Some(Update::Increment) => {
                 let deficit = |state: &State| {
@@ -84,7 +87,7 @@ impl Index {
         }
     }
 
-    /// Grows with the other changes of the key. A conflict that does harm, between values that look different, has the least.
+    /// A penalty that grows with unrelated changes of the key. It is lowest for a harmful conflict between distinct values.
     pub(super) fn clutter(&self, pair: [u32; 2]) -> u64 {
         let [left, right] = self.sides(pair);
         let is_harmless =
@@ -98,7 +101,7 @@ impl Index {
         changes.min(100) + 200 * u64::from(!is_clear) + 400 * u64::from(is_harmless)
     }
 
-    /// From the first write until both replicas have both.
+    /// The time range from the first write until both replicas have both writes.
     fn time_range(&self, pair: [u32; 2]) -> (Instant, Instant) {
         let [left, right] = self
             .sides(pair)
@@ -119,7 +122,9 @@ impl Index {
             pair.iter()
                 .any(|write| writer_of(self.writes[*write as usize].value) == Some(request))
         });
-        pairs.take(NEARBY).min_by_key(|pair| self.clutter(*pair))
+        pairs
+            .take(MAX_EXAMINED)
+            .min_by_key(|pair| self.clutter(*pair))
     }
 
     /// The clearest conflict that is unresolved at an instant, or else the last one.
@@ -128,7 +133,7 @@ impl Index {
         let mut pairs = past
             .iter()
             .rev()
-            .take(NEARBY)
+            .take(MAX_EXAMINED)
             .map(|&(_, first, second)| [first, second]);
         let open = pairs.clone().filter(|pair| at <= self.time_range(*pair).1);
         open.min_by_key(|pair| self.clutter(*pair)).or(pairs.next())
@@ -162,7 +167,7 @@ impl Index {
                 let words = state
                     .siblings
                     .iter()
-                    .map(|own| self.word(&self.writes[*own as usize]));
+                    .map(|sibling| self.word(&self.writes[*sibling as usize]));
                 let words = words.collect::<Vec<_>>().join(" + ");
                 format!("{words} {}", self.clock(&state.clock))
             }
@@ -184,7 +189,7 @@ impl Index {
             .witness()
             .filter(|request| requests.contains(request));
         let mut drawing = Drawing {
-            callout: Ink::Good.says("Concurrent writes are merged"),
+            callout: Style::Good.says("Concurrent writes are merged"),
             bands: self.store.partitions(plan, &axis, (start, end)),
             ticks: axis.ticks(),
             focus: Focus::request(recording, request.unwrap_or(requests[0])),
@@ -207,26 +212,26 @@ impl Index {
                     .filter(|to| *to < arrives)
                     .fold(written, f64::max);
                 drawing.arrows.push(
-                    Ink::Network
+                    Style::Network
                         .says("replicate")
                         .during(healed, arrives)
                         .between(position, 1 - position),
                 );
             } else {
-                drawing.callout = Ink::Waiting.says("The replicas have diverged");
+                drawing.callout = Style::Waiting.says("The replicas have diverged");
             }
             if let Some(harm) = harm {
                 lane.bars.push(
-                    Ink::Bad
+                    Style::Bad
                         .says(&harm)
                         .at(axis.x(side.states[side.states.len() - 1].at)),
                 );
-                drawing.callout = Ink::Bad.says(format!("Concurrent writes: {harm}"));
+                drawing.callout = Style::Bad.says(format!("Concurrent writes: {harm}"));
             }
             drawing.lanes.push(lane);
         }
         if cursor.at < end {
-            drawing.callout = Ink::Waiting.says("Two replicas accept concurrent writes");
+            drawing.callout = Style::Waiting.says("Two replicas accept concurrent writes");
         }
         axis.place(cursor, &mut drawing);
         drawing
@@ -241,22 +246,22 @@ impl Index {
             .chain([1.0]);
         for (index, (state, to)) in side.states.iter().zip(ends).enumerate() {
             let from = if index == 0 { 0.0 } else { axis.x(state.at) };
-            let ink = match index {
-                _ if is_harmed && to >= 1.0 => Ink::Bad,
-                0 => Ink::Plain,
-                _ => Ink::Active,
+            let style = match index {
+                _ if is_harmed && to >= 1.0 => Style::Bad,
+                0 => Style::Plain,
+                _ => Style::Active,
             };
-            bars.extend((from < to).then(|| ink.says(self.content(state)).during(from, to)));
+            bars.extend((from < to).then(|| style.says(self.content(state)).during(from, to)));
         }
         bars
     }
 
     fn action(&self, plan: &Plan, recording: &Recording, write: &Write) -> Label {
         let request = writer_of(write.value).and_then(|id| recording.operations.get(id as usize));
-        let client = request.map_or("", |own| {
-            &plan.shape.topology.nodes[usize::from(own.client)].label
+        let client = request.map_or("", |request| {
+            &plan.shape.topology.nodes[usize::from(request.client)].label
         });
         let verb = if write.update.is_some() { "" } else { "write " };
-        Ink::Active.says(format!("{client}: {verb}{}", self.word(write)))
+        Style::Active.says(format!("{client}: {verb}{}", self.word(write)))
     }
 }

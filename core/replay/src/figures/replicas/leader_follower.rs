@@ -12,7 +12,7 @@ use netsplit_machines::replication::leader_follower::{Acknowledge, LeaderFollowe
 use super::operations::{self, Read, Versions};
 use super::{Body, Log, Replica, Replicas, Source, Store, lag_state, seconds, settings_at};
 use crate::figures::cursor::{Cursor, Focus};
-use crate::figures::drawing::{Content, Drawing, Ink, Label, Row};
+use crate::figures::drawing::{Content, Drawing, Label, Row, Style};
 use crate::figures::episode::Episode;
 use crate::figures::system::System;
 use netsplit_scenario::internal::cause::Harm;
@@ -26,12 +26,12 @@ const DROPPED: u32 = 9;
 #[derive(Clone, Copy, Default, Debug)]
 struct Segment {
     term: u32,
-    /// The index before its first entry.
+    /// The log index before the segment's first entry.
     after: u32,
     previous: usize,
 }
 
-/// A replica from an instant on.
+/// The state of a replica from an instant on.
 #[derive(Clone, Copy, Default, Debug)]
 struct State {
     at: Instant,
@@ -143,22 +143,22 @@ impl Index {
     fn matched(&self, logs: [State; 2]) -> u32 {
         let mut index = logs[0].length.min(logs[1].length);
         while index > 0 {
-            let [one, other] = logs.map(|log| self.segments[self.segment_of(log.segment, index)]);
-            if one.term == other.term {
+            let [left, right] = logs.map(|log| self.segments[self.segment_of(log.segment, index)]);
+            if left.term == right.term {
                 break;
             }
-            index = one.after.max(other.after);
+            index = left.after.max(right.after);
         }
         index
     }
 
     fn replica(&self, replica: u32, leader: u32, at: Instant) -> (Replica, Log) {
-        let (own, head) = (self.state(replica, at), self.state(leader, at));
-        let matched = self.matched([own, head]);
+        let (follower, head) = (self.state(replica, at), self.state(leader, at));
+        let matched = self.matched([follower, head]);
         let growth = &self.history(leader, at)[head.grows_from..];
         let first_missing = growth.get(growth.partition_point(|state| state.length <= matched));
         let lag = first_missing.map(|state| Unit::Seconds.print((at - state.at).as_secs()));
-        let (role, (state, tone)) = match (replica == leader, own.leads) {
+        let (role, (state, tone)) = match (replica == leader, follower.leads) {
             (true, _) => ("leader", ("takes writes".to_owned(), Tone::Plain)),
             (false, true) => ("old leader", ("split brain".to_owned(), Tone::Bad)),
             (false, false) => ("follower", lag_state(lag)),
@@ -173,7 +173,7 @@ impl Index {
         (
             replica,
             Log {
-                length: own.length,
+                length: follower.length,
                 matched,
                 missing,
             },
@@ -185,13 +185,13 @@ impl Index {
         let writes = counted(count, "write", "writes");
         if self.loses_writes {
             (
-                Ink::Bad.says(format!("{writes} lost")),
-                Ink::Bad.says(format!("The new leader lacks {writes}")),
+                Style::Bad.says(format!("{writes} lost")),
+                Style::Bad.says(format!("The new leader lacks {writes}")),
             )
         } else {
             (
-                Ink::Idle.says(format!("{count} unacknowledged")),
-                Ink::Good.says("The new leader has every acknowledged write"),
+                Style::Idle.says(format!("{count} unacknowledged")),
+                Style::Good.says("The new leader has every acknowledged write"),
             )
         }
     }
@@ -220,7 +220,8 @@ impl Index {
             && logs.iter().all(|log| log.length == log.matched)
         {
             let key = attempt.call.key;
-            let [old, new] = [attempt, write].map(|own| self.versions.name(key, own.call.value));
+            let [old, new] =
+                [attempt, write].map(|operation| self.versions.name(key, operation.call.value));
             let replica = moment.name(attempt.process);
             let text = format!(
                 "Stale read: {replica} returned {old} for key {key} after {new} was acknowledged."
@@ -232,7 +233,8 @@ impl Index {
             // Only asynchronous replication acknowledges entries that no follower has.
             let settings =
                 settings_at::<LeaderFollowerSettings>(moment.plan, self.store.node, since);
-            let is_async = settings.is_some_and(|own| own.acknowledge == Acknowledge::Async);
+            let is_async =
+                settings.is_some_and(|settings| settings.acknowledge == Acknowledge::Async);
             let loss = if is_async { Tone::Bad } else { Tone::Busy };
             let (text, tone) = match logs[0].length - self.matched(logs) {
                 0 => ("with all entries".to_owned(), Tone::Good),
@@ -248,9 +250,9 @@ impl Index {
             );
         }
         let text = match logs.iter().map(|log| log.missing).max() {
-            Some(most @ 1..) => format!(
+            Some(max_lag @ 1..) => format!(
                 "The slowest follower is {} behind the leader.",
-                counted(most, "entry", "entries")
+                counted(max_lag, "entry", "entries")
             ),
             _ => "Every replica has the leader's whole log.".to_owned(),
         };
@@ -267,7 +269,9 @@ impl Source for Index {
             Some(Acknowledge::SemiSync) => "Semi-synchronous: writes wait for one follower",
             _ => "Asynchronous: writes wait for no follower",
         };
-        let leaders = &self.leaders[..self.leaders.partition_point(|own| own.0 <= moment.at)];
+        let leaders = &self.leaders[..self
+            .leaders
+            .partition_point(|&(elected, _)| elected <= moment.at)];
         let leader = leaders.last().map_or(0, |last| last.1);
         let mut figure = Replicas {
             heading: heading.to_owned(),
@@ -291,21 +295,21 @@ impl Source for Index {
         let leader = self
             .leaders
             .iter()
-            .rfind(|own| own.0 <= at)
+            .rfind(|&&(elected, _)| elected <= at)
             .map_or(0, |last| last.1);
-        let all: Vec<_> = (0..self.store.count)
+        let replicas: Vec<_> = (0..self.store.count)
             .map(|replica| self.replica(replica, leader, at))
             .collect();
-        let diverged = all
+        let diverged = replicas
             .iter()
-            .map(|own| &own.1)
+            .map(|(_, log)| log)
             .find(|log| log.length > log.matched);
-        let dropped = self.dropped(0).0.ink;
-        let end = diverged.map_or(all[leader as usize].1.length, |log| {
+        let dropped = self.dropped(0).0.style;
+        let end = diverged.map_or(replicas[leader as usize].1.length, |log| {
             log.length.min(log.matched + DROPPED)
         });
-        for ((replica, log), process) in all.iter().zip(self.store.first..) {
-            let seat = self.system.board.seat_of(process);
+        for ((replica, log), process) in replicas.iter().zip(self.store.first..) {
+            let vertex = self.system.graph.vertex_of(process);
             let Some(card) = self
                 .system
                 .card(&mut drawing, process)
@@ -314,7 +318,7 @@ impl Source for Index {
                 continue;
             };
             let chip = |index: u32| match index {
-                _ if index <= log.matched => Ink::Active.says(index.to_string()),
+                _ if index <= log.matched => Style::Active.says(index.to_string()),
                 _ if index == end && end < log.length => {
                     dropped.says(format!("+{}", (log.length - end + 1).min(99)))
                 }
@@ -333,17 +337,17 @@ impl Source for Index {
             );
             let role = &replica.values[0].0;
             card.tag = if role == "leader" {
-                Ink::Good
+                Style::Good
             } else {
-                Ink::Plain
+                Style::Plain
             }
             .says(role);
             if log.length > log.matched {
                 let (note, callout) = self.dropped(log.length - log.matched);
                 card.notes = vec![note];
-                (drawing.callout, drawing.subject) = (callout, seat);
+                (drawing.callout, drawing.subject) = (callout, vertex);
             } else if replica.tone == Tone::Busy {
-                card.notes.push(Ink::Waiting.says(&replica.state));
+                card.notes.push(Style::Waiting.says(&replica.state));
             }
         }
         drawing

@@ -21,11 +21,11 @@ use netsplit_machines::replication::quorum::QuorumSettings;
 use serde::{Deserialize, Serialize};
 
 use super::axis::Axis;
-use super::drawing::{self, Bar, Ink};
+use super::drawing::{self, Bar, Style};
 use super::{Body, Family, Source, Subject};
 use netsplit_engine::kernel::Effect;
 
-/// Messages in flight that are drawn.
+/// The maximum number of in-flight messages to draw.
 const MAX_MESSAGES: usize = 40;
 
 pub(super) const FAMILY: Family = Family {
@@ -114,10 +114,12 @@ pub(super) fn settings_at<M: 'static>(plan: &Plan, node: u32, at: Instant) -> Op
 fn subjects(plan: &Plan) -> Vec<Subject> {
     let nodes = (0..).zip(&plan.shape.topology.nodes);
     let subjects = nodes.filter_map(|(index, node): (u32, _)| {
-        let own = &plan.settings[0].nodes[index as usize];
-        let is_replicated = own.machine_as::<QuorumSettings>().is_some()
-            || own.machine_as::<MultiLeaderSettings>().is_some()
-            || own.machine_as::<LeaderFollowerSettings>().is_some();
+        let node_settings = &plan.settings[0].nodes[index as usize];
+        let is_replicated = node_settings.machine_as::<QuorumSettings>().is_some()
+            || node_settings.machine_as::<MultiLeaderSettings>().is_some()
+            || node_settings
+                .machine_as::<LeaderFollowerSettings>()
+                .is_some();
         is_replicated.then(|| Subject {
             name: node.name.clone(),
             title: format!("Replication: {}", node.label),
@@ -129,8 +131,8 @@ fn subjects(plan: &Plan) -> Vec<Subject> {
 
 fn prepare(plan: &Plan, recording: &Recording, subject: &Subject) -> Box<dyn Source> {
     let node = &plan.shape.topology.nodes[subject.index as usize];
-    let own = &plan.settings[0].nodes[subject.index as usize];
-    let quorums = own.machine_as::<QuorumSettings>();
+    let node_settings = &plan.settings[0].nodes[subject.index as usize];
+    let quorums = node_settings.machine_as::<QuorumSettings>();
     let store = Store {
         node: subject.index,
         first: node.first,
@@ -139,7 +141,7 @@ fn prepare(plan: &Plan, recording: &Recording, subject: &Subject) -> Box<dyn Sou
     };
     if quorums.is_some() {
         Box::new(quorum::Index::new(plan, recording, store))
-    } else if let Some(settings) = own.machine_as() {
+    } else if let Some(settings) = node_settings.machine_as() {
         Box::new(multi_leader::Index::new(recording, store, *settings))
     } else {
         Box::new(leader_follower::Index::new(plan, recording, store))
@@ -151,20 +153,20 @@ fn prepare(plan: &Plan, recording: &Recording, subject: &Subject) -> Box<dyn Sou
 pub(super) struct VersionRead {
     pub request: u32,
     pub at: Instant,
-    /// The process that served it.
+    /// The process that served the read.
     pub process: u32,
     pub key: u32,
-    /// From 1; 0 if the key had no value.
+    /// The version that was read, from 1; 0 if the key had no value.
     pub version: u32,
     pub is_stale: bool,
 }
 
 /// The traced reads of all replicated stores, in the order of their requests.
 pub(super) fn versions_read(plan: &Plan, recording: &Recording) -> Vec<VersionRead> {
-    let mut all = Vec::new();
+    let mut version_reads = Vec::new();
     for (index, node) in plan.shape.topology.nodes.iter().enumerate() {
         let merges = plan.settings[0].nodes[index].machine_as::<MultiLeaderSettings>();
-        let has_versions = merges.is_none_or(|own| own.data == Data::Register);
+        let has_versions = merges.is_none_or(|settings| settings.data == Data::Register);
         if plan.shape.traits[index].is_store && node.members() > 1 && has_versions {
             let store = Store {
                 node: index as u32,
@@ -177,7 +179,7 @@ pub(super) fn versions_read(plan: &Plan, recording: &Recording) -> Vec<VersionRe
             {
                 let call = read.attempt.call;
                 if read.attempt.succeeded {
-                    all.push(VersionRead {
+                    version_reads.push(VersionRead {
                         request: call.request,
                         at: read.attempt.replied,
                         process: read.attempt.process,
@@ -189,8 +191,8 @@ pub(super) fn versions_read(plan: &Plan, recording: &Recording) -> Vec<VersionRe
             }
         }
     }
-    netsplit_base::sort::by_key(&mut all, |read| read.request);
-    all
+    netsplit_base::sort::by_key(&mut version_reads, |read| read.request);
+    version_reads
 }
 
 /// The processes of a store that hold data.
@@ -228,7 +230,7 @@ impl Store {
                 && fault.links.iter().any(is_inside)
         });
         cuts.map(|fault| {
-            Ink::Idle
+            Style::Idle
                 .says("network partition")
                 .during(axis.x(fault.from), axis.x(fault.to))
         })
@@ -237,8 +239,9 @@ impl Store {
 
     /// The observations of the replicas, in order.
     fn observations(self, recording: &Recording) -> Vec<&Observation> {
-        let all = recording.observations.iter();
-        all.filter(|seen| self.replica(seen.process).is_some())
+        let observations = recording.observations.iter();
+        observations
+            .filter(|seen| self.replica(seen.process).is_some())
             .collect()
     }
 
@@ -246,7 +249,9 @@ impl Store {
     fn finish(self, moment: &Moment<'_>, mut figure: Replicas) -> (Body, String) {
         let topology = &moment.plan.shape.topology;
         let processes = &topology.processes[self.first as usize..][..self.count as usize];
-        let spans_zones = processes.iter().any(|own| own.zone != processes[0].zone);
+        let spans_zones = processes
+            .iter()
+            .any(|process| process.zone != processes[0].zone);
         let mut text = format!("{}. {}", figure.heading, figure.caption);
         for ((process, shape), replica) in (self.first..).zip(processes).zip(&mut figure.replicas) {
             let status = moment.status(process);

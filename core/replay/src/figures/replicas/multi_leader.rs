@@ -12,15 +12,15 @@ use netsplit_machines::replication::multi_leader::{
 use super::operations::Versions;
 use super::{Body, Lane, Replica, Replicas, Source, Store, lag_state, seconds};
 use crate::figures::cursor::{Cursor, Focus};
-use crate::figures::drawing::{Drawing, Ink};
+use crate::figures::drawing::{Drawing, Style};
 use crate::figures::episode::Episode;
 
 use netsplit_engine::plan::Plan;
 use netsplit_scenario::internal::counted;
 
-/// Siblings that are spelled out.
+/// The maximum number of siblings to list.
 const MAX_SIBLINGS: usize = 3;
-/// Other keys that are listed.
+/// The maximum number of other keys to list.
 const MAX_KEYS: usize = 4;
 
 #[derive(Clone, Copy, Debug)]
@@ -29,7 +29,7 @@ pub(super) struct Write {
     pub key: u32,
     pub value: u32,
     pub replica: u32,
-    /// Counts the writes of this key, by replica, that the writer had seen, this one included.
+    /// The write's vector clock for its key, including the write itself.
     pub clock: Vector,
     pub update: Option<Update>,
 }
@@ -41,12 +41,12 @@ impl Write {
     }
 }
 
-/// A key at one replica, from an instant on.
+/// The state of a key at one replica, from an instant on.
 #[derive(Clone, Default, Debug)]
 pub(super) struct State {
     pub at: Instant,
     pub clock: Vector,
-    /// The latest writes that are values of the key, and the number of all of them.
+    /// The latest writes that are concurrent values of the key.
     pub siblings: Vec<u32>,
     pub count: usize,
     /// A counter, or a bit for each item of a set.
@@ -72,7 +72,7 @@ pub(super) struct Index {
     pub keys: Vec<(u32, Vec<Vec<State>>)>,
     /// Pairs of concurrent writes, each with the instant at which it arose.
     pub conflicts: Vec<(Instant, u32, u32)>,
-    /// A sample of them, which the data of the figure describe.
+    /// The sample of `conflicts` that the figure's data describe.
     examples: Vec<(Instant, u32, u32)>,
     /// For each replica, the times at which it applied its own writes, and at which it applied any write.
     pub applied: Vec<[Vec<Instant>; 2]>,
@@ -101,19 +101,19 @@ impl Index {
                 by_key.push((key, order, seen.at));
             }
             if let Observed::Merged { replica, .. } = seen.what {
-                let here = seen.process - store.first;
-                let [own, all] = &mut index.applied[here as usize];
-                own.extend((u32::from(replica) == here).then_some(seen.at));
-                all.push(seen.at);
+                let replica_index = seen.process - store.first;
+                let [local, applied] = &mut index.applied[replica_index as usize];
+                local.extend((u32::from(replica) == replica_index).then_some(seen.at));
+                applied.push(seen.at);
             }
         }
         sort::ascending(&mut by_key);
-        for of_key in by_key.chunk_by(|one, other| one.0 == other.0) {
-            let own: Vec<_> = of_key
+        for of_key in by_key.chunk_by(|left, right| left.0 == right.0) {
+            let key_observations: Vec<_> = of_key
                 .iter()
-                .map(|own| observations[own.1 as usize])
+                .map(|&(_, position, _)| observations[position as usize])
                 .collect();
-            index.add_key(of_key[0].0, &own);
+            index.add_key(of_key[0].0, &key_observations);
         }
         sort::ascending(&mut index.conflicts);
         index.examples.clone_from(&index.conflicts);
@@ -127,24 +127,24 @@ impl Index {
         let count = self.store.count as usize;
         let mut histories = vec![vec![State::default()]; count];
         // By replica: the number and index of each write that it took, and its current siblings.
-        let mut taken: Vec<Vec<(u32, u32)>> = vec![Vec::new(); count];
+        let mut local_writes: Vec<Vec<(u32, u32)>> = vec![Vec::new(); count];
         let mut siblings: Vec<Vec<u32>> = vec![Vec::new(); count];
         let mut last_merged = 0;
         for seen in observations {
-            let (at, here) = (seen.at, (seen.process - self.store.first) as usize);
-            let mut state = histories[here].last().cloned().unwrap_or_default();
+            let (at, replica_index) = (seen.at, (seen.process - self.store.first) as usize);
+            let mut state = histories[replica_index].last().cloned().unwrap_or_default();
             let find = |replica: u8, number| {
-                let own = &taken[usize::from(replica)];
-                own.get(own.partition_point(|write| write.0 < number))
-                    .map(|write| write.1)
+                let accepted = &local_writes[usize::from(replica)];
+                let position = accepted.partition_point(|write| write.0 < number);
+                accepted.get(position).map(|write| write.1)
             };
             match seen.what {
                 Observed::Written { value, number, .. } => {
-                    let (own, replica, write) =
-                        (&mut taken[here], here as u32, self.writes.len() as u32);
-                    own.truncate(own.partition_point(|write| write.0 < number));
-                    own.push((number, write));
-                    let (mut clock, number) = (state.clock, own.len() as u32);
+                    let accepted = &mut local_writes[replica_index];
+                    let (replica, write) = (replica_index as u32, self.writes.len() as u32);
+                    accepted.truncate(accepted.partition_point(|write| write.0 < number));
+                    accepted.push((number, write));
+                    let (mut clock, number) = (state.clock, accepted.len() as u32);
                     clock.add(Dot { replica, number });
                     self.writes.push(Write {
                         at,
@@ -154,7 +154,7 @@ impl Index {
                         clock,
                         update: None,
                     });
-                    self.compare_with_latest(at, &taken, write);
+                    self.compare_with_latest(at, &local_writes, write);
                     continue;
                 }
                 Observed::Merged {
@@ -168,16 +168,16 @@ impl Index {
                     };
                     last_merged = write as usize;
                     state.clock.add(self.writes[last_merged].dot());
-                    siblings[here].extend(counts.then_some(write));
-                    if let Some(own) = taken[here].last() {
-                        self.compare(at, own.1, write);
+                    siblings[replica_index].extend(counts.then_some(write));
+                    if let Some(&(_, latest)) = local_writes[replica_index].last() {
+                        self.compare(at, latest, write);
                     }
                 }
                 Observed::Replaced {
                     number, replica, ..
                 } => {
                     let replaced = find(replica, number);
-                    siblings[here].retain(|write| Some(*write) != replaced);
+                    siblings[replica_index].retain(|write| Some(*write) != replaced);
                 }
                 Observed::Updated {
                     update, content, ..
@@ -189,29 +189,32 @@ impl Index {
                 }
                 _ => {}
             }
-            histories[here].push(state.updated(at, &siblings[here]));
+            histories[replica_index].push(state.updated(at, &siblings[replica_index]));
         }
         self.keys.push((key, histories));
     }
 
     /// Compares a write with the latest one that each replica took.
-    fn compare_with_latest(&mut self, at: Instant, taken: &[Vec<(u32, u32)>], write: u32) {
-        for other in taken.iter().filter_map(|own| own.last()) {
-            self.compare(at, other.1, write);
+    fn compare_with_latest(&mut self, at: Instant, local_writes: &[Vec<(u32, u32)>], write: u32) {
+        for &(_, latest) in local_writes.iter().filter_map(|accepted| accepted.last()) {
+            self.compare(at, latest, write);
         }
     }
 
     /// Records a conflict if neither write had seen the other.
     fn compare(&mut self, at: Instant, first: u32, second: u32) {
-        let [one, other] = [first, second].map(|write| &self.writes[write as usize]);
-        if !one.clock.covers(other.dot()) && !other.clock.covers(one.dot()) {
+        let [left, right] = [first, second].map(|write| &self.writes[write as usize]);
+        if !left.clock.covers(right.dot()) && !right.clock.covers(left.dot()) {
             self.conflicts.push((at, first, second));
         }
     }
 
-    /// A key at every replica.
+    /// The state of a key at every replica.
     fn states(&self, key: u32, at: Instant) -> Vec<State> {
-        let histories = self.keys.get(self.keys.partition_point(|own| own.0 < key));
+        let histories = self.keys.get(
+            self.keys
+                .partition_point(|&(stored_key, _)| stored_key < key),
+        );
         let state = |replica| {
             let history: &Vec<State> = histories?.1.get(replica)?;
             history[..history.partition_point(|state| state.at <= at)]
@@ -232,8 +235,8 @@ impl Index {
     pub(super) fn name(&self, write: &Write) -> String {
         match write.update {
             Some(Update::Increment) => "+1".to_owned(),
-            Some(Update::Add(own)) => format!("add {}", item(own.into())),
-            Some(Update::Remove(own)) => format!("remove {}", item(own.into())),
+            Some(Update::Add(element)) => format!("add {}", item(element.into())),
+            Some(Update::Remove(element)) => format!("remove {}", item(element.into())),
             None => self.versions.name(write.key, write.value),
         }
     }
@@ -243,7 +246,7 @@ impl Index {
             Data::Counter => state.content.to_string(),
             Data::Set => {
                 let items = (0..ITEMS).filter(|item| state.content & 1 << item != 0);
-                let items: Vec<_> = items.map(|own| item(own.into())).collect();
+                let items: Vec<_> = items.map(|element| item(element.into())).collect();
                 if items.is_empty() {
                     "empty".to_owned()
                 } else {
@@ -256,16 +259,16 @@ impl Index {
                     .siblings
                     .iter()
                     .map(|write| &self.writes[*write as usize]);
-                let mut all: Vec<_> = writes
+                let mut values: Vec<_> = writes
                     .map(|write| (self.name(write), self.clock(&write.clock)))
                     .collect();
                 if state.count > MAX_SIBLINGS {
-                    all[0] = (
+                    values[0] = (
                         format!("+{} more", state.count - MAX_SIBLINGS + 1),
                         String::new(),
                     );
                 }
-                return all;
+                return values;
             }
         };
         vec![(content, self.clock(&state.clock))]
@@ -273,7 +276,11 @@ impl Index {
 
     fn key_lane(&self, key: u32, at: Instant) -> Lane {
         let text = |state| {
-            let names: Vec<_> = self.values(state).into_iter().map(|own| own.0).collect();
+            let names: Vec<_> = self
+                .values(state)
+                .into_iter()
+                .map(|(name, _)| name)
+                .collect();
             names.join(" | ")
         };
         let states = self.states(key, at);
@@ -335,14 +342,15 @@ pub(super) fn item(number: u32) -> &'static str {
 impl Source for Index {
     fn at(&self, moment: &Cursor<'_>) -> (Body, String) {
         let at = moment.at;
-        let conflict = self.examples[..self.examples.partition_point(|own| own.0 <= at)].last();
-        let conflict = conflict.map(|own| {
+        let conflict =
+            self.examples[..self.examples.partition_point(|&(time, _, _)| time <= at)].last();
+        let conflict = conflict.map(|&(time, first, second)| {
             (
-                own.0,
-                [own.1, own.2].map(|write| &self.writes[write as usize]),
+                time,
+                [first, second].map(|write| &self.writes[write as usize]),
             )
         });
-        let first_key = self.keys.first().map_or(0, |own| own.0);
+        let first_key = self.keys.first().map_or(0, |&(key, _)| key);
         let key = conflict.map_or(first_key, |(_, pair)| pair[0].key);
         let states = self.states(key, at);
         let resolution = match self.settings.conflicts {
@@ -359,7 +367,7 @@ impl Source for Index {
             ..Replicas::default()
         };
         let so_far = |times: &Vec<Instant>| times.partition_point(|time| *time <= at) as u32;
-        let total: u32 = self.applied.iter().map(|[own, _]| so_far(own)).sum();
+        let total: u32 = self.applied.iter().map(|[local, _]| so_far(local)).sum();
         for (state, [_, applied]) in states.iter().zip(&self.applied) {
             let missing = total.saturating_sub(so_far(applied));
             let values = self.values(state);
@@ -387,7 +395,7 @@ impl Source for Index {
         let others = self.keys.iter().take(MAX_KEYS);
         figure
             .lanes
-            .extend(others.map(|own| self.key_lane(own.0, at)));
+            .extend(others.map(|&(key, _)| self.key_lane(key, at)));
         self.store.finish(moment, figure)
     }
 
@@ -396,7 +404,7 @@ impl Source for Index {
         let example = focused.or_else(|| self.conflict_at(moment.example_time()));
         example.map_or_else(
             || Drawing {
-                callout: Ink::Good.says("No concurrent writes so far"),
+                callout: Style::Good.says("No concurrent writes so far"),
                 lanes: (0..self.store.count)
                     .map(|replica| self.store.lane(moment.plan, replica))
                     .collect(),

@@ -32,20 +32,21 @@ pub(super) struct Versions(Vec<(u32, u32, Instant)>);
 
 impl Versions {
     pub(super) fn new(recording: &Recording, store: Store) -> Self {
-        let mut all = Vec::new();
+        let mut writes = Vec::new();
         for call in &recording.store_calls {
             if u32::from(call.store) == store.node && call.kind.mutates() {
                 let acknowledged = Some(call.completed).filter(|_| is_success(call));
-                all.push((call.key, call.value, acknowledged.unwrap_or(Instant::NEVER)));
+                writes.push((call.key, call.value, acknowledged.unwrap_or(Instant::NEVER)));
             }
         }
-        sort::ascending(&mut all);
-        all.dedup_by_key(|(key, value, _)| (*key, *value));
-        Self(all)
+        sort::ascending(&mut writes);
+        writes.dedup_by_key(|(key, value, _)| (*key, *value));
+        Self(writes)
     }
 
     fn position(&self, key: u32, value: u32) -> usize {
-        self.0.partition_point(|own| (own.0, own.1) < (key, value))
+        self.0
+            .partition_point(|&(written_key, written, _)| (written_key, written) < (key, value))
     }
 
     /// `v3` for the value of the third write.
@@ -64,7 +65,10 @@ impl Versions {
     /// True if the value that a read returned was acknowledged before this write began.
     fn precedes(&self, value: u32, write: &StoreCall) -> bool {
         let returned = self.0.get(self.position(write.key, value));
-        value == 0 || returned.is_some_and(|own| own.1 == value && own.2 < write.invoked)
+        value == 0
+            || returned.is_some_and(|&(_, written, acknowledged)| {
+                written == value && acknowledged < write.invoked
+            })
     }
 }
 
@@ -76,12 +80,12 @@ fn is_success(call: &StoreCall) -> bool {
 pub(super) fn attempts(plan: &Plan, recording: &Recording, store: Store) -> Vec<Attempt> {
     let topology = &plan.shape.topology;
     let is_own = |process: u32| topology.processes[process as usize].node == store.node;
-    let own = recording.store_calls.iter();
-    let mut calls = own
+    let store_calls = recording.store_calls.iter();
+    let mut calls = store_calls
         .filter(|call| u32::from(call.store) == store.node)
         .peekable();
     let mut open: Vec<Option<Attempt>> = vec![None; recording.operations.len()];
-    let mut all = Vec::new();
+    let mut answered = Vec::new();
     for entry in &recording.entries {
         while let Some(call) = calls.next_if(|call| call.invoked <= entry.at) {
             if let Some(slot) = open.get_mut(call.request as usize) {
@@ -121,11 +125,11 @@ pub(super) fn attempts(plan: &Plan, recording: &Recording, store: Store) -> Vec<
             (attempt.replied, attempt.succeeded) = (entry.at, kind == MessageKind::Success);
             // The result of a reply that never reached its caller is not recorded.
             if !attempt.succeeded || is_success(&attempt.call) {
-                all.push(*attempt);
+                answered.push(*attempt);
             }
         }
     }
-    all
+    answered
 }
 
 /// The traced reads, in the order of their replies.
@@ -133,22 +137,27 @@ pub(super) fn reads(attempts: &[Attempt], versions: &Versions) -> Vec<Read> {
     // By key and time of acknowledgement: the write that began last among those acknowledged so far.
     let mut writes: Vec<(u32, Instant, u32)> = (0..)
         .zip(attempts)
-        .filter(|(_, own)| own.succeeded && own.call.kind.mutates())
-        .map(|(index, own)| (own.call.key, own.call.completed, index))
+        .filter(|(_, attempt)| attempt.succeeded && attempt.call.kind.mutates())
+        .map(|(index, attempt)| (attempt.call.key, attempt.call.completed, index))
         .collect();
     sort::ascending(&mut writes);
     for next in 1..writes.len() {
-        let [before, own] = [next - 1, next].map(|place| &attempts[writes[place].2 as usize].call);
-        if before.key == own.key && before.invoked > own.invoked {
+        let [before, current] =
+            [next - 1, next].map(|place| &attempts[writes[place].2 as usize].call);
+        if before.key == current.key && before.invoked > current.invoked {
             writes[next].2 = writes[next - 1].2;
         }
     }
-    let reads = attempts.iter().filter(|own| own.call.kind == Verb::Read);
+    let reads = attempts
+        .iter()
+        .filter(|attempt| attempt.call.kind == Verb::Read);
     let reads = reads.map(|attempt| {
         let call = &attempt.call;
-        let end = writes.partition_point(|own| (own.0, own.1) < (call.key, call.invoked));
-        let write = writes[..end].last().filter(|own| own.0 == call.key);
-        let write = write.map(|own| attempts[own.2 as usize]);
+        let end = writes.partition_point(|&(key, acknowledged, _)| {
+            (key, acknowledged) < (call.key, call.invoked)
+        });
+        let write = writes[..end].last().filter(|&&(key, _, _)| key == call.key);
+        let write = write.map(|&(_, _, index)| attempts[index as usize]);
         let is_older = write.is_some_and(|write| versions.precedes(call.value, &write.call));
         Read {
             attempt: *attempt,

@@ -18,9 +18,9 @@ use super::operations::{self, Attempt, Read, Versions};
 use super::sequence::Sequence;
 use super::{Body, Lane, Replica, Replicas, Source, Store, lag_state, seconds, settings_at};
 use crate::figures::cursor::{Cursor, Focus};
-use crate::figures::drawing::{self, Drawing, Ink};
+use crate::figures::drawing::{self, Drawing, Style};
 use crate::figures::episode::Episode;
-use crate::figures::history::{History, Life};
+use crate::figures::history::{History, ProcessState};
 use netsplit_scenario::internal::counted;
 use netsplit_scenario::internal::stored_version;
 
@@ -100,9 +100,9 @@ impl Traffic {
     ) -> Option<(Instant, Instant)> {
         let pair = self.pair(from, to)?;
         let sent = &self.sent[pair];
-        let later = sent[sent.partition_point(|own| own.0 < start)..].iter();
-        let mut during = later.take_while(|own| own.0 <= end);
-        let (at, _, arrives) = *during.find(|own| kinds.contains(&own.1))?;
+        let later = sent[sent.partition_point(|&(departure, _, _)| departure < start)..].iter();
+        let mut during = later.take_while(|&&(departure, _, _)| departure <= end);
+        let (at, _, arrives) = *during.find(|&&(_, kind, _)| kinds.contains(&kind))?;
         let is_delivered = arrives <= end && self.received[pair].binary_search(&arrives).is_ok();
         is_delivered.then_some((at, arrives))
     }
@@ -117,11 +117,11 @@ pub(super) struct Index {
     stored: Vec<Stored>,
     examples: Vec<Example>,
     traffic: Traffic,
-    /// In the order of their replies.
+    /// The reads, ordered by response time.
     pub reads: Vec<Read>,
     pub writes: Vec<Attempt>,
-    /// By process.
-    pub lives: Vec<Vec<Life>>,
+    /// The state history of each process.
+    pub process_states: Vec<Vec<ProcessState>>,
 }
 
 impl Index {
@@ -160,7 +160,7 @@ impl Index {
             traffic: Traffic::new(plan, recording, store),
             reads,
             writes: attempts,
-            lives: History::of(plan, recording).lives,
+            process_states: History::of(plan, recording).process_states,
         };
         // A stale or failed read replaces an ordinary one at once.
         let is_notable = |read: &Read| read.is_stale || !read.attempt.succeeded;
@@ -179,14 +179,14 @@ impl Index {
     pub(super) fn history(&self, key: u32, replica: u32) -> &[Stored] {
         let start = |replica| {
             self.stored
-                .partition_point(|own| (own.key, own.replica) < (key, replica))
+                .partition_point(|version| (version.key, version.replica) < (key, replica))
         };
         &self.stored[start(replica)..start(replica + 1)]
     }
 
     pub(super) fn held(&self, key: u32, replica: u32, at: Instant) -> Option<&Stored> {
         let history = self.history(key, replica);
-        history[..history.partition_point(|own| own.at <= at)].last()
+        history[..history.partition_point(|version| version.at <= at)].last()
     }
 
     /// True for a node of the ring that does not store a key.
@@ -257,7 +257,10 @@ impl Index {
         let settings: &QuorumSettings = settings_at(plan, self.store.node, write.received)?;
         Some(Example {
             read,
-            readers: responses.iter().map(|own| (own.0, own.2, own.3)).collect(),
+            readers: responses
+                .iter()
+                .map(|response| (response.0, response.2, response.3))
+                .collect(),
             writers: self.writers(traffic, &write, settings.write as usize)?,
         })
     }
@@ -273,14 +276,17 @@ impl Index {
         } = *write;
         let since = |replica| {
             let history = self.history(call.key, replica);
-            let later = history[history.partition_point(|own| own.at < received)..].iter();
-            later.take_while(move |own| own.at <= replied)
+            let later = history[history.partition_point(|version| version.at < received)..].iter();
+            later.take_while(move |version| version.at <= replied)
         };
         let mut copies = (0..self.store.count).flat_map(since);
-        let timestamp = copies.find(|own| own.value == call.value)?.timestamp;
+        let timestamp = copies
+            .find(|version| version.value == call.value)?
+            .timestamp;
         let acknowledgement = |replica: u32| {
             let (history, peer) = (self.history(call.key, replica), self.store.first + replica);
-            let stored = history.get(history.partition_point(|own| own.timestamp < timestamp))?;
+            let stored =
+                history.get(history.partition_point(|version| version.timestamp < timestamp))?;
             let mut at = stored.at;
             if peer != process {
                 let kinds = [MessageKind::Write, MessageKind::Hint];
@@ -295,9 +301,16 @@ impl Index {
             }
             (at <= replied).then_some((replica, at, 0_u32))
         };
-        let mut all: Vec<_> = (0..self.store.count).filter_map(acknowledgement).collect();
-        sort::by_key(&mut all, |own| own.1);
-        Some(all.get(..quorum)?.iter().map(|own| own.0).collect())
+        let mut acknowledgements: Vec<_> =
+            (0..self.store.count).filter_map(acknowledgement).collect();
+        sort::by_key(&mut acknowledgements, |&(_, acknowledged, _)| acknowledged);
+        Some(
+            acknowledgements
+                .get(..quorum)?
+                .iter()
+                .map(|&(replica, _, _)| replica)
+                .collect(),
+        )
     }
 
     fn replicas(&self, key: u32, members: u32, moment: &Moment<'_>) -> Vec<Replica> {
@@ -323,7 +336,7 @@ impl Index {
             let newer = (0..self.store.count).filter_map(|other| {
                 let history = self.history(key, other);
                 let is_old =
-                    |own: &Stored| held.is_some_and(|held| own.timestamp <= held.timestamp);
+                    |version: &Stored| held.is_some_and(|held| version.timestamp <= held.timestamp);
                 Some(history.get(history.partition_point(is_old))?.at)
             });
             let since = newer.min().filter(|since| *since <= at);
@@ -356,7 +369,8 @@ impl Index {
         let write = read.write.unwrap_or(read.attempt);
         let name = |value| self.versions.name(call.key, value);
         let (written, returned) = (name(write.call.value), name(call.value));
-        let is_reader = |replica: &u32| succeeded && readers.iter().any(|own| own.0 == *replica);
+        let is_reader =
+            |replica: &u32| succeeded && readers.iter().any(|&(reader, _, _)| reader == *replica);
         figure.overlap = writers.iter().copied().filter(is_reader).collect();
         let overlaps = !figure.overlap.is_empty();
         (figure.caption, figure.tone) = if succeeded {
@@ -381,7 +395,7 @@ impl Index {
                 detail: format!("acked at {}", seconds(write.replied)),
                 cells: writers
                     .iter()
-                    .map(|own| (*own, written.clone(), Tone::Plain))
+                    .map(|replica| (*replica, written.clone(), Tone::Plain))
                     .collect(),
             },
             Lane {
@@ -389,7 +403,7 @@ impl Index {
                 detail: format!("at {}", seconds(replied)),
                 cells: readers
                     .iter()
-                    .map(|own| (own.0, name(own.1), tone))
+                    .map(|&(replica, value, _)| (replica, name(value), tone))
                     .collect(),
             },
         ];
@@ -445,10 +459,10 @@ impl Source for Index {
         };
         let shown = self
             .examples
-            .partition_point(|own| own.read.attempt.replied <= moment.at);
+            .partition_point(|example| example.read.attempt.replied <= moment.at);
         let example = self.examples[..shown].last();
-        let first_key = self.stored.first().map_or(0, |own| own.key);
-        let key = example.map_or(first_key, |own| own.read.attempt.call.key);
+        let first_key = self.stored.first().map_or(0, |version| version.key);
+        let key = example.map_or(first_key, |example| example.read.attempt.call.key);
         let mut figure = Replicas {
             heading: format!("N={replicas} W={write} R={read}: {rule}"),
             key,
@@ -472,7 +486,7 @@ impl Source for Index {
 
     fn draw(&self, moment: &Cursor<'_>, _: &Body) -> Drawing {
         let mut drawing = Drawing {
-            callout: Ink::Plain.says("No write yet"),
+            callout: Style::Plain.says("No write yet"),
             lanes: vec![drawing::Lane::new("", "Write")],
             ..Drawing::default()
         };

@@ -11,10 +11,10 @@ use super::settings_at;
 use crate::figures::axis::Axis;
 use crate::figures::consensus::outage;
 use crate::figures::cursor::{Cursor, Focus};
-use crate::figures::drawing::{Drawing, Ink, Label};
+use crate::figures::drawing::{Drawing, Label, Style};
 
 /// The number of operations around an instant that are examined.
-const NEARBY: usize = 64;
+const MAX_EXAMINED: usize = 64;
 
 /// With more changes of the key, only those of the drawn write get room on the time axis.
 const MAX_EVENTS: usize = 16;
@@ -70,14 +70,14 @@ impl<'a> Sequence<'a> {
         );
         let reads = later
             .iter()
-            .take(NEARBY)
+            .take(MAX_EXAMINED)
             .filter(|read| read.write.is_some_and(|write| write.received <= at));
         let (written, later) = index
             .writes
             .split_at(index.writes.partition_point(|write| write.replied < at));
         let mut writes = later
             .iter()
-            .take(NEARBY)
+            .take(MAX_EXAMINED)
             .filter(|write| write.received <= at);
         let of_read = |read: &_| Self::of_read(index, index.example(plan, *read));
         let of_write = |write: &_| Self::of_write(index, *write);
@@ -93,14 +93,14 @@ impl<'a> Sequence<'a> {
             .or_else(|| written.last().map(of_write))
     }
 
-    /// The operation that it is about.
+    /// The main operation: the read if there is one, or else the write.
     pub(super) fn last(&self) -> &Attempt {
         self.read
             .as_ref()
             .map_or(&self.write, |example| &example.read.attempt)
     }
 
-    /// The versions that a replica stores meanwhile.
+    /// The versions that a replica stores during the sequence.
     fn changes(&self, replica: u32) -> &[Stored] {
         let history = self.index.history(self.write.call.key, replica);
         let from = history.partition_point(|stored| stored.at < self.write.received);
@@ -145,7 +145,7 @@ impl<'a> Sequence<'a> {
             self.add_versions(replica, &axis, drawing);
             let bars = &mut drawing.lanes[replica as usize + 1].bars;
             if bars.is_empty() && self.index.is_bystander(replica, write.call.key) {
-                bars.push(Ink::Idle.says("other keys").during(0.0, 1.0));
+                bars.push(Style::Idle.says("other keys").during(0.0, 1.0));
             }
             self.add_outages(replica, &axis, drawing);
         }
@@ -154,22 +154,22 @@ impl<'a> Sequence<'a> {
         let (name, replied) = (self.name(write.call.value), axis.x(write.replied));
         let (mark, result) = if write.succeeded {
             (
-                Ink::Good.says("acknowledged"),
-                Ink::Plain.says(format!("Write {name} is acknowledged")),
+                Style::Good.says("acknowledged"),
+                Style::Plain.says(format!("Write {name} is acknowledged")),
             )
         } else {
             (
-                Ink::Bad.says("no quorum"),
-                Ink::Bad.says(format!("The write fails: it needs {needed}")),
+                Style::Bad.says("no quorum"),
+                Style::Bad.says(format!("The write fails: it needs {needed}")),
             )
         };
-        let bar = Ink::Active.says(format!("{name} to {needed}"));
+        let bar = Style::Active.says(format!("{name} to {needed}"));
         drawing.lanes[0].bars = vec![
             bar.during(axis.x(write.received), replied),
             mark.at(replied),
         ];
         drawing.callout = if cursor.at < write.replied {
-            Ink::Active.says(format!("Write {name} waits for {needed}"))
+            Style::Active.says(format!("Write {name} waits for {needed}"))
         } else {
             result
         };
@@ -181,7 +181,7 @@ impl<'a> Sequence<'a> {
             if read.replied <= cursor.at {
                 drawing.callout = result;
             } else if read.received <= cursor.at {
-                drawing.callout = Ink::Active.says("A later read waits for its quorum");
+                drawing.callout = Style::Active.says("A later read waits for its quorum");
             }
         }
         drawing.bands = store.partitions(cursor.plan, &axis, (write.received, self.last().replied));
@@ -212,15 +212,15 @@ impl<'a> Sequence<'a> {
             let is_rest = order.is_gt() && self.read.is_none() && position + 1 < versions.len();
             let next = versions.get(position + 1).filter(|_| !is_rest);
             let label = match order {
-                _ if is_rest => Ink::Plain.says("later writes"),
-                std::cmp::Ordering::Less => Ink::Idle.says(self.name(stored.value)),
-                _ => Ink::Good.says(self.name(stored.value)),
+                _ if is_rest => Style::Plain.says("later writes"),
+                std::cmp::Ordering::Less => Style::Idle.says(self.name(stored.value)),
+                _ => Style::Good.says(self.name(stored.value)),
             };
             drawing.lanes[replica as usize + 1]
                 .bars
                 .push(label.during(from, next.map_or(1.0, |next| axis.x(next.at))));
             if order.is_eq() && is_writer {
-                let message = Ink::Active.says("").during(axis.x(write.received), from);
+                let message = Style::Active.says("").during(axis.x(write.received), from);
                 drawing.arrows.push(message.between(0, replica + 1));
             } else if is_rest {
                 break;
@@ -229,13 +229,14 @@ impl<'a> Sequence<'a> {
     }
 
     fn add_outages(&self, replica: u32, axis: &Axis, drawing: &mut Drawing) {
-        let lives = &self.index.lives[(self.index.store.first + replica) as usize];
-        let ends = lives
+        let process_states =
+            &self.index.process_states[(self.index.store.first + replica) as usize];
+        let ends = process_states
             .iter()
             .skip(1)
             .map(|life| life.since)
             .chain([Instant::NEVER]);
-        for (life, end) in lives.iter().zip(ends) {
+        for (life, end) in process_states.iter().zip(ends) {
             let (from, to) = (axis.x(life.since), axis.x(end));
             if outage(life.status).is_some() && from < to {
                 drawing.lanes[replica as usize + 1].interrupt(life.status, from, to);
@@ -249,25 +250,25 @@ impl<'a> Sequence<'a> {
         let (returned, replied) = (self.name(read.call.value), axis.x(read.replied));
         let (mark, callout) = match (read.succeeded, example.read.is_stale) {
             (false, _) => (
-                Ink::Bad.says("no quorum"),
+                Style::Bad.says("no quorum"),
                 "The read reaches too few replicas".to_owned(),
             ),
             (true, true) => (
-                Ink::Bad.says(format!("stale {returned}")),
+                Style::Bad.says(format!("stale {returned}")),
                 format!("Stale read: it misses {}", self.name(self.write.call.value)),
             ),
             (true, false) => (
-                Ink::Good.says(returned),
+                Style::Good.says(returned),
                 "The read sees the write".to_owned(),
             ),
         };
         for &(replica, _, sent) in &example.readers {
-            let response = Ink::Active.says("").during(axis.x(sent), replied);
+            let response = Style::Active.says("").during(axis.x(sent), replied);
             drawing.arrows.push(response.between(replica + 1, last));
         }
         let (callout, bar) = (
-            mark.ink.says(callout),
-            Ink::Active.says(counted(example.readers.len(), "response")),
+            mark.style.says(callout),
+            Style::Active.says(counted(example.readers.len(), "response")),
         );
         drawing.lanes[last as usize].bars =
             vec![bar.during(axis.x(read.received), replied), mark.at(replied)];

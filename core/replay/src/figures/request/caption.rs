@@ -20,7 +20,7 @@ use netsplit_scenario::internal::RaceKind;
 const MANY_CALLS: usize = 8;
 
 /// The rows that the text alternative lists.
-const DESCRIBED: u32 = 9;
+const MAX_DESCRIBED_ROWS: u32 = 9;
 
 /// The subject of a caption, as far as the drawing depends on it.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -58,7 +58,10 @@ pub(super) fn empty(recording: &Recording, selection: Selection) -> (RequestTrac
 
 /// The text alternative: the most important rows, from the top.
 pub(super) fn description(figure: &RequestTrace) -> String {
-    let lanes = figure.lanes.iter().filter(|lane| lane.rank < DESCRIBED);
+    let lanes = figure
+        .lanes
+        .iter()
+        .filter(|lane| lane.rank < MAX_DESCRIBED_ROWS);
     let rows: Vec<_> = lanes
         .map(|lane| joined(&lane.label, ", ", &lane.text))
         .collect();
@@ -67,17 +70,17 @@ pub(super) fn description(figure: &RequestTrace) -> String {
 }
 
 pub(super) fn of(traced: &[Traced<'_>], example: &Example) -> (Caption, Topic) {
-    let (mut own, mut rival) = (&traced[0], &traced[traced.len() - 1]);
-    if own.number != example.request {
-        std::mem::swap(&mut own, &mut rival);
+    let (mut subject, mut rival) = (&traced[0], &traced[traced.len() - 1]);
+    if subject.number != example.request {
+        std::mem::swap(&mut subject, &mut rival);
     }
-    if let Some((reason, tone)) = finding(own, rival, &example.finding) {
+    if let Some((reason, tone)) = finding(subject, rival, &example.finding) {
         return (caption(example.finding.name(), reason, tone), Topic::Other);
     }
     let request = Request {
-        own,
-        attempts: own.awaited(),
-        latency: own.operation.latency_until(own.horizon),
+        traced: subject,
+        attempts: subject.awaited(),
+        latency: subject.operation.latency_until(subject.horizon),
     };
     let mechanisms = [
         Request::failure,
@@ -85,36 +88,36 @@ pub(super) fn of(traced: &[Traced<'_>], example: &Example) -> (Caption, Topic) {
         Request::outbox,
         Request::throttling,
     ];
-    let found = mechanisms.iter().find_map(|mechanism| mechanism(&request));
-    found
+    let mechanism_caption = mechanisms.iter().find_map(|mechanism| mechanism(&request));
+    mechanism_caption
         .zip(Some(Topic::Other))
         .or_else(|| Some((request.hedge()?, Topic::Hedge)))
         .or_else(|| Some((request.many_calls()?, Topic::Other)))
         .unwrap_or_else(|| (request.longest_part(), Topic::Latency))
 }
 
-fn finding(own: &Traced<'_>, rival: &Traced<'_>, finding: &Finding) -> Option<(String, Tone)> {
-    let (number, other) = (own.number, rival.number);
-    let holder = if number == other {
+fn finding(request: &Traced<'_>, rival: &Traced<'_>, finding: &Finding) -> Option<(String, Tone)> {
+    let (number, rival_number) = (request.number, rival.number);
+    let holder = if number == rival_number {
         "another of its calls".to_owned()
     } else {
-        format!("#{other}")
+        format!("#{rival_number}")
     };
     let stale = |process: u32, verb: &str| {
         let (old, new) = (
-            tokens(own).min().unwrap_or(0),
+            tokens(request).min().unwrap_or(0),
             tokens(rival).max().unwrap_or(0),
         );
-        let store = own.plan.process_label(process);
+        let store = request.plan.process_label(process);
         format!(
             "#{number} lost its lock to {holder} (token {new}). It then wrote with its old token {old}, and {store} {verb} the write."
         )
     };
     let reason = match finding {
         Finding::Latency | Finding::Failure | Finding::KeyedRetry => return None,
-        Finding::Duplicate(process) => duplicate(own, own.node(*process)),
+        Finding::Duplicate(process) => duplicate(request, request.node(*process)),
         Finding::Race(RaceKind::Violation) => {
-            own.notes.iter().find_map(|note| match &note.fact {
+            request.notes.iter().find_map(|note| match &note.fact {
                 Fact::Transaction(access) => Some(format!(
                     "Request #{number} committed {}, which violates the invariant {}.",
                     access.writes,
@@ -124,14 +127,14 @@ fn finding(own: &Traced<'_>, rival: &Traced<'_>, finding: &Finding) -> Option<(S
             })?
         }
         Finding::Race(RaceKind::LostUpdate(_)) => format!(
-            "#{number} read a value before #{other} committed a change to it, then wrote a result based on the old value. The update of #{other} is lost."
+            "#{number} read a value before #{rival_number} committed a change to it, then wrote a result based on the old value. The update of #{rival_number} is lost."
         ),
         Finding::Race(RaceKind::WriteSkew) => format!(
-            "#{other} and #{number} each read a value that the other then changed. They wrote different columns, so both committed."
+            "#{rival_number} and #{number} each read a value that the other then changed. They wrote different columns, so both committed."
         ),
         Finding::Race(RaceKind::Conflict | RaceKind::Deadlock) => {
             let reason = format!(
-                "#{other} and #{number} used the same row concurrently. The database aborted #{number}, so it could not commit a result based on old values."
+                "#{rival_number} and #{number} used the same row concurrently. The database aborted #{number}, so it could not commit a result based on old values."
             );
             return Some((reason, Tone::Good));
         }
@@ -151,25 +154,26 @@ fn finding(own: &Traced<'_>, rival: &Traced<'_>, finding: &Finding) -> Option<(S
     Some((reason, Tone::Bad))
 }
 
-fn tokens(own: &Traced<'_>) -> impl Iterator<Item = u32> {
-    own.journey
+fn tokens(request: &Traced<'_>) -> impl Iterator<Item = u32> {
+    request
+        .journey
         .tasks
         .iter()
         .map(Task::token)
         .filter(|token| *token > 0)
 }
 
-fn duplicate(own: &Traced<'_>, node: usize) -> String {
-    let notes = own
+fn duplicate(request: &Traced<'_>, node: usize) -> String {
+    let notes = request
         .notes
         .iter()
-        .filter(|note| own.node(note.process) == node);
+        .filter(|note| request.node(note.process) == node);
     let times = times(
         1 + notes
             .filter(|note| matches!(note.fact, Fact::Duplicate))
             .count(),
     );
-    let timed_out = own.awaited().iter().any(|(call, attempt)| {
+    let timed_out = request.awaited().iter().any(|(call, attempt)| {
         call.attempts.len() > 1 && attempt.outcome == Some(Outcome::Timeout)
     });
     let cause = if timed_out {
@@ -177,13 +181,16 @@ fn duplicate(own: &Traced<'_>, node: usize) -> String {
     } else {
         "The write was delivered more than once."
     };
-    let (store, number) = (&own.plan.shape.topology.nodes[node].label, own.number);
+    let (store, number) = (
+        &request.plan.shape.topology.nodes[node].label,
+        request.number,
+    );
     format!("{cause} {store} executed the write of request #{number} {times}.")
 }
 
 /// A request without an anomaly.
 struct Request<'a> {
-    own: &'a Traced<'a>,
+    traced: &'a Traced<'a>,
     /// Callers come before their callees.
     attempts: Vec<(&'a Call, &'a Attempt)>,
     latency: Span,
@@ -195,28 +202,28 @@ impl Request<'_> {
     }
 
     fn label(&self, process: u32) -> &str {
-        self.own.plan.process_label(process)
+        self.traced.plan.process_label(process)
     }
 
     fn failure(&self) -> Option<Caption> {
-        let own = self.own;
-        if own.operation.is_success() {
+        let traced = self.traced;
+        if traced.operation.is_success() {
             return None;
         }
-        let Some(outcome) = own.operation.outcome else {
+        let Some(outcome) = traced.operation.outcome else {
             return Some(self.timed("No response after", self.longest_part().reason, Tone::Busy));
         };
-        let (mut call, mut cause) = (own.journey.calls.first(), String::new());
+        let (mut call, mut cause) = (traced.journey.calls.first(), String::new());
         while let Some(failed) = call
             && let Some(last) = failed.decisive()
         {
-            let route = Place::Call(failed.route).name(&own.plan.shape);
+            let route = Place::Call(failed.route).name(&traced.plan.shape);
             cause = format!(
                 "The call from {route} failed ({}).",
                 last.outcome.unwrap_or(outcome).word()
             );
-            let task = own.task(last).filter(|task| task.left <= last.over);
-            call = task.and_then(|task| task.failed_call(&own.journey));
+            let task = traced.task(last).filter(|task| task.left <= last.over);
+            call = task.and_then(|task| task.failed_call(&traced.journey));
         }
         Some(self.timed(
             "Failed after",
@@ -227,17 +234,17 @@ impl Request<'_> {
 
     fn deduplication(&self) -> Option<Caption> {
         let task = self
-            .own
+            .traced
             .journey
             .tasks
             .iter()
             .find(|task| task.is_deduplicated)?;
-        let (store, number) = (self.label(task.process), self.own.number);
+        let (store, number) = (self.label(task.process), self.traced.number);
         let reason = format!(
             "{store} received the write of request #{number} again, recognised its idempotency key and did not execute the duplicate."
         );
         let has_duplicate = self
-            .own
+            .traced
             .notes
             .iter()
             .any(|note| matches!(note.fact, Fact::Duplicate));
@@ -245,7 +252,7 @@ impl Request<'_> {
     }
 
     fn outbox(&self) -> Option<Caption> {
-        let (committed, published) = self.own.outbox()?;
+        let (committed, published) = self.traced.outbox()?;
         let (store, delay) = (
             self.label(committed.process),
             duration(published.at - committed.at),
@@ -258,8 +265,8 @@ impl Request<'_> {
 
     /// The CPU quota of a process when the request arrived, in words.
     fn quota(&self, process: u32) -> Option<String> {
-        let settings = settings_at(self.own.plan, self.own.operation.arrived);
-        let cpu = settings.nodes[self.own.node(process)].cpu?;
+        let settings = settings_at(self.traced.plan, self.traced.operation.arrived);
+        let cpu = settings.nodes[self.traced.node(process)].cpu?;
         Some(format!(
             "its CPU quota of {} per {} period",
             cpu.quota?, cpu.period
@@ -268,7 +275,7 @@ impl Request<'_> {
 
     fn throttling(&self) -> Option<Caption> {
         let total = |attempt| {
-            self.own
+            self.traced
                 .throttled(attempt)
                 .iter()
                 .map(|(from, to)| (*to - *from).0)
@@ -293,15 +300,15 @@ impl Request<'_> {
 
     fn hedge(&self) -> Option<Caption> {
         let hedges = self.attempts.iter().filter(|(call, attempt)| {
-            call.is_hedge(attempt) && attempt.sent < self.own.operation.completed
+            call.is_hedge(attempt) && attempt.sent < self.traced.operation.completed
         });
         let (call, hedge) = hedges.max_by_key(|(call, _)| call.to - call.from)?;
         let first = call.attempts.first()?;
         let (slow, second) = (self.label(first.to?), self.label(hedge.to?));
-        let slower = self.attempts.iter().filter(|(other, _)| {
-            other.route == call.route && other.from == call.from && other.to > call.to
+        let slower = self.attempts.iter().filter(|(sibling, _)| {
+            sibling.route == call.route && sibling.from == call.from && sibling.to > call.to
         });
-        let result = if let Some((_, slowest)) = slower.max_by_key(|(other, _)| other.to) {
+        let result = if let Some((_, slowest)) = slower.max_by_key(|(sibling, _)| sibling.to) {
             format!(
                 "The slowest call, to {}, was not hedged.",
                 self.label(slowest.to?)
@@ -325,13 +332,17 @@ impl Request<'_> {
         let tasks = self
             .attempts
             .iter()
-            .filter_map(|(_, attempt)| self.own.task(attempt));
+            .filter_map(|(_, attempt)| self.traced.task(attempt));
         let task = tasks
             .max_by_key(|task| task.calls.len())
             .filter(|task| task.calls.len() >= MANY_CALLS)?;
         let (mut rounds, mut busy, mut end) = (0, 0, Instant::ZERO);
-        for call in task.calls.iter().map(|call| &self.own.journey.calls[*call]) {
-            let to = call.to.min(task.left).min(self.own.horizon);
+        for call in task
+            .calls
+            .iter()
+            .map(|call| &self.traced.journey.calls[*call])
+        {
+            let to = call.to.min(task.left).min(self.traced.horizon);
             rounds += u64::from(call.from >= end);
             busy += (to - call.from.max(end)).0;
             end = end.max(to);
@@ -344,7 +355,7 @@ impl Request<'_> {
         let ended = task
             .calls
             .iter()
-            .filter(|call| self.own.journey.calls[**call].to <= task.left)
+            .filter(|call| self.traced.journey.calls[**call].to <= task.left)
             .count();
         let reason = match rounds {
             1 if ended < calls => format!(
@@ -359,10 +370,10 @@ impl Request<'_> {
     }
 
     fn longest_part(&self) -> Caption {
-        let own = self.own;
+        let traced = self.traced;
         let mut longest = (Span::ZERO, Spent::Rest, Place::Call(0));
         let mut consider = |from: Instant, to: Instant, spent, place| {
-            let time = to.min(own.operation.arrived + self.latency) - from;
+            let time = to.min(traced.operation.arrived + self.latency) - from;
             if time > longest.0 {
                 longest = (time, spent, place);
             }
@@ -373,13 +384,13 @@ impl Request<'_> {
                 consider(wait.from, wait.to, wait.spent, route);
             }
             let Some(process) = attempt.to else { continue };
-            let ((start, end), callee) = (own.served(attempt), Place::Process(process));
-            if let Some(outage) = own.outage(process, (start, end)) {
+            let ((start, end), callee) = (traced.served(attempt), Place::Process(process));
+            if let Some(outage) = traced.outage(process, (start, end)) {
                 consider(outage.from, outage.to, Spent::Standstill, callee);
             } else if attempt.task.is_none() {
                 consider(start, end, Spent::InVain, callee);
             }
-            for (from, to, spent) in own.phases(attempt) {
+            for (from, to, spent) in traced.phases(attempt) {
                 let place = if spent == Spent::Travel {
                     route
                 } else {
@@ -391,10 +402,10 @@ impl Request<'_> {
         let (time, spent, place) = longest;
         let mut reason = String::new();
         // A short step does not explain a failure.
-        if time > Span::ZERO && (own.operation.is_success() || time * 4 > self.latency) {
+        if time > Span::ZERO && (traced.operation.is_success() || time * 4 > self.latency) {
             reason = format!(
                 "The longest step was {}: {}.",
-                spent.says(place, &own.plan.shape),
+                spent.says(place, &traced.plan.shape),
                 duration(time)
             );
         }

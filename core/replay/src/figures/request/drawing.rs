@@ -1,4 +1,4 @@
-//! Draws a waterfall. A short call becomes a mark on the lane of its caller, so that few lanes tell the story.
+//! Draws a waterfall. A short call becomes a mark on its caller's lane, which keeps the number of lanes low.
 
 use netsplit_base::panel::Tone;
 use netsplit_base::time::Instant;
@@ -10,18 +10,18 @@ use super::examples::Finding;
 use super::row::{Ending, Role, Row};
 use super::{RequestTrace, Spent};
 use crate::figures::axis::{Axis, ticks};
-use crate::figures::drawing::{Bar, Drawing, Ink, Label, Lane};
+use crate::figures::drawing::{Bar, Drawing, Label, Lane, Style};
 
-/// A call below this part of the time axis gets no lane.
-const BRIEF: f64 = 0.05;
+/// A call shorter than this fraction of the time axis gets no lane.
+const MIN_LANE_FRACTION: f64 = 0.05;
 
 /// Work for a caller that has given up extends the axis by at most this factor.
-const OVERRUN: f64 = 1.2;
+const MAX_AXIS_EXTENSION: f64 = 1.2;
 
 /// The drawing of a figure without rows.
 pub(super) fn empty(trace: &RequestTrace) -> Drawing {
     Drawing {
-        callout: Ink::from(trace.caption.tone).says(&trace.caption.headline),
+        callout: Style::from(trace.caption.tone).says(&trace.caption.headline),
         ..Drawing::default()
     }
 }
@@ -48,7 +48,10 @@ fn extent(trace: &RequestTrace) -> Option<(f64, f64)> {
     let end = segments.map(|segment| segment.1).fold(last, f64::max);
     Some((
         start,
-        (end - start).min((last - start) * OVERRUN).max(1e-6) / 0.97,
+        (end - start)
+            .min((last - start) * MAX_AXIS_EXTENSION)
+            .max(1e-6)
+            / 0.97,
     ))
 }
 
@@ -84,7 +87,7 @@ pub(super) fn of(trace: &RequestTrace, rows: &[Row], topic: Topic, finding: &Fin
     if let (Finding::Race(RaceKind::LostUpdate(_) | RaceKind::WriteSkew), [_, _, _, _]) =
         (finding, &drawing.lanes[..])
     {
-        // The requests only wait for their transactions, which take their names.
+        // The requests only wait for their transactions, so each pair of lanes is merged under the request's name.
         let merged = drawing.lanes.chunks(2).map(|pair| Lane {
             name: pair[0].name.clone(),
             ..pair[1].clone()
@@ -113,21 +116,24 @@ impl Painter<'_> {
                 .fold(to, f64::max);
             let mut index = path.last().copied().unwrap_or(0);
             if row.role == Role::Backoff {
-                wait = Some(Ink::Repeat.says("backoff").during(from, to));
+                wait = Some(Style::Repeat.says("backoff").during(from, to));
             } else if row.role == Role::Throttling {
                 let stops = lane.segments.iter().map(|stop| {
-                    Ink::Waiting
+                    Style::Waiting
                         .says("CPU throttled")
                         .during(self.x(stop.0), self.x(stop.1))
                 });
                 let stops: Vec<_> = stops.collect();
                 let bars = &mut self.drawing.lanes[index].bars;
-                for idle in bars.iter_mut().filter(|bar| bar.label.ink == Ink::Plain) {
+                for idle in bars
+                    .iter_mut()
+                    .filter(|bar| bar.label.style == Style::Plain)
+                {
                     idle.label.text.clear();
                 }
                 bars.extend(stops);
-            } else if lane.depth > 0 && reach - from < BRIEF && !is_actor(row) {
-                // The loser of a hedge may still commit, but that is another story.
+            } else if lane.depth > 0 && reach - from < MIN_LANE_FRACTION && !needs_lane(row) {
+                // The losing attempt of a hedge may still commit, but marking that would distract from the hedge.
                 if lane.calls.is_empty() && self.topic != Topic::Hedge {
                     self.mark(index, row, to);
                 }
@@ -177,7 +183,7 @@ impl Painter<'_> {
         if lane.calls.is_empty() {
             let is_idle = lane.segments.iter().all(|segment| width(segment) < 0.1);
             bars.push(
-                Ink::Plain
+                Style::Plain
                     .says(if is_idle { "waiting" } else { "" })
                     .during(self.x(lane.from), end),
             );
@@ -189,7 +195,7 @@ impl Painter<'_> {
                 .map(bar),
         );
         if lane.depth == 0 && is_single && outcome(row).is_none() {
-            bars.push(Ink::Good.says(&row.brief).at(end));
+            bars.push(Style::Good.says(&row.brief).at(end));
         }
         self.drawing.lanes[index].strands = lane
             .calls
@@ -205,7 +211,7 @@ impl Painter<'_> {
         self.mark(index, row, read.map_or(end, |work| self.x(work.0)));
     }
 
-    /// Marks the end of a row, and sharpens the callout if that end is the point of the waterfall.
+    /// Marks the end of a row, and makes the callout more specific if that end is the waterfall's main event.
     fn mark(&mut self, index: usize, row: &Row, at: f64) {
         let Some(mut label) = outcome(row) else {
             return;
@@ -214,21 +220,21 @@ impl Painter<'_> {
         let name = &lanes[index].name.text;
         match row.ending {
             Ending::EventHandled if self.has_duplicate && self.handled.contains(&index) => {
-                label = Ink::Bad.says("handled twice");
-                *callout = Ink::Bad.says(format!("{name} handles one request twice"));
+                label = Style::Bad.says("handled twice");
+                *callout = Style::Bad.says(format!("{name} handles one request twice"));
             }
             Ending::EventHandled => self.handled.push(index),
             Ending::DuplicateWrite => {
-                *callout = Ink::Bad.says(format!("{name} executes one write twice"));
+                *callout = Style::Bad.says(format!("{name} executes one write twice"));
             }
             Ending::PacketLost if self.topic == Topic::Latency => {
-                *callout = Ink::Waiting.says(format!(
+                *callout = Style::Waiting.says(format!(
                     "Packet loss: {}",
                     self.trace.caption.headline.to_lowercase()
                 ));
             }
             Ending::Other
-                if label.ink == Ink::Bad
+                if label.style == Style::Bad
                     && matches!(self.finding, Finding::Race(RaceKind::LostUpdate(_))) =>
             {
                 label.text += ": overwrites the other";
@@ -241,7 +247,7 @@ impl Painter<'_> {
 }
 
 /// True for a call that deserves a lane however short it is: a hedge, a retry, one to a crashed process, or the delivery of an event.
-fn is_actor(row: &Row) -> bool {
+fn needs_lane(row: &Row) -> bool {
     row.lane.target.is_some()
         && (matches!(row.role, Role::Retry | Role::Hedge)
             || row.is_down
@@ -261,18 +267,18 @@ fn is_interrupted(row: &Row) -> bool {
 
 fn activity(row: &Row, spent: Spent, is_redelivery: bool) -> Label {
     match spent {
-        Spent::Work if row.role == Role::Retry => Ink::Repeat.says("retry"),
-        Spent::Work if row.role == Role::Hedge => Ink::Repeat.says("hedge"),
-        Spent::Work if is_redelivery => Ink::Repeat.says("redelivered"),
-        Spent::Work => Ink::Active.says("work"),
-        Spent::Inside => Ink::Active.says(""),
-        Spent::Travel => Ink::Network.says("network"),
-        Spent::Standstill if row.is_down => Ink::Bad.says("down"),
-        Spent::Standstill => Ink::Waiting.says("paused"),
-        Spent::Rest => Ink::Good.says("lock held"),
-        Spent::Queue => Ink::Waiting.says("queued"),
-        Spent::Gate => Ink::Waiting.says("waits"),
-        Spent::Backoff | Spent::InVain => Ink::Plain.says(""),
+        Spent::Work if row.role == Role::Retry => Style::Repeat.says("retry"),
+        Spent::Work if row.role == Role::Hedge => Style::Repeat.says("hedge"),
+        Spent::Work if is_redelivery => Style::Repeat.says("redelivered"),
+        Spent::Work => Style::Active.says("work"),
+        Spent::Inside => Style::Active.says(""),
+        Spent::Travel => Style::Network.says("network"),
+        Spent::Standstill if row.is_down => Style::Bad.says("down"),
+        Spent::Standstill => Style::Waiting.says("paused"),
+        Spent::Rest => Style::Good.says("lock held"),
+        Spent::Queue => Style::Waiting.says("queued"),
+        Spent::Gate => Style::Waiting.says("waits"),
+        Spent::Backoff | Spent::InVain => Style::Plain.says(""),
     }
 }
 
@@ -280,18 +286,18 @@ fn activity(row: &Row, spent: Spent, is_redelivery: bool) -> Label {
 fn outcome(row: &Row) -> Option<Label> {
     let (lane, text) = (&row.lane, &row.brief);
     Some(match row.ending {
-        Ending::Outcome(Outcome::Timeout) => Ink::Waiting.says("timed out"),
-        Ending::Outcome(Outcome::Cancelled) | Ending::Released => Ink::Idle.says(text),
+        Ending::Outcome(Outcome::Timeout) => Style::Waiting.says("timed out"),
+        Ending::Outcome(Outcome::Cancelled) | Ending::Released => Style::Idle.says(text),
         Ending::Outcome(Outcome::Success) if row.role == Role::Hedge => {
-            Ink::Repeat.says("hedge answers")
+            Style::Repeat.says("hedge answers")
         }
         Ending::Outcome(Outcome::Success) => return None,
-        Ending::Retransmitted => Ink::Repeat.says(text),
-        Ending::PacketLost => Ink::Bad.says(text),
-        _ if is_interrupted(row) => Ink::Bad.says("crashed"),
-        _ if !lane.calls.is_empty() => Ink::Plain.says(text),
+        Ending::Retransmitted => Style::Repeat.says(text),
+        Ending::PacketLost => Style::Bad.says(text),
+        _ if is_interrupted(row) => Style::Bad.says("crashed"),
+        _ if !lane.calls.is_empty() => Style::Plain.says(text),
         _ if lane.target.is_none() && lane.from < lane.to && lane.depth > 0 => return None,
-        _ if lane.tone == Tone::Plain => Ink::Active.says(text),
-        _ => Ink::from(lane.tone).says(text),
+        _ if lane.tone == Tone::Plain => Style::Active.says(text),
+        _ => Style::from(lane.tone).says(text),
     })
 }

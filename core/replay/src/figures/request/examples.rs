@@ -1,4 +1,4 @@
-//! Picks the request to draw: the witness, or else the most telling one at the cursor.
+//! Picks the request to draw: the focused request, or else the most informative one at the cursor.
 
 use netsplit_base::time::Instant;
 use netsplit_engine::observer::Facts;
@@ -12,7 +12,7 @@ use netsplit_scenario::internal::RaceKind;
 use netsplit_scenario::internal::races;
 use netsplit_scenario::internal::torn_writes;
 
-/// The reader can step through one example of each of this many parts of a run.
+/// A run is divided into this many time ranges, each with one example that the reader can step to.
 const PARTS: u64 = 5;
 
 /// A link rounds its time to this many nanoseconds.
@@ -41,9 +41,9 @@ pub(super) enum Finding {
     Duplicate(u32),
     Race(RaceKind),
     TwoHolders,
-    /// This process accepted a write under a lock that had passed on.
+    /// This process accepted a write from a former lock holder.
     StaleWrite(u32),
-    /// This process rejected such a write.
+    /// This process rejected a write from a former lock holder.
     Fenced(u32),
     MissingEvent,
     PhantomEvent,
@@ -96,9 +96,9 @@ pub(super) struct Example {
     pub(super) rival: Option<u32>,
     /// Decides between findings of equal priority.
     score: u64,
-    /// Its arrival.
+    /// The request's arrival time.
     pub(super) from: Instant,
-    /// Its completion, or its finding if that is later.
+    /// The request's completion time, or the time of its finding if that is later.
     pub(super) until: Instant,
 }
 
@@ -119,7 +119,7 @@ pub(super) struct Candidates {
     pub(super) selection: Selection,
     /// The requests with a finding other than their own latency or failure.
     notable: Vec<Example>,
-    /// The best of each part of the run, in the order of time.
+    /// The best example of each part of the run, in time order.
     pub(super) listed: Vec<Example>,
     /// The length of a part, in nanoseconds.
     length: u64,
@@ -139,7 +139,7 @@ impl Candidates {
             search.observations(facts, &mut clarity);
         }
         let length = facts.plan.duration.0 / PARTS + 1;
-        let mut all = Self {
+        let mut candidates = Self {
             selection,
             notable: search.found,
             listed: Vec::new(),
@@ -147,10 +147,11 @@ impl Candidates {
         };
         for part in 0..PARTS {
             let range = part * length..(part + 1) * length;
-            all.listed
-                .extend(all.best(recording, &|from, _| range.contains(&from.0)));
+            candidates
+                .listed
+                .extend(candidates.best(recording, &|from, _| range.contains(&from.0)));
         }
-        all
+        candidates
     }
 
     /// A request without a finding, if the selection admits it. The requests of a sampled run have lost their numbers.
@@ -181,10 +182,10 @@ impl Candidates {
         recording: &Recording,
         admits: &dyn Fn(Instant, Instant) -> bool,
     ) -> Option<Example> {
-        let all = (0..)
+        let requests = (0..)
             .zip(&recording.operations)
             .filter(|(_, request)| admits(request.arrived, request.completed));
-        let plain = all.filter_map(|(id, _)| self.plain(recording, id));
+        let plain = requests.filter_map(|(id, _)| self.plain(recording, id));
         if self.selection == Selection::Typical {
             let mut sample: Vec<_> = plain.clone().step_by(plain.count() / SAMPLE + 1).collect();
             netsplit_base::sort::by_key(&mut sample, |example| example.score);
@@ -297,8 +298,9 @@ impl Search<'_> {
     }
 
     fn latency(&self, request: u32) -> u64 {
-        let own = self.operations.get(request as usize);
-        own.and_then(ClientRequest::latency)
+        let operation = self.operations.get(request as usize);
+        operation
+            .and_then(ClientRequest::latency)
             .map_or(0, |span| span.0)
     }
 
@@ -358,8 +360,8 @@ impl Search<'_> {
                     change: EventChange::Published { request },
                     ..
                 } => {
-                    let own = self.operations.get(request as usize);
-                    let delay = own.map_or(0, |own| (seen.at - own.arrived).0);
+                    let operation = self.operations.get(request as usize);
+                    let delay = operation.map_or(0, |operation| (seen.at - operation.arrived).0);
                     self.offer(&Finding::Latency, (request, None), seen.at, delay);
                 }
                 _ => {}
@@ -376,8 +378,8 @@ impl Search<'_> {
                 *score = 1 << 32;
             }
             // Two requests of a type are the easiest to compare, and the fastest pair has the fewest retries.
-            let kinds =
-                [race.request, race.rival].map(|own| facts.recording.kinds.get(own as usize));
+            let kinds = [race.request, race.rival]
+                .map(|request| facts.recording.kinds.get(request as usize));
             let slowest = self.latency(race.request).max(self.latency(race.rival));
             let score = u64::from(kinds[0] == kinds[1]) << 63 | !slowest >> 1;
             self.offer(

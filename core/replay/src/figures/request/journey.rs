@@ -33,7 +33,7 @@ pub struct Call {
     pub route: u16,
     /// True if a handler of the request waited for this call; false for a background call.
     pub is_awaited: bool,
-    /// The process of that task.
+    /// The process that made the call.
     caller: Option<u32>,
     pub from: Instant,
     /// The end time; [`Instant::NEVER`] if the call did not end.
@@ -42,7 +42,7 @@ pub struct Call {
     /// The waits between attempts, in order.
     pub waits: Vec<Wait>,
     /// The start and category of the current wait.
-    waits_now: Option<(Instant, Spent)>,
+    current_wait: Option<(Instant, Spent)>,
 }
 
 /// A period in which a call had no attempt in flight.
@@ -71,7 +71,7 @@ pub struct Attempt {
 #[derive(Clone, Debug)]
 pub struct Task {
     pub process: u32,
-    /// The process that waits for it, unless that is a client.
+    /// The calling process, unless it is a client.
     pub(super) caller: Option<u32>,
     pub entered: Instant,
     /// When the task got a thread; [`Instant::NEVER`] if it never did.
@@ -95,7 +95,7 @@ pub fn journeys(shape: &Shape, steps: &[Step], end: Instant) -> BTreeMap<u32, Jo
         journeys.entry(step.request).or_default().take(shape, step);
     }
     let calls = journeys.values_mut().flat_map(|journey| &mut journey.calls);
-    calls.for_each(|call| call.wait_otherwise(end, None));
+    calls.for_each(|call| call.switch_wait(end, None));
     journeys
 }
 
@@ -135,10 +135,10 @@ impl Journey {
             .iter_mut()
             .filter(|call| call.to == Instant::NEVER)
         {
-            let own = call
+            let caller_outages = call
                 .caller
                 .map_or(&[][..], |caller| &outages[caller as usize]);
-            let Some(crash) = own
+            let Some(crash) = caller_outages
                 .iter()
                 .find(|outage| outage.status != Status::Paused && outage.from > call.from)
             else {
@@ -148,7 +148,11 @@ impl Journey {
             for wait in &mut call.waits {
                 wait.to = wait.to.min(crash.from);
             }
-            for attempt in call.attempts.iter_mut().filter(|own| own.outcome.is_none()) {
+            for attempt in call
+                .attempts
+                .iter_mut()
+                .filter(|attempt| attempt.outcome.is_none())
+            {
                 (attempt.over, attempt.outcome) = (crash.from, Some(Outcome::Cancelled));
             }
         }
@@ -179,7 +183,7 @@ impl Journey {
             Stepped::Called { call, by, route } => self.begin_call(at, call, by, route),
             Stepped::Due { call } => {
                 if let Some(call) = self.call(call) {
-                    call.wait_otherwise(at, Some(Spent::Gate));
+                    call.switch_wait(at, Some(Spent::Gate));
                 }
             }
             Stepped::Sent {
@@ -190,7 +194,7 @@ impl Journey {
                 if let Some(call) = self.call(call) {
                     let node = shape.routes[call.route as usize].to;
                     let to = shape.topology.nodes[node as usize].first + callee;
-                    call.wait_otherwise(at, None);
+                    call.switch_wait(at, None);
                     call.attempts.push(Attempt::new(attempt, Some(to), at));
                 }
             }
@@ -205,7 +209,7 @@ impl Journey {
             }
             Stepped::Ended { call } => {
                 if let Some(call) = self.call(call) {
-                    call.wait_otherwise(at, None);
+                    call.switch_wait(at, None);
                     call.to = at;
                 }
             }
@@ -260,11 +264,11 @@ impl Journey {
             to: Instant::NEVER,
             attempts: Vec::new(),
             waits: Vec::new(),
-            waits_now: None,
+            current_wait: None,
         });
     }
 
-    /// An attempt reaches its process. Where the network has doubled it, the first one counts.
+    /// Records the arrival of an attempt. If the network duplicated it, the first copy counts.
     fn enter(&mut self, at: Instant, id: TaskId, call: CallId, attempt: u16) {
         let place = self.tasks.len();
         let Some(call) = self.call(call) else {
@@ -272,7 +276,7 @@ impl Journey {
         };
         let caller = call.caller;
         let mut attempts = call.attempts.iter_mut();
-        let Some(attempt) = attempts.find(|own| own.number == attempt) else {
+        let Some(attempt) = attempts.find(|candidate| candidate.number == attempt) else {
             return;
         };
         attempt.task.get_or_insert(place);
@@ -316,25 +320,32 @@ impl Call {
     }
 
     /// Ends the current wait, and starts one of category `next`, if given.
-    fn wait_otherwise(&mut self, at: Instant, next: Option<Spent>) {
-        if let Some((from, spent)) = self.waits_now
+    fn switch_wait(&mut self, at: Instant, next: Option<Spent>) {
+        if let Some((from, spent)) = self.current_wait
             && from < at
         {
             let to = at;
             self.waits.push(Wait { from, to, spent });
         }
-        self.waits_now = next.map(|spent| (at, spent));
+        self.current_wait = next.map(|spent| (at, spent));
     }
 
     fn end_attempt(&mut self, at: Instant, number: u16, outcome: Outcome) {
-        let is_known = self.attempts.iter().any(|own| own.number == number);
+        let is_known = self.attempts.iter().any(|attempt| attempt.number == number);
         if !is_known {
             self.attempts.push(Attempt::new(number, None, at));
         }
-        let ended = self.attempts.iter_mut().filter(|own| own.number == number);
-        ended.for_each(|own| (own.over, own.outcome) = (at, Some(outcome)));
-        if self.attempts.iter().all(|own| own.over != Instant::NEVER) {
-            self.wait_otherwise(at, Some(Spent::Backoff));
+        let ended = self
+            .attempts
+            .iter_mut()
+            .filter(|attempt| attempt.number == number);
+        ended.for_each(|attempt| (attempt.over, attempt.outcome) = (at, Some(outcome)));
+        if self
+            .attempts
+            .iter()
+            .all(|attempt| attempt.over != Instant::NEVER)
+        {
+            self.switch_wait(at, Some(Spent::Backoff));
         }
     }
 
@@ -419,19 +430,19 @@ pub struct Outage {
 
 /// The outages of each process, by its index.
 pub fn outages(plan: &Plan, recording: &Recording) -> Vec<Vec<Outage>> {
-    let mut all: Vec<Vec<Outage>> = vec![Vec::new(); plan.shape.processes.len()];
+    let mut by_process: Vec<Vec<Outage>> = vec![Vec::new(); plan.shape.processes.len()];
     for entry in &recording.entries {
         let What::Status { process, status } = entry.what else {
             continue;
         };
-        let (own, from) = (&mut all[process as usize], entry.at);
-        if let Some(last) = own.last_mut() {
+        let (process_outages, from) = (&mut by_process[process as usize], entry.at);
+        if let Some(last) = process_outages.last_mut() {
             last.to = last.to.min(from);
         }
         if !matches!(status, Status::Up | Status::Terminating) {
             let to = Instant::NEVER;
-            own.push(Outage { from, to, status });
+            process_outages.push(Outage { from, to, status });
         }
     }
-    all
+    by_process
 }

@@ -16,30 +16,30 @@ use super::{Lane, Spent, duration, times};
 use netsplit_scenario::internal::RaceKind;
 
 const MAX_LANES: usize = 40;
-/// More parallel calls to one node share a row.
+/// Parallel calls to one node share a row if there are more than this many.
 const MAX_PARALLEL: usize = 3;
-/// More sequential rounds of calls to one node share a row.
+/// Sequential rounds of calls to one node share a row if there are more than this many.
 const MAX_ROUNDS: usize = 8;
 /// The maximum number of calls that the row of a group draws.
 const MAX_STRANDS: usize = 100;
 /// An attempt below this ratio of the time axis is drawn as a single event.
-const BRIEF: f64 = 0.06;
+const MIN_BAR_FRACTION: f64 = 0.06;
 
 /// The rows of the requests, and the number of rows left out. `last` is the last event.
 pub(super) fn of(traced: &[Traced<'_>], example: &Example, last: Instant) -> (Vec<Row>, u32) {
     let scale = (last - traced[0].operation.arrived).as_secs().max(1e-9);
     let mut rows = Vec::new();
-    for own in traced {
-        let finding = if own.number == example.request {
+    for request in traced {
+        let finding = if request.number == example.request {
             &example.finding
         } else {
             &Finding::Latency
         };
         let mut builder = Builder {
-            own,
+            traced: request,
             finding,
             scale,
-            unplaced: own.notes.iter().collect(),
+            unplaced: request.notes.iter().collect(),
             rows: &mut rows,
         };
         builder.request(traced.len() > 1);
@@ -71,8 +71,8 @@ fn rank(rows: &mut [Row], scale: f64) {
         }
     }
     let mut order: Vec<_> = (0..rows.len()).collect();
-    sort::by(&mut order, |one, other| {
-        weights[*other].total_cmp(&weights[*one])
+    sort::by(&mut order, |left, right| {
+        weights[*right].total_cmp(&weights[*left])
     });
     for (index, rank) in order.into_iter().zip(0..) {
         rows[index].lane.rank = rank;
@@ -80,7 +80,7 @@ fn rank(rows: &mut [Row], scale: f64) {
 }
 
 struct Builder<'a> {
-    own: &'a Traced<'a>,
+    traced: &'a Traced<'a>,
     finding: &'a Finding,
     /// Length of the time axis, in seconds.
     scale: f64,
@@ -101,7 +101,7 @@ impl<'a> Builder<'a> {
             depth,
             label: label.to_owned(),
             from: from.as_secs(),
-            to: to.min(self.own.horizon).as_secs(),
+            to: to.min(self.traced.horizon).as_secs(),
             ..Lane::default()
         };
         self.rows.push(Row::new(lane, remark));
@@ -134,7 +134,7 @@ impl<'a> Builder<'a> {
     }
 
     fn outcome(&self, outcome: Option<Outcome>, (from, to): (Instant, Instant)) -> Remark {
-        let time = duration(to.min(self.own.horizon) - from);
+        let time = duration(to.min(self.traced.horizon) - from);
         match outcome {
             None => Remark {
                 text: format!("no response after {time}"),
@@ -157,19 +157,19 @@ impl<'a> Builder<'a> {
     }
 
     fn request(&mut self, is_race: bool) {
-        let (own, first) = (self.own, self.rows.len());
-        let span = (own.operation.arrived, own.operation.completed);
-        let root = own.journey.calls.first();
+        let (traced, first) = (self.traced, self.rows.len());
+        let span = (traced.operation.arrived, traced.operation.completed);
+        let root = traced.journey.calls.first();
         let is_direct = root.is_some_and(
             |call| matches!(call.attempts[..], [only] if (only.sent, only.over) == span),
         );
         if !is_direct {
-            let client = &own.plan.shape.topology.nodes[usize::from(own.operation.client)];
+            let client = &traced.plan.shape.topology.nodes[usize::from(traced.operation.client)];
             self.push(
                 0,
                 &client.label,
                 span,
-                self.outcome(own.operation.outcome, span),
+                self.outcome(traced.operation.outcome, span),
             );
         }
         if let Some(call) = root {
@@ -178,21 +178,21 @@ impl<'a> Builder<'a> {
         let Row {
             lane: head, name, ..
         } = &mut self.rows[first];
-        if is_race && !own.kind.is_empty() {
-            own.kind.clone_into(name);
+        if is_race && !traced.kind.is_empty() {
+            traced.kind.clone_into(name);
         }
-        head.label = format!("#{} {}", own.number, head.label);
-        head.text = joined(own.kind, ": ", &head.text);
-        if let Some((committed, published)) = own.outbox() {
+        head.label = format!("#{} {}", traced.number, head.label);
+        head.text = joined(traced.kind, ": ", &head.text);
+        if let Some((committed, published)) = traced.outbox() {
             self.wait(
                 1,
                 "outbox",
                 (committed.at, published.at, Spent::Queue),
                 "event waits",
             );
-            if let Some(outage) = own.outage(published.process, (committed.at, published.at)) {
+            if let Some(outage) = traced.outage(published.process, (committed.at, published.at)) {
                 let (broker, text) = (
-                    own.plan.process_label(published.process),
+                    traced.plan.process_label(published.process),
                     format!("{} for", outage.status.word()),
                 );
                 self.wait(
@@ -203,12 +203,12 @@ impl<'a> Builder<'a> {
                 );
             }
         }
-        self.aftermath();
+        self.add_background();
     }
 
     /// Adds the calls and effects that the client did not wait for.
-    fn aftermath(&mut self) {
-        let traced = self.own;
+    fn add_background(&mut self) {
+        let traced = self.traced;
         let background: Vec<_> = traced.journey.background().collect();
         self.calls(&background, 1);
         for note in std::mem::take(&mut self.unplaced) {
@@ -235,8 +235,8 @@ impl<'a> Builder<'a> {
 
     /// Calls in the order of their start. Fan-outs and long series of calls to one node are grouped.
     fn calls(&mut self, calls: &[&Call], depth: u32) {
-        for series in calls.chunk_by(|one, next| one.route == next.route) {
-            let rounds = || series.chunk_by(|one, next| one.from == next.from);
+        for series in calls.chunk_by(|call, next| call.route == next.route) {
+            let rounds = || series.chunk_by(|call, next| call.from == next.from);
             let (total, count) = (series.len(), rounds().count());
             if count
                 > if series[0].is_awaited {
@@ -272,7 +272,7 @@ impl<'a> Builder<'a> {
 
     /// One row for many calls. The slowest call that failed, was retried or was hedged follows it, and so may the last to end.
     fn group(&mut self, calls: &[&Call], depth: u32, text: &str, shows_last: bool) {
-        let (own, shape) = (self.own, &self.own.plan.shape);
+        let (traced, shape) = (self.traced, &self.traced.plan.shape);
         let Some(last) = calls.iter().max_by_key(|call| call.to) else {
             return;
         };
@@ -289,7 +289,7 @@ impl<'a> Builder<'a> {
         );
         lane.target = Some((node.name.clone(), node.label.clone()));
         let sample = calls.iter().step_by(calls.len().div_ceil(MAX_STRANDS));
-        lane.calls = sample.map(|call| strand(own, call)).collect();
+        lane.calls = sample.map(|call| call_segments(traced, call)).collect();
         let unusual = calls
             .iter()
             .filter(|call| call.attempts.len() > 1 || call.has_failed());
@@ -322,20 +322,21 @@ impl<'a> Builder<'a> {
     }
 
     fn attempt(&mut self, call: &Call, attempt: &Attempt, depth: u32) {
-        let (own, index, span) = (self.own, self.rows.len(), (attempt.sent, attempt.over));
-        let task = own.task(attempt);
+        let (traced, index, span) = (self.traced, self.rows.len(), (attempt.sent, attempt.over));
+        let task = traced.task(attempt);
         // The row of the lease shows the release.
         if depth > 0 && task.is_some_and(|task| matches!(task.payload, Some(Payload::Unlock(1..))))
         {
             return;
         }
-        let shape = &own.plan.shape;
+        let shape = &traced.plan.shape;
         let node = &shape.topology.nodes[usize::from(shape.routes[usize::from(call.route)].to)];
         let process = attempt
             .to
             .map(|process| &shape.topology.processes[process as usize]);
-        let (name, label) =
-            process.map_or((&node.name, &node.label), |own| (&own.name, &own.label));
+        let (name, label) = process.map_or((&node.name, &node.label), |process| {
+            (&process.name, &process.label)
+        });
         let lane = self.push(depth, label, span, self.outcome(attempt.outcome, span));
         lane.target = Some((name.clone(), label.clone()));
         if let Some(process) = attempt.to {
@@ -345,7 +346,7 @@ impl<'a> Builder<'a> {
             let calls: Vec<_> = task
                 .calls
                 .iter()
-                .map(|call| &own.journey.calls[*call])
+                .map(|call| &traced.journey.calls[*call])
                 .collect();
             self.calls(&calls, depth + 1);
             self.effects(index, task);
@@ -367,7 +368,7 @@ impl<'a> Builder<'a> {
 
     /// Adds how an attempt spent its time: queueing and work, outages, throttling and lost packets.
     fn timeline(&mut self, index: usize, attempt: &Attempt, process: u32) {
-        let own = self.own;
+        let traced = self.traced;
         let seconds =
             |(from, to, spent): (Instant, Instant, Spent)| (from.as_secs(), to.as_secs(), spent);
         let Row {
@@ -376,8 +377,8 @@ impl<'a> Builder<'a> {
             brief,
             ..
         } = &mut self.rows[index];
-        lane.segments = own.phases(attempt).into_iter().map(seconds).collect();
-        if let Some(Outage { from, to, status }) = own.outage(process, own.served(attempt)) {
+        lane.segments = traced.phases(attempt).into_iter().map(seconds).collect();
+        if let Some(Outage { from, to, status }) = traced.outage(process, traced.served(attempt)) {
             lane.segments.push(seconds((from, to, Spent::Standstill)));
             *is_down = status != Status::Paused;
             if matches!(status, Status::Starting | Status::Absent) {
@@ -393,14 +394,13 @@ impl<'a> Builder<'a> {
             };
         }
         if attempt.outcome == Some(Outcome::Cancelled)
-            && lane
-                .segments
-                .iter()
-                .any(|own| own.2 == Spent::Work && own.1 > lane.to + BRIEF * self.scale)
+            && lane.segments.iter().any(|&(_, end, spent)| {
+                spent == Spent::Work && end > lane.to + MIN_BAR_FRACTION * self.scale
+            })
         {
             lane.text.push_str("; work continues");
         }
-        let (depth, throttled) = (lane.depth + 1, own.throttled(attempt));
+        let (depth, throttled) = (lane.depth + 1, traced.throttled(attempt));
         if let Some((first, last)) = throttled.first().zip(throttled.last()) {
             let text = format!("used up: throttled {}", times(throttled.len()));
             let row = self.rows.len();
@@ -429,8 +429,8 @@ impl<'a> Builder<'a> {
 
     /// Adds what a task read and wrote.
     fn effects(&mut self, index: usize, task: &Task) {
-        let own = self.own;
-        let notes = self.take(&|note| own.is_effect_of(note, task));
+        let traced = self.traced;
+        let notes = self.take(&|note| traced.is_effect_of(note, task));
         let main = notes.iter().max_by_key(|note| note.fact.precedence());
         let main = main.map(|note| (note.at, note.fact.describe()));
         let Some((at, mut remark)) = main.or_else(|| Some((task.left, self.response(task)?)))
@@ -452,7 +452,7 @@ impl<'a> Builder<'a> {
             self.finding,
             Finding::Race(RaceKind::LostUpdate(_) | RaceKind::WriteSkew)
         );
-        let is_brief = (row.lane.to - row.lane.from) / self.scale < BRIEF;
+        let is_brief = (row.lane.to - row.lane.from) / self.scale < MIN_BAR_FRACTION;
         let is_received = task.response.is_some() && task.left.as_secs() <= row.lane.to;
         for note in notes {
             if let Fact::Transaction(access) = &note.fact
@@ -486,10 +486,10 @@ impl<'a> Builder<'a> {
                     .under("key known"),
             );
         }
-        let shape = &self.own.plan.shape;
-        let node = self.own.node(task.process);
+        let shape = &self.traced.plan.shape;
+        let node = self.traced.node(task.process);
         let has_duplicate =
-            matches!(self.finding, Finding::Duplicate(other) if self.own.node(*other) == node);
+            matches!(self.finding, Finding::Duplicate(other) if self.traced.node(*other) == node);
         if outcome != Outcome::Success || !(shape.traits[node].is_store || has_duplicate) {
             return None;
         }
@@ -509,13 +509,13 @@ impl<'a> Builder<'a> {
 
     /// Extends the row of a granted lock to the end of its lease.
     fn lease(&mut self, index: usize, task: &Task) {
-        let Some(token) = self.own.granted(task) else {
+        let Some(token) = self.traced.granted(task) else {
             return;
         };
         let end = self.unplaced.iter().position(|note| {
             matches!(note.fact, Fact::LeaseEnded(_))
                 && note.at > task.left
-                && self.own.node(note.process) == self.own.node(task.process)
+                && self.traced.node(note.process) == self.traced.node(task.process)
         });
         let end = end.map(|position| self.unplaced.remove(position));
         let heading = format!("lock, token {token}");
@@ -534,11 +534,11 @@ impl<'a> Builder<'a> {
 }
 
 /// How one call of a group spent its time. The first segment is the whole call, in the neutral colour of a wait.
-fn strand(own: &Traced<'_>, call: &Call) -> Vec<(f64, f64, Spent)> {
-    let seconds = |at: Instant| at.min(call.to).min(own.horizon).as_secs();
+fn call_segments(traced: &Traced<'_>, call: &Call) -> Vec<(f64, f64, Spent)> {
+    let seconds = |at: Instant| at.min(call.to).min(traced.horizon).as_secs();
     let mut phases = vec![(call.from, call.to, Spent::Backoff)];
     for attempt in &call.attempts {
-        phases.extend(own.phases(attempt));
+        phases.extend(traced.phases(attempt));
     }
     let segment = |(from, to, spent)| (seconds(from), seconds(to), spent);
     phases.into_iter().map(segment).collect()

@@ -99,38 +99,38 @@ pub(super) fn of(facts: &Facts<'_>, request: u32, finding: &Finding) -> Vec<Note
     notes
 }
 
-fn observations(facts: &Facts<'_>, own: u32, add: &mut dyn FnMut(Instant, u32, Fact)) {
+fn observations(facts: &Facts<'_>, traced_request: u32, add: &mut dyn FnMut(Instant, u32, Fact)) {
     const LOST: Fact = Fact::Other(Ending::WriteLost, "acknowledged write lost", Tone::Bad);
     let shape = &facts.plan.shape;
     let mut events = Vec::new();
     for seen in &facts.recording.observations {
         let node = shape.processes[seen.process as usize].node;
         let fact = match seen.what {
-            Observed::Stored { value, .. } if writer_of(value) == Some(own) => {
+            Observed::Stored { value, .. } if writer_of(value) == Some(traced_request) => {
                 match shape.peer_routes[usize::from(node)] {
                     Some(_) => Fact::Other(Ending::Other, "write stored", Tone::Plain),
                     None => Fact::Stored,
                 }
             }
-            Observed::Lost { value, .. } if writer_of(value) == Some(own) => LOST,
+            Observed::Lost { value, .. } if writer_of(value) == Some(traced_request) => LOST,
             Observed::Transaction {
                 request,
                 change: TransactionChange::Lost { .. },
-            } if request == own => LOST,
-            Observed::Repeated { request } if request == own => Fact::Duplicate,
+            } if request == traced_request => LOST,
+            Observed::Repeated { request } if request == traced_request => Fact::Duplicate,
             Observed::Outdated {
                 request,
                 refused: false,
                 ..
-            } if request == own && !shape.traits[usize::from(node)].takes_events => {
+            } if request == traced_request && !shape.traits[usize::from(node)].takes_events => {
                 Fact::StaleWrite
             }
-            Observed::Lease { request, change } if request == own => match change {
+            Observed::Lease { request, change } if request == traced_request => match change {
                 LeaseChange::Granted { .. } => continue,
                 _ => Fact::LeaseEnded(change == LeaseChange::Expired),
             },
             Observed::Event { event, change } => match change {
-                EventChange::Published { request } if request == own => {
+                EventChange::Published { request } if request == traced_request => {
                     events.push((node, event));
                     Fact::Published
                 }

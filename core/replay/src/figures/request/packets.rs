@@ -13,8 +13,12 @@ use crate::figures::queue::attempts::settings_at;
 /// A link's latency counts as below its retransmission timeout if this many samples are.
 const SAMPLES: u64 = 2000;
 
-pub(super) fn note(facts: &Facts<'_>, own: u32, add: &mut dyn FnMut(Instant, u32, Fact)) {
-    let operation = &facts.recording.operations[own as usize];
+pub(super) fn note(
+    facts: &Facts<'_>,
+    traced_request: u32,
+    add: &mut dyn FnMut(Instant, u32, Fact),
+) {
+    let operation = &facts.recording.operations[traced_request as usize];
     let entries = &facts.recording.entries;
     let entries = &entries[entries.partition_point(|entry| entry.at < operation.arrived)..];
     let mut lost = Vec::new();
@@ -34,14 +38,14 @@ pub(super) fn note(facts: &Facts<'_>, own: u32, add: &mut dyn FnMut(Instant, u32
                 request,
                 kind,
                 attempt,
-            } if request == own => (link, kind, attempt),
+            } if request == traced_request => (link, kind, attempt),
             What::Sent {
                 link,
                 request,
                 kind,
                 attempt,
                 arrives,
-            } if request == own
+            } if request == traced_request
                 && is_retransmitted(facts.plan, facts.recording, link, entry.at, arrives) =>
             {
                 (link, kind, attempt)

@@ -30,12 +30,12 @@ pub(super) enum Ending {
     Other,
 }
 
-/// The end of a row.
+/// The annotation at the end of a row.
 pub(super) struct Remark {
     pub(super) ending: Ending,
     /// The full text.
     pub(super) text: String,
-    /// The few words of its mark.
+    /// The short text for the row's marker.
     pub(super) brief: String,
     pub(super) tone: Tone,
 }
@@ -63,10 +63,10 @@ impl Remark {
 
 pub(super) struct Row {
     pub(super) lane: Lane,
-    /// The name of its lane in the drawing.
+    /// The name of the row's lane in the drawing.
     pub(super) name: String,
     pub(super) role: Role,
-    /// True if its process crashed or lost its host meanwhile.
+    /// True if the row's process crashed or lost its host during the row.
     pub(super) is_down: bool,
     pub(super) ending: Ending,
     pub(super) brief: String,

@@ -13,22 +13,22 @@ use super::journey::{Journey, journeys, outages};
 use super::notes::{self, Note};
 use super::traced::Traced;
 use super::{RequestTrace, caption, duration, lanes};
-use crate::figures::cursor::beat;
+use crate::figures::cursor::playback_second;
 use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::drawing::Drawing;
 use crate::figures::episode::Episode;
 use crate::figures::{Body, Source};
 
-/// The rerun looks at its clock after this many events.
-const SLICE: u32 = 256;
+/// The number of events that the rerun simulates between checks of the simulated time.
+const EVENTS_PER_SLICE: u32 = 256;
 
 /// The number of waterfalls that are cached.
-const CACHED: usize = 8;
+const CACHE_CAPACITY: usize = 8;
 
 #[derive(Debug)]
 pub(super) struct Examples {
     candidates: Candidates,
-    /// The most recent comes last.
+    /// Recently built waterfalls, the newest last.
     cache: Mutex<Vec<Arc<Waterfall>>>,
 }
 
@@ -106,7 +106,7 @@ impl Examples {
         if let Some(cached) = cache.iter().find(|cached| cached.example == *example) {
             return Arc::clone(cached);
         }
-        if cache.len() == CACHED {
+        if cache.len() == CACHE_CAPACITY {
             cache.remove(0);
         }
         let built = Arc::new(self.build(facts, example));
@@ -130,7 +130,7 @@ impl Examples {
             .max();
         let last = last.unwrap_or_default().min(recording.end);
         // Abandoned attempts and asynchronous calls outlast the request.
-        let horizon = (last + beat(plan) * 2).min(recording.end);
+        let horizon = (last + playback_second(plan) * 2).min(recording.end);
         let rerun = Rerun::of(facts, &requests, horizon);
         let (outages, throttles) = (outages(plan, recording), rerun.throttles(horizon));
         let trace = |(&number, notes): (&u32, Vec<Note>)| {
@@ -163,7 +163,7 @@ impl Examples {
                 .candidates
                 .listed
                 .iter()
-                .map(|own| entry(own, recording))
+                .map(|example| entry(example, recording))
                 .collect(),
             position: self.candidates.position(example.from) as u32,
         };
@@ -178,9 +178,9 @@ impl Examples {
 
 /// An example in the list of all examples.
 fn entry(example: &Example, recording: &Recording) -> (f64, String) {
-    let own = &recording.operations[example.request as usize];
-    let (at, name) = (own.arrived.as_secs(), example.finding.name());
-    let latency = duration(own.latency_until(recording.end));
+    let request = &recording.operations[example.request as usize];
+    let (at, name) = (request.arrived.as_secs(), example.finding.name());
+    let latency = duration(request.latency_until(recording.end));
     let text = format!("{at:.2} s: {name} #{}, {latency}", example.request);
     (example.until.as_secs(), text)
 }
@@ -192,7 +192,9 @@ impl Rerun {
             .with_budget(facts.recording.events)
             .following(requests);
         let enough = until.as_secs() / plan.duration.as_secs();
-        while simulation.advance(SLICE) == Progress::Running && simulation.progress() <= enough {}
+        while simulation.advance(EVENTS_PER_SLICE) == Progress::Running
+            && simulation.progress() <= enough
+        {}
         let recording = simulation.finish();
         Self {
             annotations: recording.annotations().to_vec(),
@@ -219,18 +221,19 @@ impl Rerun {
     }
 
     fn throttles(&self, horizon: Instant) -> Vec<(u32, Instant, Instant)> {
-        let mut all = Vec::new();
+        let mut throttles = Vec::new();
         for &(at, annotation) in self.annotations(horizon) {
             match annotation {
-                Annotation::Throttled(process, true) => all.push((process, at, horizon)),
+                Annotation::Throttled(process, true) => throttles.push((process, at, horizon)),
                 Annotation::Throttled(process, false) => {
-                    if let Some(open) = all.iter_mut().rfind(|own| own.0 == process) {
+                    if let Some(open) = throttles.iter_mut().rfind(|throttle| throttle.0 == process)
+                    {
                         open.2 = at;
                     }
                 }
                 _ => {}
             }
         }
-        all
+        throttles
     }
 }

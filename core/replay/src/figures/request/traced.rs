@@ -14,7 +14,7 @@ pub(super) struct Traced<'a> {
     pub(super) plan: &'a Plan,
     pub(super) number: u32,
     pub(super) operation: &'a ClientRequest,
-    /// The name of its type; empty if it has none.
+    /// The name of the request type; empty if there is none.
     pub(super) kind: &'a str,
     pub(super) journey: Journey,
     pub(super) notes: Vec<Note>,
@@ -37,17 +37,17 @@ impl Traced<'_> {
     /// The attempts of all calls that the client waited for.
     pub(super) fn awaited(&self) -> Vec<(&Call, &Attempt)> {
         let mut calls: Vec<_> = self.journey.calls.first().into_iter().collect();
-        let mut all = Vec::new();
+        let mut awaited = Vec::new();
         while let Some(call) = calls.pop() {
             for attempt in &call.attempts {
-                all.push((call, attempt));
+                awaited.push((call, attempt));
                 let nested = self.task(attempt).map_or(&[][..], |task| &task.calls);
                 for nested in nested.iter().rev() {
                     calls.push(&self.journey.calls[*nested]);
                 }
             }
         }
-        all
+        awaited
     }
 
     /// From the start of an attempt until the callee responded, or else until the caller stopped waiting.
@@ -82,7 +82,7 @@ impl Traced<'_> {
         let mut stops = self.throttled(attempt);
         stops.extend(
             self.outage(task.process, self.served(attempt))
-                .map(|own| (own.from, own.to)),
+                .map(|outage| (outage.from, outage.to)),
         );
         netsplit_base::sort::by_key(&mut stops, |(from, _)| *from);
         for (mut from, to, spent) in std::mem::take(&mut phases) {
@@ -115,20 +115,21 @@ impl Traced<'_> {
         let throttle = self
             .throttles
             .iter()
-            .find(|own| (own.0, own.2) == (process, until));
+            .find(|&&(throttled, _, end)| (throttled, end) == (process, until));
         outage
             .map(|outage| outage.from)
-            .or(throttle.map(|own| own.1))
+            .or(throttle.map(|&(_, start, _)| start))
     }
 
     /// The time ranges in which the callee of an attempt was throttled.
     pub(super) fn throttled(&self, attempt: &Attempt) -> Vec<(Instant, Instant)> {
         let (from, to) = self.served(attempt);
-        let own = self
+        let throttles = self
             .throttles
             .iter()
-            .filter(|own| Some(own.0) == attempt.to);
-        own.map(|own| (own.1.max(from), own.2.min(to)))
+            .filter(|&&(process, _, _)| Some(process) == attempt.to);
+        throttles
+            .map(|&(_, start, end)| (start.max(from), end.min(to)))
             .filter(|(from, to)| from < to)
             .collect()
     }

@@ -10,9 +10,9 @@ use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{Observed, Status};
 
 use super::{Flow, KeyRange, Layout, Ring, Shard};
-use crate::figures::cursor::beat;
+use crate::figures::cursor::playback_second;
 use crate::figures::cursor::{Cursor, Focus};
-use crate::figures::drawing::{Content, Drawing, Ink, Row, Stop, Token, Wire};
+use crate::figures::drawing::{Content, Drawing, Row, Stop, Style, Token, Wire};
 use crate::figures::episode::Episode;
 use crate::figures::replicas::settings_at;
 use crate::figures::system::System;
@@ -21,18 +21,18 @@ use netsplit_scenario::internal::RouterSettings;
 use netsplit_scenario::internal::counted;
 use netsplit_scenario::node_kinds::router::params::Division;
 
-/// In place of a shard: the recording does not say which shard owns the key.
-const UNKNOWN: u16 = u16::MAX;
-/// Keys that are sampled for a ring or for ranges.
+/// The shard index of a key whose owner the recording does not show.
+const UNKNOWN_SHARD: u16 = u16::MAX;
+/// The maximum number of keys sampled for a hash ring or for range sharding.
 const MAX_KEYS: usize = 1000;
-/// Keys that are listed for modulo hashing.
+/// The maximum number of keys listed for modulo hashing.
 const MODULO_KEYS: usize = 48;
 
 /// The time from one placement to the next.
 #[derive(Debug, Default)]
 struct Epoch {
     start: Instant,
-    /// The figure at its start, without ranges.
+    /// The figure at the start of the epoch, without key ranges.
     figure: Ring,
     /// Sampled keys, in order, each with the time of its move.
     keys: Vec<(KeyRange, Instant)>,
@@ -91,7 +91,7 @@ impl Index {
         let process = plan.shape.topology.nodes[node as usize].first;
         let mut placements = placements(recording, process);
         let mut owners = observed_owners(plan, recording, node, first);
-        for (_, key, from, _) in placements.iter().flat_map(|own| &own.2).rev() {
+        for (_, key, from, _) in placements.iter().flat_map(|(_, _, moves)| moves).rev() {
             owners[*key as usize] = *from;
         }
         // A restart or a new migration rate repeats the placement.
@@ -105,7 +105,7 @@ impl Index {
         });
         let mut counts = placements
             .first()
-            .map(|own| own.1.clone())
+            .map(|(_, counts, _)| counts.clone())
             .unwrap_or_default();
         for (start, wanted, moves) in &placements {
             let shards = (0..).zip(counts.iter().zip(wanted));
@@ -119,13 +119,13 @@ impl Index {
             let mut epoch = Epoch::new(settings(*start), shards.collect(), &owners, moves);
             epoch.start = *start;
             index.epochs.push(epoch);
-            for own @ (at, key, from, to) in moves {
+            for migration @ (at, key, from, to) in moves {
                 if index
                     .migrations
                     .last()
-                    .is_none_or(|last| *at - last.0 > beat(plan).scaled(0.17))
+                    .is_none_or(|last| *at - last.0 > playback_second(plan).scaled(0.17))
                 {
-                    index.migrations.push(*own);
+                    index.migrations.push(*migration);
                 }
                 owners[*key as usize] = *to;
                 counts[*from as usize] = counts[*from as usize].saturating_sub(1);
@@ -148,7 +148,7 @@ impl Index {
             let area = course.sum(bin, |bin| bins[bin].slot_area);
             let busy = capacity
                 .as_ref()
-                .and_then(|own| own.utilisation(area, 1, course.range_before(bin)));
+                .and_then(|capacity| capacity.utilisation(area, 1, course.range_before(bin)));
             shard.utilisation = shard.utilisation.max(busy.unwrap_or(0.0));
             shard.is_up |= moment.status(process) == Status::Up;
         }
@@ -172,15 +172,15 @@ fn observed_owners(
     if layout(settings) != Layout::Ring {
         return settings.places(0);
     }
-    let mut owners = vec![UNKNOWN; settings.keys as usize];
+    let mut owners = vec![UNKNOWN_SHARD; settings.keys as usize];
     let mut is_routed = vec![false; recording.operations.len()];
     let shard_of = |store| {
         let mut routes = settings.routes.iter();
         routes.position(|route| plan.shape.routes[*route as usize].to == store)
     };
     let calls = &recording.store_calls;
-    for calls in calls.chunk_by(|one, next| {
-        (one.request, one.key, one.invoked) == (next.request, next.key, next.invoked)
+    for calls in calls.chunk_by(|call, next| {
+        (call.request, call.key, call.invoked) == (next.request, next.key, next.invoked)
     }) {
         // Several calls at once are a scatter-gather query, which says nothing about the owner.
         let ([call], Some(is_routed)) = (calls, is_routed.get_mut(calls[0].request as usize))
@@ -190,7 +190,7 @@ fn observed_owners(
         *is_routed |= u32::from(call.store) == node;
         if let Some(owner) = owners.get_mut(call.key as usize)
             && *is_routed
-            && *owner == UNKNOWN
+            && *owner == UNKNOWN_SHARD
             && let Some(shard) = shard_of(call.store)
         {
             *owner = shard as u16;
@@ -231,7 +231,7 @@ impl Epoch {
         let mut matrix = vec![0; shards.len() * shards.len()];
         let mut sample: Vec<(u32, u32, Instant)> = Vec::new();
         for (key, (from, to)) in (0..).zip(owners.iter().zip(&targets)) {
-            if *from != UNKNOWN {
+            if *from != UNKNOWN_SHARD {
                 matrix[*from as usize * shards.len() + *to as usize] += u32::from(from != to);
                 let position = if layout == Layout::Ring {
                     ring_position(key)
@@ -398,7 +398,7 @@ impl Source for Index {
         if let Some(busiest) = figure
             .shards
             .iter()
-            .max_by(|one, other| one.rate.total_cmp(&other.rate))
+            .max_by(|left, right| left.rate.total_cmp(&right.rate))
             .filter(|shard| shard.rate > 0.0)
         {
             text = format!(
@@ -419,34 +419,37 @@ impl Source for Index {
             return drawing;
         };
         let shape = &moment.plan.shape;
-        let seat = |node: usize| self.system.board.seat_of(shape.topology.nodes[node].first);
-        let shard_seat = |shard: u16| {
-            seat(
-                shape.routes[usize::from(self.routes[usize::from(shard)])]
-                    .to
-                    .into(),
-            )
+        let vertex = |node: usize| {
+            self.system
+                .graph
+                .vertex_of(shape.topology.nodes[node].first)
+        };
+        let shard_vertex = |shard: u16| {
+            let route = usize::from(self.routes[usize::from(shard)]);
+            vertex(shape.routes[route].to.into())
         };
         for (shard, place) in ring.shards.iter().zip(0..) {
-            if let Some(card) = shard_seat(place).map(|seat| &mut drawing.cards[seat as usize]) {
-                card.tag = Ink::Plain.says(counted(shard.keys, "key", "keys"));
+            if let Some(card) =
+                shard_vertex(place).map(|vertex| &mut drawing.cards[vertex as usize])
+            {
+                card.tag = Style::Plain.says(counted(shard.keys, "key", "keys"));
                 card.shard = Some(place);
             }
         }
-        let beat = beat(moment.plan).as_secs();
+        let playback_second = playback_second(moment.plan).as_secs();
         for &(at, key, from, to) in &self.migrations {
-            let progress = (moment.at.as_secs() - at.as_secs()) / beat + 0.5;
-            if let Some((from, to)) = shard_seat(from)
-                .zip(shard_seat(to))
+            let progress = (moment.at.as_secs() - at.as_secs()) / playback_second + 0.5;
+            if let Some((from, to)) = shard_vertex(from)
+                .zip(shard_vertex(to))
                 .filter(|_| moment.is_playing && (0.0..1.0).contains(&progress))
             {
                 drawing.tokens.push(Token {
                     serial: !key,
                     is_on_wire: true,
                     place: drawing.wires.len() as u32,
-                    way: [Stop::Exit, Stop::Door],
+                    way: [Stop::Exit, Stop::Entrance],
                     progress,
-                    label: Ink::Network.says("key moves"),
+                    label: Style::Network.says("key moves"),
                     ..Token::default()
                 });
                 drawing.wires.push(Wire {
@@ -457,27 +460,23 @@ impl Source for Index {
         }
         let keys: u32 = ring.shards.iter().map(|shard| shard.after).sum();
         let share = (f64::from(ring.moving) * 100.0 / f64::from(keys.max(1))).round();
-        if let Some(card) = seat(self.node).map(|seat| &mut drawing.cards[seat as usize]) {
+        if let Some(card) = vertex(self.node).map(|vertex| &mut drawing.cards[vertex as usize]) {
             card.rows = vec![Row {
                 content: Content::Keys,
                 ..Row::default()
             }];
-            card.tag = Ink::Plain.says(
-                ring.heading
-                    .split(':')
-                    .next()
-                    .unwrap_or_default()
-                    .to_lowercase(),
-            );
+            let strategy = ring.heading.split(':').next().unwrap_or_default();
+            card.tag = Style::Plain.says(strategy.to_lowercase());
             if ring.moving > 0 {
-                card.notes =
-                    vec![Ink::Network.says(format!("{} of {keys} keys change shard", ring.moving))];
+                card.notes = vec![
+                    Style::Network.says(format!("{} of {keys} keys change shard", ring.moving)),
+                ];
             }
         }
-        if ring.moved < ring.moving && drawing.callout.ink != Ink::Bad {
+        if ring.moved < ring.moving && drawing.callout.style != Style::Bad {
             (drawing.callout, drawing.subject) = (
-                Ink::Network.says(format!("{share} % of the keys must move")),
-                seat(self.node),
+                Style::Network.says(format!("{share} % of the keys must move")),
+                vertex(self.node),
             );
         }
         drawing

@@ -5,25 +5,25 @@ use netsplit_base::unit::Unit;
 use netsplit_engine::observer::Moment;
 use netsplit_engine::vocabulary::{ReportName, Status};
 
-use super::board::Seat;
-use super::requests::Fate;
+use super::graph::Vertex;
+use super::requests::ClientOutcome;
 use super::{Finding, System};
-use crate::figures::cursor::{Cursor, beat};
-use crate::figures::drawing::{Card, Content, Ink, Label, Row};
-use crate::figures::history::Life;
+use crate::figures::cursor::{Cursor, playback_second};
+use crate::figures::drawing::{Card, Content, Label, Row, Style};
+use crate::figures::history::ProcessState;
 use crate::figures::queue::attempts::settings_at;
 use crate::figures::queue::source::rate;
 use crate::figures::queue::{GateState, gate};
 use crate::replay::spares::shown_status;
 
-/// A card that is being filled.
-pub(super) struct Filler<'a> {
+/// Builds one card from the state at the cursor.
+pub(super) struct CardBuilder<'a> {
     pub system: &'a System,
     pub moment: &'a Cursor<'a>,
-    pub seat: &'a Seat,
+    pub vertex: &'a Vertex,
     pub card: Card,
     pub row: Row,
-    /// Each with its priority.
+    /// Candidates for the callout, each with its priority.
     findings: Vec<(u8, Label)>,
 }
 
@@ -33,48 +33,48 @@ pub(super) fn card(
     index: u32,
     findings: &mut Vec<Finding>,
 ) -> Card {
-    let (seat, topology) = (
-        &system.board.seats[index as usize],
+    let (vertex, topology) = (
+        &system.graph.vertices[index as usize],
         &moment.plan.shape.topology,
     );
     let card = Card {
-        column: seat.column,
+        column: vertex.column,
         ..Card::default()
     };
     let (node, process) = (
-        &topology.nodes[seat.node],
-        &topology.processes[seat.processes.start as usize],
+        &topology.nodes[vertex.node],
+        &topology.processes[vertex.processes.start as usize],
     );
-    let (id, name) = match seat.processes.len() {
+    let (id, name) = match vertex.processes.len() {
         0 => return card,
         1 => (&process.name, &process.label),
         _ => (&node.name, &node.label),
     };
-    let mut own = Filler {
+    let mut builder = CardBuilder {
         system,
         moment,
-        seat,
+        vertex,
         card,
         row: Row::default(),
         findings: Vec::new(),
     };
-    (own.card.id, own.card.name) = (id.clone(), Ink::Plain.says(name));
-    if moment.plan.shape.traits[seat.node].sends {
-        own.client();
-    } else if seat.processes.len() > 1 {
-        own.replicas();
+    (builder.card.id, builder.card.name) = (id.clone(), Style::Plain.says(name));
+    if moment.plan.shape.traits[vertex.node].sends {
+        builder.client();
+    } else if vertex.processes.len() > 1 {
+        builder.replicas();
     } else {
-        own.process(seat.processes.start);
+        builder.process(vertex.processes.start);
     }
-    own.fan_in();
-    for (priority, finding) in own.findings {
-        if priority > 2 && own.card.name.ink != Ink::Bad {
-            own.card.name.ink = finding.ink;
+    builder.fan_in();
+    for (priority, finding) in builder.findings {
+        if priority > 2 && builder.card.name.style != Style::Bad {
+            builder.card.name.style = finding.style;
         }
         findings.push((priority, index, finding));
     }
-    own.card.rows.push(own.row);
-    own.card
+    builder.card.rows.push(builder.row);
+    builder.card
 }
 
 pub(in crate::figures) fn is_down(moment: &Moment<'_>, process: u32) -> bool {
@@ -88,84 +88,89 @@ pub(in crate::figures) fn is_down(moment: &Moment<'_>, process: u32) -> bool {
 pub(in crate::figures) fn status(moment: &Moment<'_>, process: u32) -> (Label, &'static str) {
     let (status, condition) = (shown_status(moment, process), moment.condition(process));
     match status {
-        Status::Crashed | Status::HostDown => (Ink::Bad.says(status.word()), "is down"),
-        Status::Paused => (Ink::Waiting.says("paused"), "is paused"),
-        Status::Starting => (Ink::Waiting.says("starting"), "is not ready"),
-        Status::Terminating => (Ink::Idle.says("stopping"), ""),
-        Status::Absent => (Ink::Idle.says(""), ""),
+        Status::Crashed | Status::HostDown => (Style::Bad.says(status.word()), "is down"),
+        Status::Paused => (Style::Waiting.says("paused"), "is paused"),
+        Status::Starting => (Style::Waiting.says("starting"), "is not ready"),
+        Status::Terminating => (Style::Idle.says("stopping"), ""),
+        Status::Absent => (Style::Idle.says(""), ""),
         Status::Up if condition.errors > 0.0 => {
             let share = Unit::Share.print(condition.errors);
-            (Ink::Bad.says(format!("{share} errors")), "returns errors")
+            (Style::Bad.says(format!("{share} errors")), "returns errors")
         }
         Status::Up if condition.slowness > 1.0 => {
             let text = format!("{}\u{d7} slower", condition.slowness);
-            (Ink::Waiting.says(text), "is slow")
+            (Style::Waiting.says(text), "is slow")
         }
         Status::Up => (Label::default(), ""),
     }
 }
 
-impl Filler<'_> {
-    pub(super) fn find(&mut self, priority: u8, ink: Ink, predicate: &str) {
+impl CardBuilder<'_> {
+    pub(super) fn find(&mut self, priority: u8, style: Style, predicate: &str) {
         let text = format!("{} {predicate}", self.card.name.text);
-        self.findings.push((priority, ink.says(text)));
+        self.findings.push((priority, style.says(text)));
     }
 
-    pub(super) fn note(&mut self, ink: Ink, text: String) {
-        self.card.notes.push(Label { ink, text });
+    pub(super) fn note(&mut self, style: Style, text: String) {
+        self.card.notes.push(Label { style, text });
     }
 
     /// Notes that requests call a node many times each.
     fn fan_in(&mut self) {
         let (shape, recording) = (&self.moment.plan.shape, self.moment.recording);
         let routes = shape.topology.routes.iter().zip(&recording.routes);
-        let inbound = routes
-            .filter(|(route, _)| route.to as usize == self.seat.node && !route.is_between_peers());
+        let inbound = routes.filter(|(route, _)| {
+            route.to as usize == self.vertex.node && !route.is_between_peers()
+        });
         let calls: u64 = inbound.map(|(_, series)| series.originals).sum();
-        let each = calls / (recording.operations.len() as u64).max(1);
-        if each >= 10 && recording.sampled == 0 && self.seat.processes.len() > 1 {
-            self.note(Ink::Network, format!("avg {each} calls per request"));
+        let per_request = calls / (recording.operations.len() as u64).max(1);
+        if per_request >= 10 && recording.sampled == 0 && self.vertex.processes.len() > 1 {
+            self.note(
+                Style::Network,
+                format!("avg {per_request} calls per request"),
+            );
         }
     }
 
     fn client(&mut self) {
         let (moment, requests) = (self.moment, &self.system.requests);
-        let tally = requests.ended(self.seat.node, moment.recent());
+        let tally = requests.ended(self.vertex.node, moment.recent());
         if let Some((percent, label)) = tally.trouble() {
-            self.note(label.ink, format!("{percent} % {}", label.text));
+            self.note(label.style, format!("{percent} % {}", label.text));
         }
-        if let Some(route) = moment.plan.shape.client_routes[self.seat.node] {
+        if let Some(route) = moment.plan.shape.client_routes[self.vertex.node] {
             let attempts = rate(
                 moment,
                 &moment.recording.routes[usize::from(route)].attempts,
             );
             if attempts >= 1.0 {
-                self.card.tag = Ink::Plain.says(format!("{attempts:.0}/s"));
+                self.card.tag = Style::Plain.says(format!("{attempts:.0}/s"));
             }
             let retries = self.retry_share(route);
             if retries >= 25 {
-                self.note(Ink::Repeat, format!("{retries} % are retries"));
+                self.note(Style::Repeat, format!("{retries} % are retries"));
             }
             // Behind a network partition, retries are a symptom.
             let is_partitioned = || moment.conditions.links.iter().any(|link| link.cut);
-            if retries > 50 && tally.count(Fate::TimedOut) > 0 && !is_partitioned() {
+            if retries > 50 && tally.count(ClientOutcome::TimedOut) > 0 && !is_partitioned() {
                 self.findings.push((
                     10,
-                    Ink::Repeat.says("Retry storm: most traffic is retries, and requests time out"),
+                    Style::Repeat
+                        .says("Retry storm: most traffic is retries, and requests time out"),
                 ));
             }
         }
         if let Some(latency) = tally.latency().filter(|_| self.card.notes.is_empty()) {
             let text = format!("avg {}", Unit::Seconds.print(latency));
             match requests
-                .first_latency(self.seat.node)
+                .first_latency(self.vertex.node)
                 .filter(|first| latency > 3.0 * first)
             {
                 Some(first) => self.note(
-                    Ink::Waiting,
+                    Style::Waiting,
                     format!("{text}, was {}", Unit::Seconds.print(first)),
                 ),
-                None => self.note(Ink::Plain, text),
+                None => self.note(Style::Plain, text),
             }
         }
         (self.row.content, self.row.chips) = (Content::Outcomes, tally.outcomes());
@@ -177,46 +182,50 @@ impl Filler<'_> {
         let recent = self
             .system
             .attempts
-            .sent_by(self.seat.processes.start, at)
+            .sent_by(self.vertex.processes.start, at)
             .take(200);
         let recent = recent
-            .take_while(|own| from <= own.sent)
-            .filter(|own| own.route == route);
-        let (retries, all) = recent.fold((0, 0), |sum, own| {
-            (sum.0 + usize::from(own.number > 1), sum.1 + 1)
+            .take_while(|attempt| from <= attempt.sent)
+            .filter(|attempt| attempt.route == route);
+        let (retries, total) = recent.fold((0, 0), |sum, attempt| {
+            (sum.0 + usize::from(attempt.number > 1), sum.1 + 1)
         });
-        if all < 10 { 0 } else { retries * 100 / all }
+        if total < 10 { 0 } else { retries * 100 / total }
     }
 
-    /// What a replica of a store has served in the last beat: stale data, or its version of the first key.
+    /// Shows a store replica's reads of the last playback second: stale data, or its version of the first key.
     fn reads(&mut self, process: u32) {
-        let (all, (from, at)) = (&self.system.requests.reads, self.moment.recent());
+        let (reads, (from, at)) = (&self.system.requests.reads, self.moment.recent());
         let since = self
             .moment
             .recording
             .operations
-            .partition_point(|own| own.arrived <= at) as u32;
-        let recent = all[..all.partition_point(|read| read.request < since)]
+            .partition_point(|request| request.arrived <= at) as u32;
+        let recent = reads[..reads.partition_point(|read| read.request < since)]
             .iter()
             .rev()
             .take(1000);
         let recent = recent.take_while(|read| from <= read.at);
-        let mut own = recent.filter(|read| read.process == process && read.at <= at);
-        let (stale, count) = own.clone().fold((0, 0), |sum, read| {
+        let mut served = recent.filter(|read| read.process == process && read.at <= at);
+        let (stale, count) = served.clone().fold((0, 0), |sum, read| {
             (sum.0 + u32::from(read.is_stale), sum.1 + 1)
         });
         if stale * 10 > count {
-            self.note(Ink::Bad, "serves stale data".to_owned());
-            self.find(6, Ink::Bad, "serves stale data");
+            self.note(Style::Bad, "serves stale data".to_owned());
+            self.find(6, Style::Bad, "serves stale data");
         }
-        if let Some(read) = own
+        if let Some(read) = served
             .find(|read| read.key == 0)
             .filter(|_| self.row.places + self.row.queue_scale == 0)
         {
-            let ink = if read.is_stale { Ink::Idle } else { Ink::Good };
+            let style = if read.is_stale {
+                Style::Idle
+            } else {
+                Style::Good
+            };
             (self.row.content, self.row.chips) = (
                 Content::Value,
-                vec![ink.says(format!("serves v{}", read.version))],
+                vec![style.says(format!("serves v{}", read.version))],
             );
         }
     }
@@ -224,7 +233,7 @@ impl Filler<'_> {
     /// One chip for each replica of a node.
     fn replicas(&mut self) {
         let (moment, history) = (self.moment, &self.system.history);
-        let node = &moment.plan.shape.topology.nodes[self.seat.node];
+        let node = &moment.plan.shape.topology.nodes[self.vertex.node];
         let (mut down, mut unready, mut queued) = (0, 0, 0);
         for (process, number) in node.member_processes().zip(1..) {
             let (state, load) = (shown_status(moment, process), history.load(process, moment));
@@ -237,40 +246,44 @@ impl Filler<'_> {
             queued += load.2;
             if !predicate.is_empty() && self.findings.is_empty() {
                 let text = format!("{} {predicate}", moment.name(process));
-                self.findings.push((3, fault.ink.says(text)));
+                self.findings.push((3, fault.style.says(text)));
             }
-            let ink = if fault.ink == Ink::Plain {
-                Ink::Good
+            let style = if fault.style == Style::Plain {
+                Style::Good
             } else {
-                fault.ink
+                fault.style
             };
-            self.row.chips.push(ink.says(number.to_string()));
+            self.row.chips.push(style.says(number.to_string()));
         }
         self.row.content = Content::Replicas;
-        let all = self.row.chips.len();
-        for (count, ink, word) in [
-            (down, Ink::Bad, "down"),
-            (unready, Ink::Waiting, "not ready"),
+        let total = self.row.chips.len();
+        for (count, style, word) in [
+            (down, Style::Bad, "down"),
+            (unready, Style::Waiting, "not ready"),
         ] {
             if count > 0 {
-                self.note(ink, format!("{count} of {all} {word}"));
+                self.note(style, format!("{count} of {total} {word}"));
             }
             if count > 1 {
-                let text = format!("{count} of {all} {} replicas are {word}", node.label);
-                self.findings.push((5, ink.says(text)));
+                let text = format!("{count} of {total} {} replicas are {word}", node.label);
+                self.findings.push((5, style.says(text)));
             }
         }
         if queued > 0 {
-            self.note(Ink::Waiting, format!("{queued} queued"));
+            self.note(Style::Waiting, format!("{queued} queued"));
         }
     }
 
     fn process(&mut self, process: u32) {
-        let (moment, node) = (self.moment, self.seat.node);
+        let (moment, node) = (self.moment, self.vertex.node);
         let (fault, predicate) = status(moment, process);
         self.card.is_down = is_down(moment, process);
         if !predicate.is_empty() {
-            self.find(if self.card.is_down { 5 } else { 3 }, fault.ink, predicate);
+            self.find(
+                if self.card.is_down { 5 } else { 3 },
+                fault.style,
+                predicate,
+            );
         }
         self.card.status = fault;
         let life = self.system.history.life(process, moment.at);
@@ -295,20 +308,20 @@ impl Filler<'_> {
             self.card.notes.clear();
             self.findings.truncate(usize::from(!predicate.is_empty()));
             if self.system.was_killed(process, moment.at) {
-                self.note(Ink::Bad, "killed by liveness probe".to_owned());
-                self.find(6, Ink::Bad, "was killed by its liveness probe");
+                self.note(Style::Bad, "killed by liveness probe".to_owned());
+                self.find(6, Style::Bad, "was killed by its liveness probe");
             }
-            let all = &self.system.misdirected;
-            let recent = all[..all.partition_point(|own| own.0 <= moment.at)]
+            let misdirected = &self.system.misdirected;
+            let recent = misdirected[..misdirected.partition_point(|&(time, _)| time <= moment.at)]
                 .iter()
                 .rev()
                 .take(20);
             if recent
-                .take_while(|own| moment.at - own.0 < beat(moment.plan))
-                .any(|own| own.1 == process)
+                .take_while(|&&(time, _)| moment.at - time < playback_second(moment.plan))
+                .any(|&(_, target)| target == process)
             {
-                self.note(Ink::Bad, "callers still list it".to_owned());
-                self.find(6, Ink::Bad, "is down, but callers still list it");
+                self.note(Style::Bad, "callers still list it".to_owned());
+                self.find(6, Style::Bad, "is down, but callers still list it");
             }
         } else if moment.plan.shape.traits[node].is_store {
             self.reads(process);
@@ -316,7 +329,7 @@ impl Filler<'_> {
     }
 
     /// The role, the version or the region of a process.
-    fn tag(&mut self, process: u32, life: Life) {
+    fn tag(&mut self, process: u32, life: ProcessState) {
         let plan = self.moment.plan;
         let region = |process: u32| {
             plan.shape.topology.processes[process as usize]
@@ -325,76 +338,83 @@ impl Filler<'_> {
                 .next()
                 .unwrap_or_default()
         };
-        let mut replicas = plan.shape.topology.nodes[self.seat.node].member_processes();
+        let mut replicas = plan.shape.topology.nodes[self.vertex.node].member_processes();
         let mut deployments = plan
             .deployments
             .iter()
-            .filter(|own| usize::from(own.node) == self.seat.node);
-        let releases = deployments.next().map_or(&[][..], |own| &own.releases);
+            .filter(|deployment| usize::from(deployment.node) == self.vertex.node);
+        let releases = deployments
+            .next()
+            .map_or(&[][..], |deployment| &deployment.releases);
         if life.leads && self.moment.condition(process).is_running() {
-            self.card.tag = Ink::Good.says("leader");
+            self.card.tag = Style::Good.says("leader");
         } else if life.version > 1 {
-            self.card.tag = Ink::Network.says(format!("version {}", life.version));
+            self.card.tag = Style::Network.says(format!("version {}", life.version));
             if let Some(release) = releases
                 .get(life.version as usize - 2)
-                .filter(|own| own.errors > 0.0 && life.status == Status::Up)
+                .filter(|release| release.errors > 0.0 && life.status == Status::Up)
             {
                 self.card.status =
-                    Ink::Bad.says(format!("{} errors", Unit::Share.print(release.errors)));
+                    Style::Bad.says(format!("{} errors", Unit::Share.print(release.errors)));
                 self.findings.push((
                     4,
-                    Ink::Bad.says(format!("Version {} returns errors", life.version)),
+                    Style::Bad.says(format!("Version {} returns errors", life.version)),
                 ));
             }
         } else if !releases.is_empty() {
-            self.card.tag = Ink::Plain.says("version 1");
-        } else if replicas.any(|other| region(other) != region(process)) {
-            self.card.tag = Ink::Plain.says(region(process));
+            self.card.tag = Style::Plain.says("version 1");
+        } else if replicas.any(|peer| region(peer) != region(process)) {
+            self.card.tag = Style::Plain.says(region(process));
         }
     }
 
     /// The hottest entry of a cache, or the tokens of a rate limiter.
     fn gate(&mut self, state: GateState, effect: &str, hit_ratio: Option<f64>) {
         match state {
-            GateState::Tokens(left, all) => {
-                self.slots(Content::Pool, all, vec![(left, Ink::Good)]);
+            GateState::Tokens(left, capacity) => {
+                self.slots(Content::Pool, capacity, vec![(left, Style::Good)]);
                 if effect.is_empty() {
-                    self.note(Ink::Plain, format!("{} left", counted(left, "token")));
+                    self.note(Style::Plain, format!("{} left", counted(left, "token")));
                 } else {
-                    self.note(Ink::Bad, "rejecting".to_owned());
-                    self.find(4, Ink::Bad, "rejects requests");
+                    self.note(Style::Bad, "rejecting".to_owned());
+                    self.find(4, Style::Bad, "rejects requests");
                 }
             }
             GateState::Entries(entries) => {
                 if let [(_, left, state)] = &entries[..] {
                     self.card.timer = Some(*left).filter(|left| *left > 0.0);
                     if *left > 0.0 {
-                        self.note(Ink::Plain, state.clone());
+                        self.note(Style::Plain, state.clone());
                     } else {
-                        self.note(Ink::Bad, format!("entry {state}"));
-                        self.find(4, Ink::Bad, "misses on every read");
+                        self.note(Style::Bad, format!("entry {state}"));
+                        self.find(4, Style::Bad, "misses on every read");
                     }
                 }
                 let chip = |(key, left, _): &(u32, f64, String)| {
-                    if *left > 0.0 { Ink::Good } else { Ink::Idle }.says(format!("k{key}"))
+                    if *left > 0.0 {
+                        Style::Good
+                    } else {
+                        Style::Idle
+                    }
+                    .says(format!("k{key}"))
                 };
                 self.row.chips = entries.iter().take(4).map(chip).collect();
                 self.row.content = Content::Log;
                 if let Some(ratio) = hit_ratio {
-                    self.note(Ink::Plain, format!("{:.0} % hits", ratio * 100.0));
+                    self.note(Style::Plain, format!("{:.0} % hits", ratio * 100.0));
                 }
             }
             _ => {}
         }
     }
 
-    pub(super) fn slots(&mut self, content: Content, places: u32, slots: Vec<(u32, Ink)>) {
+    pub(super) fn slots(&mut self, content: Content, places: u32, slots: Vec<(u32, Style)>) {
         (self.row.content, self.row.places, self.row.slots) = (content, places, slots);
     }
 
     fn connections(&mut self, process: u32) {
         let moment = self.moment;
-        let limit = settings_at(moment.plan, moment.at).nodes[self.seat.node]
+        let limit = settings_at(moment.plan, moment.at).nodes[self.vertex.node]
             .accepts
             .unwrap_or(0);
         let open = moment.report(process, ReportName::Connections).unwrap_or(0) as u32;
@@ -402,13 +422,17 @@ impl Filler<'_> {
         self.slots(
             Content::Pool,
             limit,
-            vec![(busy, Ink::Active), (open - busy, Ink::Idle)],
+            vec![(busy, Style::Active), (open - busy, Style::Idle)],
         );
-        let ink = if open >= limit { Ink::Bad } else { Ink::Plain };
-        self.note(ink, format!("{open} of {limit} connections taken"));
-        self.note(Ink::Idle, format!("{} idle", open - busy));
+        let style = if open >= limit {
+            Style::Bad
+        } else {
+            Style::Plain
+        };
+        self.note(style, format!("{open} of {limit} connections taken"));
+        self.note(Style::Idle, format!("{} idle", open - busy));
         if open >= limit {
-            self.find(8, Ink::Bad, "has no free connection");
+            self.find(8, Style::Bad, "has no free connection");
         }
     }
 }

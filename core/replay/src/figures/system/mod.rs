@@ -1,10 +1,10 @@
 //! The system figure: real requests on their way through all nodes. Other families show a part of it, and add their own state.
 //!
-//! `board` places the cards, `requests` picks a fair sample of requests, and `script` turns each into moves. `tokens`, `cards`
+//! `graph` places the cards, `requests` picks a fair sample of requests, and `script` turns each into moves. `tokens`, `cards`
 //! and `wires` add the state at the cursor.
 
-pub(super) mod board;
 pub(super) mod cards;
+pub(super) mod graph;
 mod reason;
 mod requests;
 mod script;
@@ -18,8 +18,8 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{ConnectionChange, HealthChange, Observed, Status};
 
-use super::cursor::beat;
-use super::drawing::{Drawing, Ink, Label};
+use super::cursor::playback_second;
+use super::drawing::{Drawing, Label, Style};
 use super::history::History;
 use super::queue::attempts::Attempts;
 use super::queue::cache::CacheIndex;
@@ -27,8 +27,8 @@ use super::queue::gate::Gates;
 use super::{Body, Family, Source, Subject};
 use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::episode::Episode;
-use board::Board;
-use requests::{Fate, Requests};
+use graph::Graph;
+use requests::{ClientOutcome, Requests};
 use script::Leg;
 
 pub(super) const FAMILY: Family = Family {
@@ -56,7 +56,7 @@ pub(super) struct System {
     pub gates: Gates,
     pub caches: Vec<CacheIndex>,
     pub history: History,
-    pub board: Board,
+    pub graph: Graph,
     requests: Requests,
     legs: Vec<Leg>,
     /// When a caller sent a request to a process that was gone, in order.
@@ -80,8 +80,8 @@ impl System {
         extra: &[usize],
     ) -> Self {
         let (attempts, history) = (Attempts::of(plan, recording), History::of(plan, recording));
-        let board = Board::new((plan, recording), &history, subject, extra);
-        let mut nodes: Vec<_> = board.seats.iter().map(|seat| seat.node).collect();
+        let graph = Graph::new((plan, recording), &history, subject, extra);
+        let mut nodes: Vec<_> = graph.vertices.iter().map(|vertex| vertex.node).collect();
         sort::ascending(&mut nodes);
         nodes.dedup();
         let caches = nodes
@@ -116,9 +116,9 @@ impl System {
             }
         }
         let is_gated = |route: usize| {
-            board::is_gated(recording, route) || plan.settings[0].routes[route].has_pool
+            graph::is_gated(recording, route) || plan.settings[0].routes[route].has_pool
         };
-        let mut own = Self {
+        let mut system = Self {
             requests: Requests::of(plan, recording, &attempts, &nodes),
             gates: Gates::new(recording),
             gated: (0..recording.routes.len()).map(is_gated).collect(),
@@ -128,21 +128,25 @@ impl System {
             attempts,
             caches,
             history,
-            board,
+            graph,
             peaks,
             limits_connections,
         };
-        own.legs = own.follow((plan, recording), &own.requests.followed, beat(plan));
-        own
+        system.legs = system.follow(
+            (plan, recording),
+            &system.requests.followed,
+            playback_second(plan),
+        );
+        system
     }
 
     /// True if a liveness probe has killed a process since it was last up.
     fn was_killed(&self, process: u32, at: Instant) -> bool {
-        let mut lives = self.history.lives[process as usize].iter();
-        let up = lives.rfind(|life| life.since <= at && life.status == Status::Up);
+        let mut process_states = self.history.process_states[process as usize].iter();
+        let up = process_states.rfind(|life| life.since <= at && life.status == Status::Up);
         let range = up.map_or(Instant::ZERO, |life| life.since)..=at;
         let mut kills = self.killed.iter();
-        kills.any(|(when, own)| *own == process && range.contains(when))
+        kills.any(|(when, killed)| *killed == process && range.contains(when))
     }
 
     /// The card of a process.
@@ -151,12 +155,14 @@ impl System {
         drawing: &'a mut Drawing,
         process: u32,
     ) -> Option<&'a mut super::drawing::Card> {
-        drawing.cards.get_mut(self.board.seat_of(process)? as usize)
+        drawing
+            .cards
+            .get_mut(self.graph.vertex_of(process)? as usize)
     }
 
     pub(super) fn drawing(&self, moment: &Cursor<'_>) -> Drawing {
         let (mut drawing, mut findings) = (Drawing::default(), Vec::new());
-        for (index, side) in (0..).zip(self.board.sides(moment.plan, moment.conditions)) {
+        for (index, side) in (0..).zip(self.graph.sides(moment.plan, moment.conditions)) {
             let card = cards::card(self, moment, index, &mut findings);
             drawing.cards.push(super::drawing::Card { side, ..card });
         }
@@ -169,43 +175,45 @@ impl System {
     /// States the most important finding, and what the clients see.
     fn call_out(&self, moment: &Cursor<'_>, drawing: &mut Drawing, findings: Vec<Finding>) {
         let clients = self
-            .board
-            .seats
+            .graph
+            .vertices
             .iter()
-            .filter(|seat| moment.plan.shape.traits[seat.node].sends);
+            .filter(|vertex| moment.plan.shape.traits[vertex.node].sends);
         let tallies: Vec<_> = clients
-            .map(|seat| self.requests.ended(seat.node, moment.recent()))
+            .map(|vertex| self.requests.ended(vertex.node, moment.recent()))
             .collect();
         let trouble = tallies
             .iter()
             .filter_map(requests::Tally::trouble)
-            .max_by_key(|own| own.0);
-        let is_retried = tallies.iter().any(|tally| tally.count(Fate::Retried) > 0);
+            .max_by_key(|&(percent, _)| percent);
+        let is_retried = tallies
+            .iter()
+            .any(|tally| tally.count(ClientOutcome::Retried) > 0);
         let has_ended = tallies.iter().any(|tally| tally.total() > 0);
         let finding = findings.into_iter().max_by_key(|finding| finding.0);
         drawing.subject = finding.as_ref().map(|finding| finding.1);
         drawing.callout = match (finding, trouble) {
-            // Some findings say what happens to the requests.
+            // Findings with these priorities already state their effect on requests.
             (Some((6 | 10.., _, cause)), _) => cause,
             (Some((1.., _, cause)), Some((_, effect))) => {
-                let ink = if cause.ink == Ink::Bad {
-                    cause.ink
+                let style = if cause.style == Style::Bad {
+                    cause.style
                 } else {
-                    effect.ink
+                    effect.style
                 };
-                ink.says(format!("{}, and requests {}", cause.text, effect.text))
+                style.says(format!("{}, and requests {}", cause.text, effect.text))
             }
             (Some((3.., _, cause)), None) if is_retried => {
-                Ink::Repeat.says(format!("{}, but retries succeed", cause.text))
+                Style::Repeat.says(format!("{}, but retries succeed", cause.text))
             }
             (Some((_, _, cause)), None) => cause,
             (_, Some((percent, effect))) => effect
-                .ink
+                .style
                 .says(format!("{percent} % of requests {}", effect.text)),
             (None, None) if has_ended => self
                 .witness_callout(moment, drawing)
-                .unwrap_or_else(|| Ink::Good.says("All requests succeed")),
-            (None, None) => Ink::Plain.says("Waiting for responses"),
+                .unwrap_or_else(|| Style::Good.says("All requests succeed")),
+            (None, None) => Style::Plain.says("Waiting for responses"),
         };
     }
 }

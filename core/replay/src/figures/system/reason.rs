@@ -7,19 +7,19 @@ use netsplit_scenario::internal::cause::words::tag;
 use netsplit_scenario::internal::cause::{Delay, Mechanism};
 
 use super::script::Script;
-use crate::figures::drawing::{Ink, Label};
+use crate::figures::drawing::{Label, Style};
 use crate::figures::queue::attempts::Attempt;
 use crate::figures::replicas::VersionRead;
 use crate::figures::request::packets::is_retransmitted;
 
 pub(super) enum Reason {
-    /// The callee did not admit it.
-    Door(Label),
-    /// The callee's handler ended it.
+    /// The callee did not admit the attempt.
+    NotAdmitted(Label),
+    /// The callee's handler ended the attempt.
     Inside(Label),
     /// A gate on this route rejected a call of the handler.
     Gate(u16, &'static str),
-    /// It succeeded, or passed on the failure of a call.
+    /// The attempt succeeded, or propagated the failure of a downstream call.
     Passed,
 }
 
@@ -27,14 +27,14 @@ pub(super) fn of(script: &Script<'_>, index: usize, attempt: &Attempt) -> Reason
     let (shape, recording) = (&script.plan.shape, script.recording);
     let callee = shape.topology.links[attempt.link as usize].to;
     let node = usize::from(shape.processes[callee as usize].node);
-    let label = |mechanism| Ink::Bad.says(tag(mechanism));
+    let label = |mechanism| Style::Bad.says(tag(mechanism));
     if attempt.succeeded == Some(true) || attempt.left == Instant::NEVER {
         return Reason::Passed;
     }
     let is_immediate = attempt.left == attempt.arrived;
     match script.system.history.life(callee, attempt.left).status {
         Status::Up | Status::Paused | Status::Terminating => {}
-        _ if is_immediate => return Reason::Door(label(Mechanism::Down)),
+        _ if is_immediate => return Reason::NotAdmitted(label(Mechanism::Down)),
         _ => return Reason::Inside(label(Mechanism::Crashed)),
     }
     for failure in traced_failures(recording, attempt.left, attempt.left) {
@@ -54,10 +54,10 @@ pub(super) fn of(script: &Script<'_>, index: usize, attempt: &Attempt) -> Reason
     }
     match attempt.failure(recording) {
         Some(Outcome::Rejected) if is_immediate => {
-            Reason::Door(label(Mechanism::Failed(Outcome::Rejected)))
+            Reason::NotAdmitted(label(Mechanism::Failed(Outcome::Rejected)))
         }
         Some(Outcome::Rejected) => Reason::Inside(label(Mechanism::Shed)),
-        Some(Outcome::Miss) => Reason::Inside(Ink::Waiting.says("miss")),
+        Some(Outcome::Miss) => Reason::Inside(Style::Waiting.says("miss")),
         outcome => Reason::Inside(label(outcome.map_or(Mechanism::Unknown, Mechanism::Failed))),
     }
 }
@@ -65,16 +65,16 @@ pub(super) fn of(script: &Script<'_>, index: usize, attempt: &Attempt) -> Reason
 /// The end of a request as its client sees it, with the version that it read.
 pub(super) fn at_client(outcome: Outcome, read: Option<&VersionRead>) -> Label {
     match (outcome, read) {
-        (Outcome::Success, Some(read)) if read.is_stale => Ink::Bad.says("stale read"),
+        (Outcome::Success, Some(read)) if read.is_stale => Style::Bad.says("stale read"),
         (Outcome::Success, Some(read)) if read.key == 0 && read.version > 0 => {
-            Ink::Good.says(format!("reads v{}", read.version))
+            Style::Good.says(format!("reads v{}", read.version))
         }
-        (Outcome::Success, _) => Ink::Good.says(""),
-        (Outcome::Fallback | Outcome::Declined, _) => Ink::Good.says(outcome.word()),
+        (Outcome::Success, _) => Style::Good.says(""),
+        (Outcome::Fallback | Outcome::Declined, _) => Style::Good.says(outcome.word()),
         (Outcome::Timeout | Outcome::GatewayTimeout, _) => {
-            Ink::Waiting.says(tag(Mechanism::Failed(outcome)))
+            Style::Waiting.says(tag(Mechanism::Failed(outcome)))
         }
-        _ => Ink::Bad.says(""),
+        _ => Style::Bad.says(""),
     }
 }
 

@@ -2,19 +2,19 @@
 
 use netsplit_base::params::counted;
 
-use super::cards::Filler;
-use crate::figures::drawing::{Content, Ink};
+use super::cards::CardBuilder;
+use crate::figures::drawing::{Content, Style};
 use crate::figures::queue::attempts::settings_at;
 use crate::figures::queue::source::{replica, requests};
 use crate::figures::queue::{DEPENDENCIES, Replica};
 
-impl Filler<'_> {
+impl CardBuilder<'_> {
     pub(super) fn threads(&mut self, process: u32) {
-        let (moment, node, shape) = (self.moment, self.seat.node, &self.moment.plan.shape);
+        let (moment, node, shape) = (self.moment, self.vertex.node, &self.moment.plan.shape);
         let pool = settings_at(moment.plan, moment.at).nodes[node].pool;
         let (peak_busy, peak_queue) = self.system.peaks[node];
         let (at, busy, queued) = self.system.history.load(process, moment);
-        let mut own = Replica {
+        let mut replica = Replica {
             busy,
             queued,
             ..replica(moment, process)
@@ -23,15 +23,17 @@ impl Filler<'_> {
         calls.retain(|route| !shape.is_between_peers(*route));
         calls.truncate(DEPENDENCIES);
         let attempts = &self.system.attempts;
-        let served = requests(moment, attempts, (at, process), &calls, &mut own);
-        let limit = pool.slots.filter(|own| *own <= 8 || peak_busy >= *own);
+        let served = requests(moment, attempts, (at, process), &calls, &mut replica);
+        let limit = pool
+            .slots
+            .filter(|slots| *slots <= 8 || peak_busy >= *slots);
         let is_full = limit.is_some_and(|threads| busy >= threads) && queued > 0;
         // Waiting for a callee is ordinary until it exhausts the pool.
-        let blocked = own.blocked.iter().sum::<u32>() * u32::from(is_full || busy > 8);
+        let blocked = replica.blocked.iter().sum::<u32>() * u32::from(is_full || busy > 8);
         let runs = vec![
-            (own.wasted, Ink::Idle),
-            (blocked, Ink::Waiting),
-            (busy - own.wasted - blocked, Ink::Active),
+            (replica.wasted, Style::Idle),
+            (blocked, Style::Waiting),
+            (busy - replica.wasted - blocked, Style::Active),
         ];
         let is_replicated = shape.traits[node].is_store && shape.peer_routes[node].is_some();
         if let Some(threads) = limit {
@@ -42,41 +44,45 @@ impl Filler<'_> {
         }
         let is_small = limit.is_some_and(|threads| threads <= 8);
         self.row.queue_scale = peak_queue.max(queued) * u32::from(peak_queue > 2 || is_small);
-        let is_long = self.queue(process, &own, pool.queue);
-        let most = calls.iter().zip(own.blocked).max_by_key(|own| own.1);
-        let most = most.filter(|own| blocked > 0 && own.1 * 2 > busy && (is_long || busy > 8));
-        if let Some((route, count)) = most {
+        let is_long = self.queue(process, &replica, pool.queue);
+        let main_blocker = calls
+            .iter()
+            .zip(replica.blocked)
+            .max_by_key(|&(_, waiting)| waiting);
+        let main_blocker = main_blocker
+            .filter(|&(_, waiting)| blocked > 0 && waiting * 2 > busy && (is_long || busy > 8));
+        if let Some((route, count)) = main_blocker {
             self.waits_for(*route, count, is_long);
         } else if is_long {
-            self.hog(if busy > 4 { &served.0 } else { &served.1 }, busy > 4);
+            self.note_dominant_type(if busy > 4 { &served.0 } else { &served.1 }, busy > 4);
         } else if self.row.content == Content::Work && self.row.places > 0 && busy > 12 {
-            self.note(Ink::Active, format!("{busy} at once"));
+            self.note(Style::Active, format!("{busy} at once"));
         }
     }
 
     /// Adds the queued requests, and returns true if they are many.
-    fn queue(&mut self, process: u32, own: &Replica, capacity: Option<u32>) -> bool {
-        let (queued, expired) = (own.queued, own.expired);
-        self.row.queue = vec![(expired, Ink::Idle), (queued - expired, Ink::Waiting)];
+    fn queue(&mut self, process: u32, replica: &Replica, capacity: Option<u32>) -> bool {
+        let (queued, expired) = (replica.queued, replica.expired);
+        self.row.queue = vec![(expired, Style::Idle), (queued - expired, Style::Waiting)];
         let is_full = queued > 0 && Some(queued) == capacity;
-        let is_long = queued > 4.max(own.busy) || is_full;
+        let is_long = queued > 4.max(replica.busy) || is_full;
         if is_full {
-            self.note(Ink::Bad, "queue full".to_owned());
+            self.note(Style::Bad, "queue full".to_owned());
         } else if capacity.is_some_and(|capacity| queued > 0 && queued * 10 >= capacity * 9) {
-            self.note(Ink::Bad, "queue nearly full".to_owned());
+            self.note(Style::Bad, "queue nearly full".to_owned());
         } else if queued > 2 {
-            self.note(Ink::Waiting, format!("{queued} queued"));
+            self.note(Style::Waiting, format!("{queued} queued"));
         }
-        if own.wasted * 2 > own.busy && expired > 0 {
-            self.note(Ink::Idle, "serves timed-out requests".to_owned());
+        if replica.wasted * 2 > replica.busy && expired > 0 {
+            self.note(Style::Idle, "serves timed-out requests".to_owned());
             let predicate = if self.moment.condition(process).slowness > 1.0 {
                 "is slow: requests time out in its queue"
             } else {
                 "works on requests that have timed out"
             };
-            self.find(6, Ink::Waiting, predicate);
+            self.find(6, Style::Waiting, predicate);
         } else if is_long {
-            self.find(4, Ink::Waiting, "is overloaded");
+            self.find(4, Style::Waiting, "is overloaded");
         }
         is_long
     }
@@ -86,25 +92,29 @@ impl Filler<'_> {
         let shape = &self.moment.plan.shape;
         let callee = &shape.topology.nodes[usize::from(shape.routes[usize::from(route)].to)].label;
         let verb = if count == 1 { "waits" } else { "wait" };
-        self.note(Ink::Waiting, format!("{count} {verb} for {callee}"));
+        self.note(Style::Waiting, format!("{count} {verb} for {callee}"));
         if is_stuck {
-            self.find(5, Ink::Waiting, &format!("is stuck waiting for {callee}"));
+            self.find(5, Style::Waiting, &format!("is stuck waiting for {callee}"));
         }
     }
 
     /// Names the type of request that holds most threads or fills the queue, although it is rare.
-    fn hog(&mut self, served: &[u32], holds_threads: bool) {
+    fn note_dominant_type(&mut self, served: &[u32], holds_threads: bool) {
         let (plan, kinds) = (self.moment.plan, &self.moment.recording.kinds);
         for (name, kind) in plan.request_types.iter().zip(1..) {
-            let is_it = |request: usize| kinds.get(request).is_some_and(|own| own.0 == kind);
+            let has_kind = |request: usize| {
+                kinds
+                    .get(request)
+                    .is_some_and(|request_kind| request_kind.0 == kind)
+            };
             let held = served
                 .iter()
-                .filter(|request| is_it(**request as usize))
+                .filter(|request| has_kind(**request as usize))
                 .count();
             let step = kinds.len() / 200 + 1;
             let usual = (0..kinds.len())
                 .step_by(step)
-                .filter(|request| is_it(*request))
+                .filter(|request| has_kind(*request))
                 .count();
             if held * 3 > served.len() * 2 && usual * step * 3 < kinds.len() {
                 let text = if holds_threads {
@@ -114,9 +124,9 @@ impl Filler<'_> {
                 };
                 self.card.notes.insert(
                     usize::from(!holds_threads).min(self.card.notes.len()),
-                    Ink::Waiting.says(text),
+                    Style::Waiting.says(text),
                 );
-                self.find(7, Ink::Waiting, &format!("is swamped by {name}"));
+                self.find(7, Style::Waiting, &format!("is swamped by {name}"));
             }
         }
     }

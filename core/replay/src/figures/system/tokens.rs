@@ -8,20 +8,20 @@ use netsplit_engine::recording::Recording;
 
 use super::System;
 use super::script::{self, Leg};
-use crate::figures::cursor::{Cursor, Focus, beat};
-use crate::figures::drawing::{Drawing, Ink, Label};
+use crate::figures::cursor::{Cursor, Focus, playback_second};
+use crate::figures::drawing::{Drawing, Label, Style};
 use crate::figures::episode::Episode;
 
-/// The most requests of a paused figure, besides the sample of the run and the witness.
+/// The maximum number of requests in a paused figure, besides the run's sample and the focused request.
 const MAX_IN_FLIGHT: usize = 3;
 
 impl System {
-    /// The legs of ascending requests. Short moves are stretched to parts of `beat`.
+    /// The animation moves of requests, which must be sorted by id. Short moves are slowed to fractions of `playback_second`.
     pub(super) fn follow(
         &self,
         run: (&Plan, &Recording),
         requests: &[u32],
-        beat: Span,
+        playback_second: Span,
     ) -> Vec<Leg> {
         let mut attempts = vec![Vec::new(); requests.len()];
         for (index, attempt) in self.attempts.all.iter().enumerate() {
@@ -36,11 +36,13 @@ impl System {
             .zip(attempts)
             .filter(|(request, _)| self.requests.is_traced(**request));
         scripts
-            .flat_map(|(request, attempts)| script::of(self, run, (*request, beat), &attempts))
+            .flat_map(|(request, attempts)| {
+                script::of(self, run, (*request, playback_second), &attempts)
+            })
             .collect()
     }
 
-    /// The still shows the last move of the request that takes time, when its fate is known.
+    /// The episode of a request. Its still frame shows the last move that takes time, when the outcome is known.
     pub(in crate::figures) fn episode_of(
         &self,
         run: (&Plan, &Recording),
@@ -58,15 +60,18 @@ impl System {
     }
 
     pub(super) fn add_requests(&self, cursor: &Cursor<'_>, drawing: &mut Drawing) {
-        let (run, beat, witness) = (
+        let (run, playback_second, witness) = (
             (cursor.plan, cursor.recording),
-            beat(cursor.plan),
+            playback_second(cursor.plan),
             cursor.witness(),
         );
         let is_new = |request: &u32| self.requests.followed.binary_search(request).is_err();
         let (sample, others) = match (cursor.is_playing, witness.filter(is_new)) {
             (true, None) => (&self.legs[..], Vec::new()),
-            (true, Some(request)) => (&self.legs[..], self.follow(run, &[request], beat)),
+            (true, Some(request)) => (
+                &self.legs[..],
+                self.follow(run, &[request], playback_second),
+            ),
             (false, _) => (
                 &[][..],
                 self.follow(run, &self.in_flight(cursor), Span::ZERO),
@@ -75,11 +80,11 @@ impl System {
         let now = cursor.at.as_secs();
         for leg in others.iter().chain(sample) {
             if (leg.from..leg.to).contains(&now) && !self.contradicts(cursor, drawing, leg) {
-                let mut token = leg.token(now, beat.as_secs());
+                let mut token = leg.token(now, playback_second.as_secs());
                 if Some(token.serial) == witness {
                     drawing.focus = cursor.focus;
                     let text = format!("#{} {}", token.serial, token.label.text);
-                    token.label = token.label.ink.says(text.trim_end());
+                    token.label = token.label.style.says(text.trim_end());
                 }
                 drawing.tokens.push(token);
             }
@@ -87,8 +92,8 @@ impl System {
     }
 
     fn in_flight(&self, cursor: &Cursor<'_>) -> Vec<u32> {
-        let all = (0..).zip(&cursor.recording.operations);
-        let open: Vec<u32> = all
+        let requests = (0..).zip(&cursor.recording.operations);
+        let open: Vec<u32> = requests
             .take_while(|(_, request)| request.arrived <= cursor.at)
             .filter(|(id, request)| cursor.at < request.completed && self.requests.is_traced(*id))
             .map(|(id, _)| id)
@@ -107,45 +112,45 @@ impl System {
             cursor.at.clamp(leg.real.0, leg.real.1),
             leg.token.place as usize,
         );
-        let has_changed = |seat: usize| {
+        let has_changed = |vertex: usize| {
             let status = |process, at| self.history.life(process, at).status;
-            let mut processes = self.board.seats[seat].processes.clone();
+            let mut processes = self.graph.vertices[vertex].processes.clone();
             processes.all(|process| status(process, real) != status(process, cursor.at))
         };
         if !leg.token.is_on_wire {
-            let mut processes = self.board.seats[place].processes.clone();
+            let mut processes = self.graph.vertices[place].processes.clone();
             let is_gone = processes.all(|process| super::cards::is_down(cursor, process));
-            return has_changed(place) || is_gone && leg.token.label.ink != Ink::Bad;
+            return has_changed(place) || is_gone && leg.token.label.style != Style::Bad;
         }
-        let cable = &self.board.cables[place];
+        let edge = &self.graph.edges[place];
         let has_other_faults = cursor.plan.faults.iter().any(|fault| {
             let active = fault.from..fault.to;
             active.contains(&real) != active.contains(&cursor.at)
-                && fault.links.contains(&cable.links[0])
+                && fault.links.contains(&edge.links[0])
         });
         let is_gate_closed = drawing.wires[place]
             .gate
             .last()
-            .is_some_and(|state| state.ink == Ink::Good);
+            .is_some_and(|state| state.style == Style::Good);
         has_other_faults
             || leg.is_rejection && is_gate_closed
-            || has_changed(cable.path[cable.path.len() - 1] as usize)
+            || has_changed(edge.path[edge.path.len() - 1] as usize)
     }
 
-    /// The fate of the witness, for a callout that has no trouble to report.
+    /// The outcome of the focused request, for a callout that has no problem to report.
     pub(super) fn witness_callout(&self, cursor: &Cursor<'_>, drawing: &Drawing) -> Option<Label> {
         let id = cursor.witness()?;
         let request = &cursor.recording.operations[id as usize];
         let latency = Unit::Seconds.print(request.latency()?.as_secs());
         let is_stale = self.requests.read_of(id).is_some_and(|read| read.is_stale);
-        let (ink, verbs) = match (request.is_success(), is_stale) {
-            (false, _) => (Ink::Bad, ["fails after", "failed after"]),
-            (true, true) => (Ink::Bad, ["reads stale data in", "read stale data in"]),
-            (true, false) => (Ink::Plain, ["takes", "took"]),
+        let (style, verbs) = match (request.is_success(), is_stale) {
+            (false, _) => (Style::Bad, ["fails after", "failed after"]),
+            (true, true) => (Style::Bad, ["reads stale data in", "read stale data in"]),
+            (true, false) => (Style::Plain, ["takes", "took"]),
         };
         let is_drawn = drawing.focus.is_some();
         let verb = verbs[usize::from(!is_drawn && request.completed <= cursor.at)];
         (is_drawn || request.arrived <= cursor.at)
-            .then(|| ink.says(format!("Request #{id} {verb} {latency}")))
+            .then(|| style.says(format!("Request #{id} {verb} {latency}")))
     }
 }

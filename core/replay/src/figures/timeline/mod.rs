@@ -17,18 +17,18 @@ pub(super) const FAMILY: Family = Family {
     },
 };
 
-/// The most lanes, and the most bars of the histogram.
+/// The maximum number of lanes, and of histogram bars.
 const MAX_LANES: usize = 12;
 const BINS: usize = 120;
 
 fn subjects(plan: &Plan) -> Vec<Subject> {
     let retries = (0..plan.shape.routes.len()).any(|route| Repeat::on(plan, route).is_some());
-    let all = [
+    let variants = [
         ("replicas", "Replicas over time"),
         ("retries", "Retries over time"),
     ];
     let count = usize::from(super::has_clients(plan)) * (1 + usize::from(retries));
-    let subjects = all.into_iter().zip(0..).take(count);
+    let subjects = variants.into_iter().zip(0..).take(count);
     subjects
         .map(|((name, title), index)| Subject {
             name: name.to_owned(),

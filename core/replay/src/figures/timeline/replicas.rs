@@ -10,14 +10,14 @@ use super::{BINS, MAX_LANES, count, peak};
 use crate::figures::axis::{Axis, ticks};
 use crate::figures::consensus::fraction;
 use crate::figures::cursor::{Cursor, Focus};
-use crate::figures::drawing::{Drawing, Ink, Label, Lane};
+use crate::figures::drawing::{Drawing, Label, Lane, Style};
 use crate::figures::episode::Episode;
-use crate::figures::history::{History, Life};
+use crate::figures::history::{History, ProcessState};
 use crate::figures::{Body, Source};
 
-/// The maximum number of outages on one time axis. Beyond it, the figure shows excerpts of about [`EXCERPT`] outages.
+/// The maximum number of outages on one time axis. Beyond it, the figure shows excerpts of about [`EXCERPT_OUTAGES`] outages.
 const MAX_OUTAGES: usize = 40;
-const EXCERPT: f64 = 4.0;
+const EXCERPT_OUTAGES: f64 = 4.0;
 
 #[derive(Debug)]
 pub(super) struct Replicas {
@@ -28,20 +28,23 @@ pub(super) struct Replicas {
     whole: Drawing,
 }
 
-fn is_down(life: &Life) -> bool {
+fn is_down(life: &ProcessState) -> bool {
     matches!(life.status, Status::Crashed | Status::HostDown)
 }
 
 impl Replicas {
     pub(super) fn new(plan: &Plan, recording: &Recording) -> Self {
         let history = History::of(plan, recording);
-        let processes = shown(plan, &history);
-        let lives = processes
+        let processes = shown_processes(plan, &history);
+        let process_states = processes
             .iter()
-            .flat_map(|process| &history.lives[*process as usize]);
-        let outages = lives.filter(|life| is_down(life)).count();
-        let excerpt = (outages > MAX_OUTAGES)
-            .then(|| plan.duration.scaled(EXCERPT / outages as f64).max(Span(1)));
+            .flat_map(|process| &history.process_states[*process as usize]);
+        let outages = process_states.filter(|life| is_down(life)).count();
+        let excerpt = (outages > MAX_OUTAGES).then(|| {
+            plan.duration
+                .scaled(EXCERPT_OUTAGES / outages as f64)
+                .max(Span(1))
+        });
         let mut figure = Self {
             history,
             processes,
@@ -62,13 +65,13 @@ impl Replicas {
                 rank,
                 ..Lane::new(&shape.name, &shape.label)
             };
-            let lives = &self.history.lives[process as usize];
-            let ends = lives
+            let process_states = &self.history.process_states[process as usize];
+            let ends = process_states
                 .iter()
                 .skip(1)
                 .map(|life| life.since)
                 .chain([recording.end]);
-            for (life, end) in lives.iter().zip(ends) {
+            for (life, end) in process_states.iter().zip(ends) {
                 if life.status != Status::Absent
                     && life.since < to
                     && from < end
@@ -80,14 +83,18 @@ impl Replicas {
             drawing.lanes.push(lane);
         }
         self.add_verdicts(recording, &mut drawing, (from, to));
-        let all = &recording.operations;
-        let [first, last] = [from, to].map(|at| all.partition_point(|own| own.arrived < at));
+        let operations = &recording.operations;
+        let [first, last] =
+            [from, to].map(|at| operations.partition_point(|request| request.arrived < at));
         drawing.histogram = vec![(0, 0); BINS.min(last - first).max(1)];
-        for own in all[first..last].iter().filter(|own| own.outcome.is_some()) {
+        for request in operations[first..last]
+            .iter()
+            .filter(|request| request.outcome.is_some())
+        {
             count(
                 &mut drawing.histogram,
-                x(own.arrived) + 1e-6,
-                own.is_success(),
+                x(request.arrived) + 1e-6,
+                request.is_success(),
             );
         }
         let length = (to - from).max(Span(1)).as_secs();
@@ -109,9 +116,9 @@ impl Replicas {
         drawing: &mut Drawing,
         (from, to): (Instant, Instant),
     ) {
-        let all = &recording.observations;
-        let [first, last] = [from, to].map(|at| all.partition_point(|seen| seen.at < at));
-        for seen in &all[first..last] {
+        let observations = &recording.observations;
+        let [first, last] = [from, to].map(|at| observations.partition_point(|seen| seen.at < at));
+        for seen in &observations[first..last] {
             let (process, label) = match seen.what {
                 Observed::Thinks {
                     of,
@@ -120,7 +127,7 @@ impl Replicas {
                     let is_true = is_down(&self.history.life(of, seen.at));
                     (
                         of,
-                        Ink::Bad.says(if is_true {
+                        Style::Bad.says(if is_true {
                             "declared dead"
                         } else {
                             "declared dead, but alive"
@@ -130,11 +137,15 @@ impl Replicas {
                 Observed::Health {
                     of,
                     change: HealthChange::Killed,
-                } => (of, Ink::Bad.says("killed by liveness probe")),
+                } => (of, Style::Bad.says("killed by liveness probe")),
                 _ => continue,
             };
             let x = fraction(from, to, seen.at);
-            if let Some(lane) = self.processes.iter().position(|own| *own == process) {
+            if let Some(lane) = self
+                .processes
+                .iter()
+                .position(|lane_process| *lane_process == process)
+            {
                 let bars = &mut drawing.lanes[lane].bars;
                 if bars
                     .last()
@@ -148,23 +159,26 @@ impl Replicas {
 
     /// The state of the replicas at the cursor, and of the requests.
     fn callout(&self, moment: &Cursor<'_>) -> Label {
-        let all = &moment.plan.shape.processes;
-        let is_sibling = |own: &u32| {
-            self.history.exists(*own)
-                && self
-                    .processes
-                    .iter()
-                    .any(|shown| all[*shown as usize].node == all[*own as usize].node)
+        let processes = &moment.plan.shape.processes;
+        let is_sibling = |process: &u32| {
+            self.history.exists(*process)
+                && self.processes.iter().any(|shown| {
+                    processes[*shown as usize].node == processes[*process as usize].node
+                })
         };
-        let lives: Vec<_> = (0..all.len() as u32)
+        let process_states: Vec<_> = (0..processes.len() as u32)
             .filter(is_sibling)
-            .map(|own| (own, self.history.life(own, moment.at)))
+            .map(|process| (process, self.history.life(process, moment.at)))
             .collect();
-        let count = |test: &dyn Fn(&Life) -> bool| lives.iter().filter(|own| test(&own.1)).count();
-        let node = |own: &(u32, Life)| moment.plan.shape.processes[own.0 as usize].node;
-        let mut leaders: Vec<_> = lives
+        let count = |test: &dyn Fn(&ProcessState) -> bool| {
+            process_states.iter().filter(|(_, life)| test(life)).count()
+        };
+        let node = |&(process, _): &(u32, ProcessState)| {
+            moment.plan.shape.processes[process as usize].node
+        };
+        let mut leaders: Vec<_> = process_states
             .iter()
-            .filter(|own| own.1.leads && !is_down(&own.1))
+            .filter(|(_, life)| life.leads && !is_down(life))
             .map(node)
             .collect();
         let claims = leaders.len();
@@ -173,21 +187,24 @@ impl Replicas {
             count(&|life| life.status == Status::Up),
             count(&|life| life.status == Status::Starting),
         );
-        let stopped = lives
+        let stopped = process_states
             .iter()
-            .find(|own| is_down(&own.1) || own.1.status == Status::Paused);
-        let (ink, text) = match (stopped, count(&is_down)) {
+            .find(|(_, life)| is_down(life) || life.status == Status::Paused);
+        let (style, text) = match (stopped, count(&is_down)) {
             _ if claims > leaders.len() => {
-                (Ink::Bad, "Two members claim to be the leader".to_owned())
+                (Style::Bad, "Two members claim to be the leader".to_owned())
             }
-            (_, down @ 2..) => (Ink::Bad, format!("{down} replicas are down")),
+            (_, down @ 2..) => (Style::Bad, format!("{down} replicas are down")),
             (Some((process, life)), _) => (
-                state(life).ink,
+                state(life).style,
                 format!("{} is {}", moment.name(*process), state(life).text),
             ),
-            _ if starting > 0 => (Ink::Waiting, format!("{up} up, {starting} still starting")),
+            _ if starting > 0 => (
+                Style::Waiting,
+                format!("{up} up, {starting} still starting"),
+            ),
             _ => (
-                Ink::Plain,
+                Style::Plain,
                 format!("{} up", netsplit_base::params::counted(up, "replica")),
             ),
         };
@@ -198,43 +215,51 @@ impl Replicas {
             .iter()
             .any(|request| request.completed <= to && !request.is_success())
         {
-            return Ink::Bad.says(format!("{text}, and requests fail"));
+            return Style::Bad.says(format!("{text}, and requests fail"));
         }
-        ink.says(text)
+        style.says(text)
     }
 }
 
 /// The processes whose state changes, with the other replicas of a small node. If none changes, all servers.
-fn shown(plan: &Plan, history: &History) -> Vec<u32> {
-    let changes = |process: u32| history.lives[process as usize].len() > 1;
+fn shown_processes(plan: &Plan, history: &History) -> Vec<u32> {
+    let changes = |process: u32| history.process_states[process as usize].len() > 1;
     let nodes = plan.shape.topology.nodes.iter().zip(&plan.shape.traits);
-    let (mut changing, mut all) = (Vec::new(), Vec::new());
-    for (node, _) in nodes.filter(|own| !own.1.sends) {
+    let (mut changing, mut servers) = (Vec::new(), Vec::new());
+    for (node, _) in nodes.filter(|(_, node)| !node.sends) {
         let is_elastic = node
             .member_processes()
-            .any(|own| history.lives[own as usize][0].status == Status::Absent);
+            .any(|process| history.process_states[process as usize][0].status == Status::Absent);
         let is_whole = (is_elastic || changing.is_empty() && node.members() <= 5)
             && node.member_processes().any(changes);
-        for process in node.member_processes().filter(|own| history.exists(*own)) {
-            all.push(process);
+        for process in node
+            .member_processes()
+            .filter(|process| history.exists(*process))
+        {
+            servers.push(process);
             changing.extend((is_whole || changes(process)).then_some(process));
         }
     }
-    let all = if changing.is_empty() { all } else { changing };
-    all.iter()
+    let shown = if changing.is_empty() {
+        servers
+    } else {
+        changing
+    };
+    shown
+        .iter()
         .copied()
-        .step_by(all.len().div_ceil(MAX_LANES).max(1))
+        .step_by(shown.len().div_ceil(MAX_LANES).max(1))
         .collect()
 }
 
-fn state(life: &Life) -> Label {
+fn state(life: &ProcessState) -> Label {
     match life.status {
-        Status::Crashed | Status::HostDown => Ink::Bad.says("down"),
-        Status::Paused | Status::Starting => Ink::Waiting.says(life.status.word()),
-        Status::Terminating | Status::Absent => Ink::Idle.says(""),
-        Status::Up if life.leads => Ink::Good.says("leader"),
-        Status::Up if life.version > 1 => Ink::Network.says("new version"),
-        Status::Up => Ink::Active.says("up"),
+        Status::Crashed | Status::HostDown => Style::Bad.says("down"),
+        Status::Paused | Status::Starting => Style::Waiting.says(life.status.word()),
+        Status::Terminating | Status::Absent => Style::Idle.says(""),
+        Status::Up if life.leads => Style::Good.says("leader"),
+        Status::Up if life.version > 1 => Style::Network.says("new version"),
+        Status::Up => Style::Active.says("up"),
     }
 }
 
@@ -244,10 +269,10 @@ fn tally_outages(drawing: &mut Drawing) -> Label {
     for bar in drawing.lanes.iter().flat_map(|lane| &lane.bars) {
         let during = &drawing.histogram
             [((bar.from * bins) as usize).min(bins as usize - 1)..(bar.to * bins).ceil() as usize];
-        if bar.label.ink == Ink::Bad && during.iter().any(|bin| bin.1 > 0) {
+        if bar.label.style == Style::Bad && during.iter().any(|bin| bin.1 > 0) {
             drawing
                 .bands
-                .push(Ink::Bad.says("").during(bar.from, bar.to));
+                .push(Style::Bad.says("").during(bar.from, bar.to));
         }
     }
     let is_alone = |band: &crate::figures::drawing::Bar| {
@@ -258,11 +283,11 @@ fn tally_outages(drawing: &mut Drawing) -> Label {
         others.count() == 1
     };
     match drawing.bands.len() {
-        0 => Ink::Good.says("No outage here fails a request"),
+        0 => Style::Good.says("No outage here fails a request"),
         _ if drawing.bands.iter().any(is_alone) => {
-            Ink::Bad.says("One part down is enough to fail requests")
+            Style::Bad.says("One part down is enough to fail requests")
         }
-        _ => Ink::Bad.says("Requests fail when outages overlap"),
+        _ => Style::Bad.says("Requests fail when outages overlap"),
     }
 }
 

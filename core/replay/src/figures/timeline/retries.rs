@@ -11,7 +11,7 @@ use super::{BINS, MAX_LANES, count, peak};
 use crate::figures::axis::{Axis, ticks};
 use crate::figures::consensus::fraction;
 use crate::figures::cursor::{Cursor, Focus};
-use crate::figures::drawing::{Drawing, Ink, Lane};
+use crate::figures::drawing::{Drawing, Lane, Style};
 use crate::figures::episode::Episode;
 use crate::figures::queue::attempts::{Attempt, Attempts};
 use crate::figures::{Body, Source};
@@ -20,41 +20,41 @@ use crate::figures::{Body, Source};
 pub(super) struct Retries {
     drawing: Drawing,
     range: (Instant, Instant),
-    /// The attempts in that range.
+    /// The attempts in the time range that is drawn.
     attempts: Vec<Attempt>,
 }
 
 impl Retries {
     pub(super) fn new(plan: &Plan, recording: &Recording) -> Self {
-        let mut all = Attempts::of(plan, recording).all;
-        all.retain(|own| {
-            !own.is_handshake() && (own.request as usize) < recording.operations.len()
+        let mut route_attempts = Attempts::of(plan, recording).all;
+        route_attempts.retain(|attempt| {
+            !attempt.is_handshake() && (attempt.request as usize) < recording.operations.len()
         });
         let mut repeats = vec![0; plan.shape.routes.len()];
-        for own in &all {
-            repeats[usize::from(own.route)] += u32::from(own.number > 1);
+        for attempt in &route_attempts {
+            repeats[usize::from(attempt.route)] += u32::from(attempt.number > 1);
         }
         let route = (0..repeats.len())
             .max_by_key(|route| repeats[*route])
             .unwrap_or(0);
-        all.retain(|own| usize::from(own.route) == route);
-        let (requests, range) = busiest(recording, &all);
-        let mut own = Self {
+        route_attempts.retain(|attempt| usize::from(attempt.route) == route);
+        let (requests, range) = busiest(recording, &route_attempts);
+        let mut figure = Self {
             range,
             ..Self::default()
         };
         if requests.is_empty() {
-            own.drawing.callout = Ink::Good.says("No request is retried");
-            own.drawing.lanes = idle_lanes(plan);
-            return own;
+            figure.drawing.callout = Style::Good.says("No request is retried");
+            figure.drawing.lanes = idle_lanes(plan);
+            return figure;
         }
         let x = |at| 0.01 + 0.96 * fraction(range.0, range.1, at);
         let mut retries = vec![(0, 0); BINS];
-        own.drawing.histogram.clone_from(&retries);
-        all.retain(|attempt| (range.0..=range.1).contains(&attempt.sent));
-        for attempt in &all {
+        figure.drawing.histogram.clone_from(&retries);
+        route_attempts.retain(|attempt| (range.0..=range.1).contains(&attempt.sent));
+        for attempt in &route_attempts {
             count(
-                &mut own.drawing.histogram,
+                &mut figure.drawing.histogram,
                 x(attempt.sent),
                 has_succeeded(attempt),
             );
@@ -68,31 +68,31 @@ impl Retries {
             "Request"
         };
 
-        for (request, rank) in requests
-            .iter()
-            .step_by(requests.len().div_ceil(MAX_LANES))
-            .zip(0..)
-        {
+        let stride = requests.len().div_ceil(MAX_LANES);
+        for (request, rank) in requests.iter().step_by(stride).zip(0..) {
             let mut lane = Lane::new(&caller.name, &format!("{noun} {}", rank + 1));
-            // A low box keeps lanes from the whole range.
+            // Interleave the ranks, so that a figure with room for few lanes still covers the whole range.
             lane.rank = rank % 2 * 6 + rank / 2;
-            let attempts: Vec<_> = all.iter().filter(|own| own.request == *request).collect();
+            let attempts: Vec<_> = route_attempts
+                .iter()
+                .filter(|attempt| attempt.request == *request)
+                .collect();
             fill(&mut lane, &attempts, &x, recording);
-            own.drawing.lanes.push(lane);
+            figure.drawing.lanes.push(lane);
         }
         let length = (range.1 - range.0).as_secs() / 0.96;
-        own.drawing.ticks = ticks(range.0.as_secs() - 0.01 * length, length, false);
-        own.drawing.histogram_labels = [
+        figure.drawing.ticks = ticks(range.0.as_secs() - 0.01 * length, length, false);
+        figure.drawing.histogram_labels = [
             "Attempts".to_owned(),
-            format!("peak: {}", peak(&own.drawing.histogram)),
+            format!("peak: {}", peak(&figure.drawing.histogram)),
         ];
-        own.drawing.callout = if has_waves(&retries) {
-            Ink::Repeat.says("Retries arrive together, in waves")
+        figure.drawing.callout = if has_waves(&retries) {
+            Style::Repeat.says("Retries arrive together, in waves")
         } else {
-            Ink::Repeat.says("Retries are spread over time")
+            Style::Repeat.says("Retries are spread over time")
         };
-        own.attempts = all;
-        own
+        figure.attempts = route_attempts;
+        figure
     }
 
     fn axis(&self) -> Axis {
@@ -122,19 +122,24 @@ fn has_succeeded(attempt: &Attempt) -> bool {
 }
 
 /// The retried requests that are in flight in the time bin with the most retries, and the time range of their attempts.
-fn busiest(recording: &Recording, all: &[Attempt]) -> (Vec<u32>, (Instant, Instant)) {
+fn busiest(recording: &Recording, attempts: &[Attempt]) -> (Vec<u32>, (Instant, Instant)) {
     let course = Course::of(recording);
-    let counts = course.count(all.iter().filter(|own| own.number > 1).map(|own| own.sent));
+    let counts = course.count(
+        attempts
+            .iter()
+            .filter(|attempt| attempt.number > 1)
+            .map(|attempt| attempt.sent),
+    );
     let bin = (0..counts.len())
         .max_by_key(|bin| (counts[*bin], !*bin))
         .unwrap_or(0);
     // By request: its first attempt and its last retry.
     let mut spans = vec![(Instant::NEVER, None); recording.operations.len()];
-    for own in all {
-        let span = &mut spans[own.request as usize];
-        span.0 = span.0.min(own.sent);
-        if own.number > 1 {
-            span.1 = Some(own.sent);
+    for attempt in attempts {
+        let span = &mut spans[attempt.request as usize];
+        span.0 = span.0.min(attempt.sent);
+        if attempt.number > 1 {
+            span.1 = Some(attempt.sent);
         }
     }
     let (mut requests, mut range) = (Vec::new(), (Instant::NEVER, Instant::ZERO));
@@ -152,28 +157,33 @@ fn busiest(recording: &Recording, all: &[Attempt]) -> (Vec<u32>, (Instant, Insta
 fn fill(lane: &mut Lane, attempts: &[&Attempt], x: &dyn Fn(Instant) -> f64, recording: &Recording) {
     let (first, last) = (attempts[0], attempts[attempts.len() - 1]);
     lane.strands = vec![vec![
-        Ink::Repeat
+        Style::Repeat
             .says(if lane.rank == 0 { "" } else { "backoff" })
             .during(x(first.sent), x(last.sent)),
     ]];
     if x(first.ended) - x(first.sent) > 0.02 {
         lane.bars.push(
-            Ink::Waiting
+            Style::Waiting
                 .says(if lane.rank == 0 { "waiting" } else { "" })
                 .during(x(first.sent), x(first.ended)),
         );
     }
-    for own in attempts {
-        let is_named = own.number + 1 == last.number;
-        let label = match own.succeeded {
-            _ if has_succeeded(own) => Ink::Good.says(if lane.rank < 2 { "done" } else { "" }),
-            None if own.ended == Instant::NEVER => Ink::Active.says(""),
-            _ if !is_named => Ink::Bad.says(""),
-            _ if own.ended >= own.expires => Ink::Bad.says(Outcome::Timeout.word()),
-            _ => Ink::Bad.says(own.failure(recording).map_or("failed", Outcome::word)),
+    for attempt in attempts {
+        let is_named = attempt.number + 1 == last.number;
+        let label = match attempt.succeeded {
+            _ if has_succeeded(attempt) => {
+                Style::Good.says(if lane.rank < 2 { "done" } else { "" })
+            }
+            None if attempt.ended == Instant::NEVER => Style::Active.says(""),
+            _ if !is_named => Style::Bad.says(""),
+            _ if attempt.ended >= attempt.expires => Style::Bad.says(Outcome::Timeout.word()),
+            _ => Style::Bad.says(attempt.failure(recording).map_or("failed", Outcome::word)),
         };
-        lane.bars
-            .push(label.at(x(if own.number == 1 { own.ended } else { own.sent })));
+        lane.bars.push(label.at(x(if attempt.number == 1 {
+            attempt.ended
+        } else {
+            attempt.sent
+        })));
     }
 }
 
@@ -193,7 +203,7 @@ impl Source for Retries {
         (Body::Timeline, String::new())
     }
 
-    /// The witness takes the first lane.
+    /// Draws the lanes, with the focused request in the first.
     fn draw(&self, moment: &Cursor<'_>, _: &Body) -> Drawing {
         let mut drawing = self.drawing.clone();
         if self.attempts.is_empty() {

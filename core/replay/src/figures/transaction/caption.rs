@@ -18,7 +18,7 @@ struct View<'a> {
 }
 
 /// A tone, a headline and a reason.
-type Words = (Tone, &'static str, String);
+type CaptionParts = (Tone, &'static str, String);
 
 pub(super) fn of(index: &Index, record: &Record, lanes: &[Lane], at: Instant) -> Caption {
     let view = View {
@@ -55,7 +55,7 @@ impl View<'_> {
         self.record.has(state, self.at)
     }
 
-    fn open_commit(&self, phases: Phases) -> Words {
+    fn open_commit(&self, phases: Phases) -> CaptionParts {
         let locked = self.names(&[Some(State::Prepared), Some(State::PreCommitted)]);
         let (silent, coordinator) = (self.names(&[None]), &self.lanes[0]);
         let fault = &coordinator.fault;
@@ -112,7 +112,7 @@ impl View<'_> {
         (Tone::Busy, headline, reason)
     }
 
-    fn ended_commit(&self) -> Words {
+    fn ended_commit(&self) -> CaptionParts {
         let committed = self.names(&[Some(State::Committed)]);
         let (no, silent) = (self.names(&[Some(State::VotedNo)]), self.names(&[None]));
         let (headline, reason) = match self.outcome {
@@ -126,7 +126,7 @@ impl View<'_> {
         (self.outcome, headline, reason)
     }
 
-    fn saga(&self, protocol: Protocol) -> Words {
+    fn saga(&self, protocol: Protocol) -> CaptionParts {
         let (done, pending) = (self.names(&[Some(State::Done)]), self.names(&[None]));
         let refused = self.names(&[Some(State::Refused)]);
         let cause = if refused.is_empty() {

@@ -11,7 +11,7 @@ use super::{Protocol, caption};
 use crate::figures::axis::Axis;
 use crate::figures::consensus::outage;
 use crate::figures::cursor::{Cursor, Focus};
-use crate::figures::drawing::{Drawing, Ink, Label, Lane};
+use crate::figures::drawing::{Drawing, Label, Lane, Style};
 
 /// The whole transaction. The callout describes it at the cursor.
 pub(super) fn of(index: &Index, cursor: &Cursor<'_>, record: &Record) -> Drawing {
@@ -24,13 +24,13 @@ pub(super) fn of(index: &Index, cursor: &Cursor<'_>, record: &Record) -> Drawing
             rank,
             ..Lane::new(&shape.name, &shape.label)
         };
-        lane.bars.push(Ink::Plain.says("").during(0.0, 1.0));
+        lane.bars.push(Style::Plain.says("").during(0.0, 1.0));
         add_states(&mut lane, index, record, process, &axis);
         let statuses = &index.statuses[process as usize];
         let ends = statuses
             .iter()
             .skip(1)
-            .map(|own| own.0)
+            .map(|&(since, _)| since)
             .chain([Instant::NEVER]);
         let mut fault = "";
         for (&(from, status), to) in statuses.iter().zip(ends) {
@@ -58,18 +58,17 @@ pub(super) fn of(index: &Index, cursor: &Cursor<'_>, record: &Record) -> Drawing
     if drawing.callout.text.is_empty() {
         let stopped = faults.iter().find(|lane| !lane.fault.is_empty());
         drawing.callout = match (stopped, &*caption.headline) {
-            (Some(lane), "Commit phase" | "Aborting" | "Prepare phase") => Ink::Bad.says(format!(
-                "{} is {}: the transaction is stuck",
-                lane.name, lane.fault
-            )),
-            (Some(lane), "Aborted" | "Saga partly applied") => Ink::Bad.says(format!(
+            (Some(lane), "Commit phase" | "Aborting" | "Prepare phase") => Style::Bad.says(
+                format!("{} is {}: the transaction is stuck", lane.name, lane.fault),
+            ),
+            (Some(lane), "Aborted" | "Saga partly applied") => Style::Bad.says(format!(
                 "{} is {}: {}",
                 lane.name,
                 lane.fault,
                 caption.headline.to_lowercase()
             )),
-            (_, "Saga compensated") => Ink::Plain.says("A step fails, so the saga is undone"),
-            _ => Ink::from(caption.tone).says(caption.headline),
+            (_, "Saga compensated") => Style::Plain.says("A step fails, so the saga is undone"),
+            _ => Style::from(caption.tone).says(caption.headline),
         };
     }
     drawing.ticks = axis.ticks();
@@ -83,30 +82,39 @@ pub(super) fn of(index: &Index, cursor: &Cursor<'_>, record: &Record) -> Drawing
 }
 
 fn add_states(lane: &mut Lane, index: &Index, record: &Record, process: u32, axis: &Axis) {
-    let own = record.changes.iter().filter(|one| one.process == process);
-    let own: Vec<_> = own.collect();
+    let changes = record
+        .changes
+        .iter()
+        .filter(|change| change.process == process);
+    let changes: Vec<_> = changes.collect();
     let is_stuck = index.protocol == Protocol::Choreography && record.ended == Instant::NEVER;
-    for (position, change) in own.iter().enumerate() {
+    for (position, change) in changes.iter().enumerate() {
         let from = axis.x(change.at);
-        let to = own.get(position + 1).map_or(1.0, |next| axis.x(next.at));
+        let to = changes
+            .get(position + 1)
+            .map_or(1.0, |next| axis.x(next.at));
         if let Some((amount, balance)) = change.money {
             let dollars = |amount: i64| Unit::Dollars.print(amount as f64);
             if position == 0 {
                 lane.bars.push(
-                    Ink::Plain
+                    Style::Plain
                         .says(dollars(balance - i64::from(amount)))
                         .during(0.0, from),
                 );
             }
-            let (ink, verb) = match change.state {
-                State::Refused => (Ink::Plain, ""),
-                State::Compensated => (Ink::Plain, if amount > 0 { "refund" } else { "take back" }),
-                _ => (Ink::Active, if amount < 0 { "debit" } else { "credit" }),
+            let (style, verb) = match change.state {
+                State::Refused => (Style::Plain, ""),
+                State::Compensated => (
+                    Style::Plain,
+                    if amount > 0 { "refund" } else { "take back" },
+                ),
+                _ => (Style::Active, if amount < 0 { "debit" } else { "credit" }),
             };
-            lane.bars.push(ink.says(dollars(balance)).during(from, to));
+            lane.bars
+                .push(style.says(dollars(balance)).during(from, to));
             let mark = match verb {
-                "" => Ink::Bad.says("rejects"),
-                _ => Ink::Good.says(format!("{verb} {}", dollars(amount.abs().into()))),
+                "" => Style::Bad.says("rejects"),
+                _ => Style::Good.says(format!("{verb} {}", dollars(amount.abs().into()))),
             };
             lane.bars.push(mark.at(from));
         } else {
@@ -115,9 +123,9 @@ fn add_states(lane: &mut Lane, index: &Index, record: &Record, process: u32, axi
         }
     }
     if is_stuck && record.participants.contains(&process) {
-        match own.last().map(|last| last.state) {
-            None => lane.bars.push(Ink::Bad.says("never acts on it").at(0.99)),
-            Some(State::Done) => lane.bars.push(Ink::Bad.says("never released").at(0.99)),
+        match changes.last().map(|last| last.state) {
+            None => lane.bars.push(Style::Bad.says("never acts on it").at(0.99)),
+            Some(State::Done) => lane.bars.push(Style::Bad.says("never released").at(0.99)),
             Some(_) => {}
         }
     }
@@ -126,11 +134,11 @@ fn add_states(lane: &mut Lane, index: &Index, record: &Record, process: u32, axi
 fn label(protocol: Protocol, change: &Change) -> Label {
     let (text, tone) = change.state.label();
     match change.state {
-        State::Done if protocol == Protocol::Choreography => Ink::Good.says("reserved"),
-        State::Compensated if protocol == Protocol::Choreography => Ink::Idle.says("released"),
-        State::Voting | State::Running => Ink::Active.says(text),
-        _ if tone == Tone::Plain => Ink::Idle.says(text),
-        _ => Ink::from(tone).says(text),
+        State::Done if protocol == Protocol::Choreography => Style::Good.says("reserved"),
+        State::Compensated if protocol == Protocol::Choreography => Style::Idle.says("released"),
+        State::Voting | State::Running => Style::Active.says(text),
+        _ if tone == Tone::Plain => Style::Idle.says(text),
+        _ => Style::from(tone).says(text),
     }
 }
 
@@ -145,39 +153,41 @@ fn add_messages(
         record
             .lanes
             .iter()
-            .take_while(|one| **one != process)
+            .take_while(|lane_process| **lane_process != process)
             .count() as u32
     };
-    let all: Vec<_> = record.messages.iter().collect();
-    for (position, message) in all.iter().enumerate() {
+    let messages: Vec<_> = record.messages.iter().collect();
+    for (position, message) in messages.iter().enumerate() {
         let (word, tone) = state::message_label(message.kind, index.protocol);
         let word = message
             .topic
             .map_or(word, |topic| plan.shape.topic_name(topic));
-        let mut earlier = all[..position]
+        let mut earlier = messages[..position]
             .iter()
             .filter(|other| (other.from, other.to) == (message.from, message.to));
-        let ink = match tone {
+        let style = match tone {
             _ if earlier
                 .clone()
                 .any(|other| (other.kind, other.topic) == (message.kind, message.topic)) =>
             {
-                Ink::Repeat
+                Style::Repeat
             }
-            Tone::Plain | Tone::Busy => Ink::Network,
+            Tone::Plain | Tone::Busy => Style::Network,
             other => other.into(),
         };
         let statuses = &index.statuses[message.to as usize];
-        let status = statuses.iter().rfind(|own| own.0 <= message.arrives);
-        let is_down = status.is_some_and(|own| outage(own.1) == Some("down"));
-        let bar = ink
+        let status = statuses
+            .iter()
+            .rfind(|&&(since, _)| since <= message.arrives);
+        let is_down = status.is_some_and(|&(_, status)| outage(status) == Some("down"));
+        let bar = style
             .says(word)
             .during(axis.x(message.sent), axis.x(message.arrives));
         let mut arrow = bar.between(lane(message.from), lane(message.to));
         arrow.is_lost = message.is_lost || is_down;
         // An event overtakes one that was sent before it and arrives later.
         let is_late = |first: &&&super::index::Message| {
-            let mut copies = all
+            let mut copies = messages
                 .iter()
                 .filter(|copy| (copy.to, copy.topic) == (first.to, first.topic) && !copy.is_lost);
             first.topic != message.topic
@@ -190,11 +200,11 @@ fn add_messages(
             && lane(message.from) == 0
             && let Some(first) = earlier.find(is_late).and_then(|first| first.topic)
         {
-            let mark = Ink::Waiting.says("arrives first").at(arrow.bar.to);
+            let mark = Style::Waiting.says("arrives first").at(arrow.bar.to);
             drawing.lanes[arrow.lanes[1] as usize].bars.push(mark);
             if message.arrives <= until {
                 drawing.callout =
-                    Ink::Bad.says(format!("{word} overtakes {}", plan.shape.topic_name(first)));
+                    Style::Bad.says(format!("{word} overtakes {}", plan.shape.topic_name(first)));
             }
         }
         drawing.arrows.push(arrow);

@@ -21,7 +21,7 @@ use netsplit_scenario::internal::CoordinatorSettings;
 /// A transaction that stays open gives way to newer ones after this time.
 const MAX_FEATURED: Span = Span(10 * SECOND);
 
-/// The same for an order, which stays open for ever once an event is lost.
+/// The corresponding limit for an order, which stays open for ever once an event is lost.
 const MAX_FEATURED_ORDER: Span = Span(2 * SECOND);
 
 /// Of the retries of a message, the first few and the last are kept.
@@ -32,7 +32,7 @@ pub(super) struct Index {
     pub(super) protocol: Protocol,
     /// The processes that take part in a transaction, by step, unless it is routed to shards.
     participants: Vec<u32>,
-    /// In the order in which they started.
+    /// The transactions, ordered by start time.
     pub(super) records: Vec<Record>,
     /// The position of the longest transaction of each second.
     featured: Vec<usize>,
@@ -47,15 +47,15 @@ pub(super) struct Index {
 pub(super) struct Record {
     pub(super) request: u32,
     pub(super) started: Instant,
-    /// [`Instant::NEVER`] if it stays open.
+    /// The end time; [`Instant::NEVER`] if the transaction stays open.
     pub(super) ended: Instant,
-    /// Its processes. The coordinator comes first.
+    /// The transaction's processes, the coordinator first.
     pub(super) lanes: Vec<u32>,
     /// The process of each step.
     pub(super) participants: Vec<u32>,
     pub(super) changes: Vec<Change>,
     pub(super) messages: Vec<Message>,
-    /// The incarnation of the coordinator that started it.
+    /// The incarnation of the coordinator that started the transaction.
     life: u16,
     /// The steps that hold a lock, as a bit mask.
     locked: u32,
@@ -88,8 +88,8 @@ impl Index {
         let protocol = Protocol::of(plan, node).unwrap_or(Protocol::Choreography);
         let coordinator = plan.settings[0].nodes[node as usize].machine_as::<CoordinatorSettings>();
         let orchestrator = plan.orchestrator(plan.shape.topology.nodes[node as usize].first);
-        let steps = coordinator.map(|own| &own.parts);
-        let participants = match steps.or(orchestrator.map(|own| &own.steps)) {
+        let steps = coordinator.map(|coordinator| &coordinator.parts);
+        let participants = match steps.or(orchestrator.map(|orchestrator| &orchestrator.steps)) {
             Some(steps) => steps.iter().map(|step| plan.participant(*step)).collect(),
             None => ledgers(plan),
         };
@@ -111,7 +111,7 @@ impl Index {
         if protocol == Protocol::Choreography {
             index.records.retain(|record| !record.changes.is_empty());
         }
-        index.feature();
+        index.select_featured();
         index.read_trace(plan, recording);
         index
     }
@@ -128,7 +128,7 @@ impl Index {
         }
     }
 
-    /// The most telling transaction that is open at an instant, or else the one that has ended last.
+    /// The highest-ranked transaction that is open at an instant, or else the last to have ended.
     pub(super) fn current(&self, at: Instant) -> Option<&Record> {
         let started = &self.records[..self.records.partition_point(|record| record.started <= at)];
         let recent = started
@@ -232,10 +232,11 @@ impl Index {
             {
                 // A coordinator that has restarted may have begun the same request again.
                 let request = self.records[position].request;
-                let is_it = |one: &Record| one.request == request && one.life == life;
+                let is_same_transaction =
+                    |record: &Record| record.request == request && record.life == life;
                 position = self.records[..=position]
                     .iter()
-                    .rposition(is_it)
+                    .rposition(is_same_transaction)
                     .unwrap_or(position);
                 let locked = &mut self.records[position].locked;
                 if (*locked >> part & 1 == 1) != state.holds_lock() {
@@ -262,11 +263,14 @@ impl Index {
         }
     }
 
-    fn feature(&mut self) {
+    fn select_featured(&mut self) {
         for position in 0..self.records.len() {
             let is_open = self.outcome(&self.records[position], Instant::NEVER) == Tone::Busy;
             let record = &mut self.records[position];
-            let last = record.changes.last().map_or(record.started, |one| one.at);
+            let last = record
+                .changes
+                .last()
+                .map_or(record.started, |change| change.at);
             let stays_open = match self.protocol {
                 Protocol::Commit(_) => record.locked != 0,
                 Protocol::Orchestration | Protocol::Choreography => is_open,
@@ -283,7 +287,7 @@ impl Index {
         }
     }
 
-    /// Inconsistent transactions are the most telling, and then long ones.
+    /// Ranks a transaction as an example: inconsistent transactions first, then long ones.
     fn rank(&self, record: &Record) -> (bool, Span) {
         let is_broken = self.outcome(record, Instant::NEVER) == Tone::Bad;
         // An order that is reserved after its rejection has had its events out of order.
@@ -349,17 +353,19 @@ impl Index {
         let record = |position: &usize| &self.records[*position];
         let started = self
             .featured
-            .partition_point(|one| record(one).started <= at);
+            .partition_point(|position| record(position).started <= at);
         let latest = self.featured[..started].iter().rev().map(record);
-        let recent = latest.clone().take_while(|one| at.since(one.started) < max);
-        let open = recent.filter(|one| one.ended > at).last();
+        let recent = latest
+            .clone()
+            .take_while(|record| at.since(record.started) < max);
+        let open = recent.filter(|record| record.ended > at).last();
         open.or(latest.clone().next())
     }
 
-    /// Good if it is committed, busy if it is open, plain if it is rolled back, and bad if it is left inconsistent.
+    /// The tone of a transaction: `Good` if committed, `Busy` if open, `Plain` if rolled back, and `Bad` if inconsistent.
     pub(super) fn outcome(&self, record: &Record, at: Instant) -> Tone {
         let has = |state| record.has(state, at);
-        let all = |states: &[Option<State>]| {
+        let all_in = |states: &[Option<State>]| {
             let mut steps = record.participants.iter();
             steps.all(|process| states.contains(&record.state(*process, at)))
         };
@@ -379,8 +385,8 @@ impl Index {
             Protocol::Orchestration if has(State::Completed) => Tone::Good,
             Protocol::Orchestration if has(State::RolledBack) => Tone::Plain,
             Protocol::Orchestration if has(State::GivenUp) => Tone::Bad,
-            Protocol::Choreography if all(&[Some(State::Done)]) => Tone::Good,
-            Protocol::Choreography if has(State::Refused) && all(&undone) => Tone::Plain,
+            Protocol::Choreography if all_in(&[Some(State::Done)]) => Tone::Good,
+            Protocol::Choreography if has(State::Refused) && all_in(&undone) => Tone::Plain,
             _ => Tone::Busy,
         }
     }
@@ -406,7 +412,7 @@ fn transfer(
     let key = recording.operations.get(saga as u32 as usize)?.key;
     let balance = accounts.get_mut((key % settings.accounts) as usize)?;
     *balance += i64::from(change);
-    let is_refused = State::of(seen.what).is_some_and(|own| own.1 == State::Refused);
+    let is_refused = State::of(seen.what).is_some_and(|(_, state)| state == State::Refused);
     (change != 0 || is_refused).then_some((change, *balance))
 }
 
@@ -420,24 +426,24 @@ impl Record {
                 .map(|change| change.at)
                 .filter(|at| *at <= until),
         );
-        let messages = self.messages.iter().filter(|one| one.sent <= until);
-        times.extend(messages.flat_map(|one| [one.sent, one.arrives]));
+        let messages = self.messages.iter().filter(|message| message.sent <= until);
+        times.extend(messages.flat_map(|message| [message.sent, message.arrives]));
         Axis::new(times, (0.02, 0.16))
     }
 
     pub(super) fn state(&self, process: u32, at: Instant) -> Option<State> {
         let mut changes = self.changes.iter();
-        let last = changes.rfind(|one| one.process == process && one.at <= at);
-        last.map(|one| one.state)
+        let last = changes.rfind(|change| change.process == process && change.at <= at);
+        last.map(|change| change.state)
     }
 
     pub(super) fn has(&self, state: State, at: Instant) -> bool {
         self.changes
             .iter()
-            .any(|one| one.state == state && one.at <= at)
+            .any(|change| change.state == state && change.at <= at)
     }
 
-    /// Takes a message of its request, if that runs between its processes.
+    /// Records a traced message of the request, if it runs between the transaction's processes.
     fn trace(&mut self, plan: &Plan, entry: &Entry, protocol: Protocol) {
         let (link, kind, arrives, is_lost) = match entry.what {
             What::Sent {
@@ -452,16 +458,24 @@ impl Record {
         let link = &plan.shape.topology.links[link as usize];
         let (from, to, sent) = (link.from, link.to, entry.at);
         let is_inside = self.lanes.contains(&from) && self.lanes.contains(&to);
-        let is_same = |one: &Message| (one.from, one.to, one.kind) == (from, to, kind);
+        let is_same =
+            |message: &Message| (message.from, message.to, message.kind) == (from, to, kind);
         if !is_inside || sent < self.started || kind.is_response() {
             return;
         }
         let mut earlier = self.messages.iter_mut();
-        if let Some(lost) = earlier.rfind(|one| is_lost && is_same(one) && one.arrives == sent) {
+        if let Some(lost) =
+            earlier.rfind(|message| is_lost && is_same(message) && message.arrives == sent)
+        {
             lost.is_lost = true;
             return;
         }
-        if self.messages.iter().filter(|one| is_same(one)).count() > MAX_RETRIES
+        if self
+            .messages
+            .iter()
+            .filter(|message| is_same(message))
+            .count()
+            > MAX_RETRIES
             && let Some(last) = self.messages.iter().rposition(is_same)
         {
             self.messages.remove(last);
@@ -490,13 +504,13 @@ impl Record {
 
     /// The topic of an event that the broker delivers at `sent`, or publishes once it has arrived.
     fn topic(&self, is_delivery: bool, sent: Instant, arrives: Instant) -> Option<RequestKind> {
-        let found = self.events.iter().find(|(at, _, is_published)| {
+        let event = self.events.iter().find(|(at, _, is_published)| {
             if is_delivery {
                 !is_published && *at == sent
             } else {
                 *is_published && *at >= arrives
             }
         });
-        found.map(|(_, topic, _)| *topic)
+        event.map(|(_, topic, _)| *topic)
     }
 }

@@ -17,7 +17,7 @@ use netsplit_machines::transactions::two_phase::Phases;
 use serde::{Deserialize, Serialize};
 
 use super::consensus::{Caption, elapsed, fraction, outage};
-use super::drawing::{Drawing, Ink};
+use super::drawing::{Drawing, Style};
 use super::{Body, Family, Source, Subject};
 use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::episode::Episode;
@@ -125,7 +125,7 @@ impl Protocol {
             return Some(Self::Orchestration);
         }
         // All ledgers take part in every order, so the first stands for them all.
-        matches!(*ledgers(plan), [one, _, ..] if one == first).then_some(Self::Choreography)
+        matches!(*ledgers(plan), [ledger, _, ..] if ledger == first).then_some(Self::Choreography)
     }
 }
 
@@ -152,14 +152,14 @@ fn subjects(plan: &Plan) -> Vec<Subject> {
 impl Source for Index {
     fn at(&self, moment: &Cursor<'_>) -> (Body, String) {
         let at = moment.at;
-        let started = &self.records[..self.records.partition_point(|one| one.started <= at)];
+        let started = &self.records[..self.records.partition_point(|record| record.started <= at)];
         let recent = started[started.len().saturating_sub(RECENT)..].iter();
         let outcomes = match self.protocol {
             Protocol::Commit(_) => ["committed", "aborted"],
             Protocol::Orchestration | Protocol::Choreography => ["completed", "compensated"],
         };
         let mut figure = Transaction {
-            recent: recent.map(|one| self.outcome(one, at)).collect(),
+            recent: recent.map(|record| self.outcome(record, at)).collect(),
             outcomes: outcomes.map(str::to_owned),
             ..Transaction::default()
         };
@@ -177,7 +177,7 @@ impl Source for Index {
     fn draw(&self, moment: &Cursor<'_>, _: &Body) -> Drawing {
         let focused = moment.focus.and_then(|focus| self.focused(focus));
         let Some(record) = focused.or_else(|| self.current(moment.example_time())) else {
-            let callout = Ink::Plain.says("No transaction yet");
+            let callout = Style::Plain.says("No transaction yet");
             return Drawing {
                 callout,
                 ..Drawing::default()
@@ -207,8 +207,11 @@ impl Index {
         };
         for process in record.lanes.iter().copied() {
             let mut lane = self.lane(moment, record, process);
-            let own = record.changes.iter().filter(|one| one.process == process);
-            let mut changes = own.filter(|one| one.at <= at).peekable();
+            let process_changes = record
+                .changes
+                .iter()
+                .filter(|change| change.process == process);
+            let mut changes = process_changes.filter(|change| change.at <= at).peekable();
             while let Some(change) = changes.next() {
                 let end = changes.peek().map(|next| next.at);
                 lane.states
@@ -229,10 +232,10 @@ impl Index {
             record
                 .lanes
                 .iter()
-                .take_while(|one| **one != process)
+                .take_while(|lane_process| **lane_process != process)
                 .count() as u32
         };
-        for message in record.messages.iter().filter(|one| one.sent <= at) {
+        for message in record.messages.iter().filter(|message| message.sent <= at) {
             let (label, tone) = state::message_label(message.kind, self.protocol);
             let topic = message
                 .topic

@@ -10,24 +10,24 @@ use super::Protocol;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum State {
-    // A coordinator.
+    // Coordinator states.
     Voting,
     DecidedCommit,
     DecidedAbort,
-    // A participant of an atomic commit.
+    // States of an atomic commit participant.
     Prepared,
     PreCommitted,
     VotedNo,
     Committed,
     Aborted,
     Lost,
-    // An orchestrator.
+    // Orchestrator states.
     Running,
     Compensating,
     Completed,
     RolledBack,
     GivenUp,
-    // A participant of a saga.
+    // States of a saga participant.
     Done,
     Refused,
     Compensated,

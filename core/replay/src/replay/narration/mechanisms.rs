@@ -12,7 +12,7 @@ use netsplit_scenario::evaluation;
 /// The number of topics.
 const TOPICS: usize = 8;
 
-/// Only the first events of a topic can be cues.
+/// Only this many events of a topic, the earliest, can become timeline cues.
 const CUES_PER_TOPIC: usize = 4;
 
 /// An election that takes more than this fraction of the run needs no slow motion.
@@ -66,22 +66,22 @@ pub(super) fn add(events: &mut Vec<Event>, facts: &Facts<'_>) {
     }
 }
 
-fn add_topic(events: &mut Vec<Event>, facts: &Facts<'_>, all: &[&Observation]) {
+fn add_topic(events: &mut Vec<Event>, facts: &Facts<'_>, observations: &[&Observation]) {
     let duration = facts.plan.duration.as_secs();
-    let times: Vec<_> = all.iter().map(|seen| seen.at.as_secs()).collect();
+    let times: Vec<_> = observations.iter().map(|seen| seen.at.as_secs()).collect();
     let mut ranks = 0..CUES_PER_TOPIC;
     let mut covered = facts.window().0.as_secs();
-    for index in (0..all.len()).filter(|index| is_sampled(&times, *index, duration)) {
-        let Some(text) = sentence(facts, all[index]) else {
+    for index in (0..observations.len()).filter(|index| is_sampled(&times, *index, duration)) {
+        let Some(text) = sentence(facts, observations[index]) else {
             continue;
         };
         let mut event = Event::new(times[index], NO_CUE, text);
         if event.at > covered {
-            let end = election_end(facts, &all[index..]);
+            let end = election_end(facts, &observations[index..]);
             let end = end.filter(|end| end - event.at < MAX_ELECTION * duration);
             event.until = end.unwrap_or(event.at);
             event.rank = ranks.next().unwrap_or(NO_CUE);
-            covered = event.until + super::NEAR * duration;
+            covered = event.until + super::MIN_CUE_DISTANCE * duration;
         }
         events.push(event);
     }

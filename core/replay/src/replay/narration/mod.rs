@@ -20,7 +20,7 @@ pub const ID: &str = "narration";
 const MAX_CUES: usize = 8;
 
 /// Events that are closer than this fraction of the run count as one moment.
-const NEAR: f64 = 0.02;
+const MIN_CUE_DISTANCE: f64 = 0.02;
 
 /// A frequent kind of event is narrated about this many times.
 const MAX_REPEATS: usize = 100;
@@ -64,13 +64,13 @@ impl Event {
 pub fn add(summary: &mut Summary, plan: &Plan, recording: &Recording) {
     let facts = Facts::new(plan, recording);
     // Of the events at one instant, the first in this order is narrated.
-    let mut all = outages::events(&facts, summary);
-    all.extend(violations(summary));
-    mechanisms::add(&mut all, &facts);
-    trends::add(&mut all, summary);
-    all.retain(|event| event.at < recording.end.as_secs());
+    let mut candidates = outages::events(&facts, summary);
+    candidates.extend(violations(summary));
+    mechanisms::add(&mut candidates, &facts);
+    trends::add(&mut candidates, summary);
+    candidates.retain(|event| event.at < recording.end.as_secs());
     // The bits of a non-negative float are ordered as the float is.
-    let mut events = ordered(all.iter().collect(), |event| event.at.to_bits());
+    let mut events = ordered(candidates.iter().collect(), |event| event.at.to_bits());
     events.dedup_by(|later, first| later.at == first.at);
     let cues = choose_cues(events.clone(), summary.duration);
     let row = |label: &str, events: Vec<&Event>| StateTimelineRow {
@@ -96,7 +96,10 @@ pub fn cues(summary: &Summary) -> &[StateTimelineSpan] {
 }
 
 fn row(summary: &Summary, index: usize) -> &[StateTimelineSpan] {
-    let narration = summary.state_timelines.iter().find(|one| one.id == ID);
+    let narration = summary
+        .state_timelines
+        .iter()
+        .find(|timeline| timeline.id == ID);
     let row = narration.and_then(|narration| narration.rows.get(index));
     row.map_or(&[], |row| &row.spans)
 }
@@ -111,7 +114,7 @@ fn choose_cues(events: Vec<&Event>, duration: f64) -> Vec<&Event> {
     for event in ordered(events, |event| event.rank as u64) {
         // An election keeps its slow motion although it closely follows the crash that caused it.
         let is_crowded = cues.iter().any(|cue| {
-            (cue.at - event.at).abs() < NEAR * duration
+            (cue.at - event.at).abs() < MIN_CUE_DISTANCE * duration
                 && (event.until == event.at || cue.until > cue.at)
         });
         if event.rank != NO_CUE && event.at > 0.0 && !is_crowded && cues.len() < MAX_CUES {
@@ -122,7 +125,10 @@ fn choose_cues(events: Vec<&Event>, duration: f64) -> Vec<&Event> {
 }
 
 fn violations(summary: &Summary) -> impl Iterator<Item = Event> {
-    let failed = summary.verdicts.iter().filter(|one| one.holds == Holds::No);
+    let failed = summary
+        .verdicts
+        .iter()
+        .filter(|verdict| verdict.holds == Holds::No);
     failed.filter_map(|verdict| {
         let (name, evidence) = (&verdict.name, verdict.evidence.as_ref()?);
         let text = if name.len() + evidence.says.len() <= MAX_EVIDENCE {

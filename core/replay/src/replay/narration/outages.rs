@@ -9,7 +9,7 @@ use netsplit_engine::plan::PlannedFault;
 use netsplit_engine::recording::{ClientRequest, What};
 use netsplit_engine::vocabulary::Status;
 
-use super::{Event, NEAR, is_sampled};
+use super::{Event, MIN_CUE_DISTANCE, is_sampled};
 use crate::replay::retries::{self, Repeat, repeated_route};
 
 /// The run is divided into this many slices. A slice without a failed request ends an episode.
@@ -37,17 +37,17 @@ pub(super) fn events(facts: &Facts<'_>, summary: &Summary) -> Vec<Event> {
     let faults = faults.filter(|(span, _)| span.is_ever_active()).enumerate();
     let mut events = Vec::new();
     for (rank, (fault, planned)) in faults.clone() {
-        let soon = fault.from..fault.from + NEAR * summary.duration;
+        let soon = fault.from..fault.from + MIN_CUE_DISTANCE * summary.duration;
         let follows = |episode: &Episode| soon.contains(&episode.from.as_secs());
         let effect = match episodes.iter().position(follows) {
             Some(index) => {
                 is_told[index] = true;
                 format!(". {}", episodes[index].sentence(facts))
             }
-            None if rank < EXAMINED_FAULTS => tolerance(facts, fault).to_owned(),
+            None if rank < EXAMINED_FAULTS => tolerated_fault_note(facts, fault).to_owned(),
             None => String::new(),
         };
-        let text = format!("{}{effect}", opening(&fault.label, planned, summary));
+        let text = format!("{}{effect}", sentence_start(&fault.label, planned, summary));
         events.push(Event::new(fault.from, rank / 2, text));
     }
     add_statuses(&mut events, facts);
@@ -64,7 +64,7 @@ pub(super) fn events(facts: &Facts<'_>, summary: &Summary) -> Vec<Event> {
         }
         let calm = to + summary.duration / SLICES as f64;
         let recovers = last_success.is_some_and(|request| request.completed.as_secs() > calm);
-        if recovers && to - from > NEAR * summary.duration {
+        if recovers && to - from > MIN_CUE_DISTANCE * summary.duration {
             events.push(Event::new(to, rank + 2, "Requests stop failing".to_owned()));
         }
     }
@@ -72,7 +72,7 @@ pub(super) fn events(facts: &Facts<'_>, summary: &Summary) -> Vec<Event> {
 }
 
 /// The label of a fault as the start of a sentence. A node's name keeps its case.
-fn opening(label: &str, fault: &PlannedFault, summary: &Summary) -> String {
+fn sentence_start(label: &str, fault: &PlannedFault, summary: &Summary) -> String {
     let mut nodes = summary.topology.nodes.iter();
     if fault.effect.is_none() && !label.contains(' ') {
         // The label of a `set` is only its name.
@@ -92,11 +92,11 @@ impl Episode {
             let percentage = Unit::Share.print(failed / f64::from(self.completed));
             return format!("{percentage} of sampled requests fail over {duration}");
         }
-        let [failed, all] = [failed, self.completed.into()].map(|count| Unit::Count.print(count));
+        let [failed, total] = [failed, self.completed.into()].map(|count| Unit::Count.print(count));
         match self.failed {
             1 => "One request fails".to_owned(),
             _ if self.from == self.to => format!("{failed} requests fail at once"),
-            _ => format!("{failed} of {all} requests fail over {duration}"),
+            _ => format!("{failed} of {total} requests fail over {duration}"),
         }
     }
 }
@@ -122,8 +122,10 @@ fn episodes(facts: &Facts<'_>) -> Vec<Episode> {
     });
     let mut episodes: Vec<_> = adjacent.collect();
     for request in completed {
-        let mut all = episodes.iter_mut();
-        if let Some(episode) = all.find(|one| (one.from..=one.to).contains(&request.completed)) {
+        let mut candidates = episodes.iter_mut();
+        if let Some(episode) =
+            candidates.find(|episode| (episode.from..=episode.to).contains(&request.completed))
+        {
             episode.completed += 1;
             episode.failed += u32::from(!request.is_success());
         }
@@ -132,7 +134,7 @@ fn episodes(facts: &Facts<'_>) -> Vec<Episode> {
 }
 
 /// A second sentence for a fault during which there are requests, and all of them succeed.
-fn tolerance(facts: &Facts<'_>, fault: &FaultSpan) -> &'static str {
+fn tolerated_fault_note(facts: &Facts<'_>, fault: &FaultSpan) -> &'static str {
     let [from, to] = [fault.from, fault.to].map(Instant::from_secs);
     let (recording, measured_until) = (facts.recording, facts.window().1);
     let is_exposed = |request: &&ClientRequest| {

@@ -5,7 +5,7 @@ use netsplit_base::summary::{Chart, Line, Summary};
 use super::Event;
 
 /// A change counts if it lasts for this fraction of the run.
-const LASTING: f64 = 0.06;
+const MIN_CHANGE_DURATION: f64 = 0.06;
 
 /// The maximum number of lines of one chart that are narrated.
 const MAX_LINES: usize = 3;
@@ -13,9 +13,9 @@ const MAX_LINES: usize = 3;
 /// A quantity whose changes are narrated.
 struct Trend {
     subject: String,
-    /// The factor by which it must change.
+    /// The minimum factor of change that is narrated.
     factor: f64,
-    /// Smaller values count as this one.
+    /// Smaller values are raised to this floor.
     floor: f64,
 }
 
@@ -39,14 +39,14 @@ pub(super) fn add(events: &mut Vec<Event>, summary: &Summary) {
     for chart in &summary.charts {
         let lines = chart.lines.iter();
         let lines = lines.filter_map(|line| Some(changes(chart, line, &trend(chart, line)?)));
-        for changes in lines.filter(|all| !all.is_empty()).take(MAX_LINES) {
+        for changes in lines.filter(|changes| !changes.is_empty()).take(MAX_LINES) {
             events.extend(changes);
         }
     }
 }
 
 fn changes(chart: &Chart, line: &Line, trend: &Trend) -> Vec<Event> {
-    let lasting = (line.values.len() as f64 * LASTING) as usize + 1;
+    let lasting = (line.values.len() as f64 * MIN_CHANGE_DURATION) as usize + 1;
     // The first values cover less than a whole window.
     let first = chart.place(chart.window).unwrap_or(0);
     let (mut events, mut level) = (Vec::new(), None);

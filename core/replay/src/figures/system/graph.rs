@@ -1,4 +1,4 @@
-//! Arranges the processes of a run as cards in columns. The arrangement is the same at every instant.
+//! Arranges the processes of a run as a layered graph of cards and wires. The graph is the same at every instant.
 
 use std::ops::Range;
 
@@ -15,33 +15,33 @@ pub(in crate::figures) const MAX_NODES: usize = 14;
 /// The replicas of a node share a card if their column would have more cards.
 const MAX_COLUMN: usize = 6;
 
-/// The place of a card.
+/// The node, processes and column of one card.
 #[derive(Clone, Debug)]
-pub(in crate::figures) struct Seat {
+pub(in crate::figures) struct Vertex {
     pub node: usize,
-    /// Empty for a gap.
+    /// Empty for a dummy vertex, which lets an edge cross a column.
     pub processes: Range<u32>,
     pub column: u32,
 }
 
 /// A wire, which stands for all links between the processes of two cards.
 #[derive(Debug)]
-pub(in crate::figures) struct Cable {
+pub(in crate::figures) struct Edge {
     pub path: Vec<u32>,
     pub route: usize,
     pub links: Vec<u32>,
 }
 
 #[derive(Debug, Default)]
-pub(in crate::figures) struct Board {
-    pub seats: Vec<Seat>,
-    pub cables: Vec<Cable>,
-    /// By link: its cable, and whether the link runs in the cable's direction.
-    pub cable_of: Vec<Option<(u32, bool)>>,
+pub(in crate::figures) struct Graph {
+    pub vertices: Vec<Vertex>,
+    pub edges: Vec<Edge>,
+    /// For each link: its edge, and whether the link runs in the edge's direction.
+    pub edge_of: Vec<Option<(u32, bool)>>,
 }
 
-impl Board {
-    /// With a `subject`, the board has only that node, its callers up to the clients, its callees and `extra`.
+impl Graph {
+    /// With a `subject`, the graph has only that node, its callers up to the clients, its callees and `extra`.
     pub(super) fn new(
         (plan, recording): (&Plan, &Recording),
         history: &History,
@@ -54,7 +54,7 @@ impl Board {
             .links
             .iter()
             .zip(&history.sent)
-            .filter(|own| *own.1 > 0)
+            .filter(|&(_, sent)| *sent > 0)
         {
             let route = &topology.routes[link.route as usize];
             let call = (route.from as usize, route.to as usize);
@@ -72,40 +72,42 @@ impl Board {
                 calls.push((route.from as usize, route.to as usize));
             }
         }
-        let nodes = shown(plan, &calls, subject, extra);
+        let nodes = shown_nodes(plan, &calls, subject, extra);
         calls.retain(|call| nodes.contains(&call.0) && nodes.contains(&call.1));
         let columns = columns(plan, &nodes, &calls);
-        let mut board = Self::default();
+        let mut graph = Self::default();
         let sides = first_partition(plan, recording);
         for column in 0..=columns.iter().copied().max().unwrap_or(0) {
-            let own = nodes.iter().filter(|node| columns[**node] == column);
-            let mut free = MAX_COLUMN.saturating_sub(own.clone().count());
-            for &node in own {
+            let column_nodes = nodes.iter().filter(|node| columns[**node] == column);
+            let mut free = MAX_COLUMN.saturating_sub(column_nodes.clone().count());
+            for &node in column_nodes {
                 let is_last = calls.iter().all(|call| call.0 != node);
                 let is_wanted = nodes.len() <= 3 + usize::from(is_last)
                     || nodes.len() <= 4 && columns.contains(&3)
                     || subject == Some(node);
-                let parts = parts((plan, sides.as_ref()), history, node, is_wanted, free);
+                let parts = process_groups((plan, sides.as_ref()), history, node, is_wanted, free);
                 free -= parts.len() - 1;
-                board.seats.extend(parts.into_iter().map(|processes| Seat {
-                    node,
-                    processes,
-                    column,
-                }));
+                graph
+                    .vertices
+                    .extend(parts.into_iter().map(|processes| Vertex {
+                        node,
+                        processes,
+                        column,
+                    }));
             }
         }
-        board.connect((plan, recording), history, &calls);
-        board.order(plan, sides.as_ref());
-        board
+        graph.connect((plan, recording), history, &calls);
+        graph.order(plan, sides.as_ref());
+        graph
     }
 
-    pub(in crate::figures) fn seat_of(&self, process: u32) -> Option<u32> {
-        let mut seats = self.seats.iter();
-        let seat = seats.position(|seat| seat.processes.contains(&process))?;
-        Some(seat as u32)
+    pub(in crate::figures) fn vertex_of(&self, process: u32) -> Option<u32> {
+        let mut vertices = self.vertices.iter();
+        let vertex = vertices.position(|vertex| vertex.processes.contains(&process))?;
+        Some(vertex as u32)
     }
 
-    /// Adds the cables, and a gap in each column that a cable passes.
+    /// Adds the edges, and a dummy vertex in each column that an edge crosses.
     fn connect(
         &mut self,
         (plan, recording): (&Plan, &Recording),
@@ -113,10 +115,10 @@ impl Board {
         calls: &[(usize, usize)],
     ) {
         let topology = &plan.shape.topology;
-        let seat_of: Vec<_> = (0..topology.processes.len() as u32)
-            .map(|process| self.seat_of(process))
+        let vertex_of: Vec<_> = (0..topology.processes.len() as u32)
+            .map(|process| self.vertex_of(process))
             .collect();
-        self.cable_of = vec![None; topology.links.len()];
+        self.edge_of = vec![None; topology.links.len()];
         for (index, link) in topology.links.iter().enumerate() {
             let route = &topology.routes[link.route as usize];
             let is_call = calls.contains(&(route.from as usize, route.to as usize));
@@ -127,41 +129,41 @@ impl Board {
                     && index % 2 == 0
                     && (history.sent[index] > 0 || is_gated(recording, link.route as usize))
             };
-            let ends = seat_of[link.from as usize].zip(seat_of[link.to as usize]);
+            let ends = vertex_of[link.from as usize].zip(vertex_of[link.to as usize]);
             let Some((from, to)) = ends.filter(|(from, to)| is_used && from != to) else {
                 continue;
             };
-            let joins = |cable: &Cable| {
-                let ends = (cable.path[0], cable.path[cable.path.len() - 1]);
-                cable.route == link.route as usize && (ends == (from, to) || ends == (to, from))
+            let joins = |edge: &Edge| {
+                let ends = (edge.path[0], edge.path[edge.path.len() - 1]);
+                edge.route == link.route as usize && (ends == (from, to) || ends == (to, from))
             };
-            let cable = self.cables.iter().position(joins).unwrap_or_else(|| {
+            let edge = self.edges.iter().position(joins).unwrap_or_else(|| {
                 let path = self.path(from, to);
                 let (route, links) = (link.route as usize, Vec::new());
-                self.cables.push(Cable { path, route, links });
-                self.cables.len() - 1
+                self.edges.push(Edge { path, route, links });
+                self.edges.len() - 1
             });
-            self.cables[cable].links.push(index as u32);
-            self.cable_of[index] = Some((cable as u32, self.cables[cable].path[0] == from));
+            self.edges[edge].links.push(index as u32);
+            self.edge_of[index] = Some((edge as u32, self.edges[edge].path[0] == from));
         }
     }
 
-    /// The cables to one node share their gaps.
+    /// The vertices along an edge. Edges to the same node share their dummy vertices.
     fn path(&mut self, from: u32, to: u32) -> Vec<u32> {
-        let [start, end] = [from, to].map(|seat| self.seats[seat as usize].column);
-        let (node, mut path) = (self.seats[to as usize].node, vec![from]);
+        let [start, end] = [from, to].map(|vertex| self.vertices[vertex as usize].column);
+        let (node, mut path) = (self.vertices[to as usize].node, vec![from]);
         for column in start + 1..end {
-            let is_it = |seat: &Seat| {
-                seat.processes.is_empty() && (seat.node, seat.column) == (node, column)
+            let is_dummy = |vertex: &Vertex| {
+                vertex.processes.is_empty() && (vertex.node, vertex.column) == (node, column)
             };
-            let gap = self.seats.iter().position(is_it).unwrap_or_else(|| {
+            let gap = self.vertices.iter().position(is_dummy).unwrap_or_else(|| {
                 let processes = 0..0;
-                self.seats.push(Seat {
+                self.vertices.push(Vertex {
                     node,
                     processes,
                     column,
                 });
-                self.seats.len() - 1
+                self.vertices.len() - 1
             });
             path.push(gap as u32);
         }
@@ -169,52 +171,63 @@ impl Board {
         path
     }
 
-    /// Sorts each column by the side of the first partition, and then so that few cables cross.
+    /// Sorts each column by the side of the first network partition, and then to reduce edge crossings.
     fn order(&mut self, plan: &Plan, partition: Option<&Conditions>) {
         let sides = partition.map(|conditions| self.sides(plan, conditions));
-        let (mut order, mut heights) = (Vec::new(), vec![0.5; self.seats.len()]);
-        for column in 0..=self.seats.iter().map(|seat| seat.column).max().unwrap_or(0) {
+        let (mut order, mut heights) = (Vec::new(), vec![0.5; self.vertices.len()]);
+        for column in 0..=self
+            .vertices
+            .iter()
+            .map(|vertex| vertex.column)
+            .max()
+            .unwrap_or(0)
+        {
             let key = |index: usize| {
-                let seat = &self.seats[index];
-                let steps = self.cables.iter().flat_map(|cable| cable.path.windows(2));
+                let vertex = &self.vertices[index];
+                let steps = self.edges.iter().flat_map(|edge| edge.path.windows(2));
                 let before = steps.filter(|step| {
-                    let [from, to] = [0, 1].map(|end| &self.seats[step[end] as usize]);
-                    from.column < column && (to.node, to.column) == (seat.node, column)
+                    let [from, to] = [0, 1].map(|end| &self.vertices[step[end] as usize]);
+                    from.column < column && (to.node, to.column) == (vertex.node, column)
                 });
                 let (sum, count) = before.fold((0.0, 1e-9), |(sum, count), step| {
                     (sum + heights[step[0] as usize], count + 1.0)
                 });
-                let place = plan.shape.topology.nodes[seat.node].place;
+                let place = plan.shape.topology.nodes[vertex.node].place;
                 let side = sides.as_ref().map_or(0, |sides| sides[index]);
                 let height = f64::from(side) * 100.0 + sum / count;
                 (height + place.map_or(0.0, |place| place.1 / 100.0), index)
             };
-            let own = (0..self.seats.len()).filter(|index| self.seats[*index].column == column);
-            let mut own: Vec<_> = own.map(key).collect();
-            sort::by_key(&mut own, |(height, _)| (height * 1e4).round() as i64);
-            for (place, (_, index)) in own.iter().enumerate() {
-                heights[*index] = (place as f64 + 0.5) / own.len() as f64;
+            let indices =
+                (0..self.vertices.len()).filter(|index| self.vertices[*index].column == column);
+            let mut keyed: Vec<_> = indices.map(key).collect();
+            sort::by_key(&mut keyed, |(height, _)| (height * 1e4).round() as i64);
+            for (place, (_, index)) in keyed.iter().enumerate() {
+                heights[*index] = (place as f64 + 0.5) / keyed.len() as f64;
                 order.push(*index);
             }
         }
-        for seat in self.cables.iter_mut().flat_map(|cable| &mut cable.path) {
-            *seat = order
+        for vertex in self.edges.iter_mut().flat_map(|edge| &mut edge.path) {
+            *vertex = order
                 .iter()
-                .take_while(|old| **old != *seat as usize)
+                .take_while(|old| **old != *vertex as usize)
                 .count() as u32;
         }
-        self.seats = order.iter().map(|old| self.seats[*old].clone()).collect();
+        self.vertices = order
+            .iter()
+            .map(|old| self.vertices[*old].clone())
+            .collect();
     }
 
-    /// By seat: its side of a network partition, 1 or 2; 0 if it is on neither.
+    /// For each vertex: its side of a network partition, 1 or 2; 0 if it is on neither.
     pub(super) fn sides(&self, plan: &Plan, conditions: &Conditions) -> Vec<u8> {
         let sides = sides(plan, conditions);
-        let side = |seat: &Seat| {
-            let own = &sides[seat.processes.start as usize..seat.processes.end as usize];
-            let first = own.first().copied().unwrap_or(0);
-            first * u8::from(own.iter().all(|side| *side == first))
+        let side = |vertex: &Vertex| {
+            let process_sides =
+                &sides[vertex.processes.start as usize..vertex.processes.end as usize];
+            let first = process_sides.first().copied().unwrap_or(0);
+            first * u8::from(process_sides.iter().all(|side| *side == first))
         };
-        self.seats.iter().map(side).collect()
+        self.vertices.iter().map(side).collect()
     }
 }
 
@@ -229,15 +242,18 @@ pub(super) fn is_gated(recording: &Recording, route: usize) -> bool {
 /// By process: its side of a network partition, 1 or 2; 0 if it is on neither.
 pub(in crate::figures) fn sides(plan: &Plan, conditions: &Conditions) -> Vec<u8> {
     let links = plan.shape.topology.links.iter().zip(&conditions.links);
-    let cut: Vec<_> = links.filter(|own| own.1.cut).map(|own| own.0).collect();
+    let cut: Vec<_> = links
+        .filter(|(_, condition)| condition.cut)
+        .map(|(link, _)| link)
+        .collect();
     let mut sides = vec![0; plan.shape.processes.len()];
     if let Some(first) = cut.first() {
         sides[first.from.min(first.to) as usize] = 1;
     }
     for link in cut.iter().cycle().take(3 * cut.len()) {
-        for (known, other) in [(link.from, link.to), (link.to, link.from)] {
-            if sides[known as usize] > 0 && sides[other as usize] == 0 {
-                sides[other as usize] = 3 - sides[known as usize];
+        for (known, opposite) in [(link.from, link.to), (link.to, link.from)] {
+            if sides[known as usize] > 0 && sides[opposite as usize] == 0 {
+                sides[opposite as usize] = 3 - sides[known as usize];
             }
         }
     }
@@ -256,7 +272,7 @@ pub(in crate::figures) fn first_partition(
 }
 
 /// The nodes that take part in a call, the most relevant first.
-fn shown(
+fn shown_nodes(
     plan: &Plan,
     calls: &[(usize, usize)],
     subject: Option<usize>,
@@ -267,13 +283,13 @@ fn shown(
     let mut next = 0;
     while let Some(&node) = nodes.get(next) {
         for &(from, to) in calls {
-            let other = match subject {
+            let neighbour = match subject {
                 Some(_) if to == node => from,
                 None if from == node => to,
                 _ => continue,
             };
-            if !nodes.contains(&other) {
-                nodes.push(other);
+            if !nodes.contains(&neighbour) {
+                nodes.push(neighbour);
             }
         }
         next += 1;
@@ -314,7 +330,7 @@ fn columns(plan: &Plan, nodes: &[usize], calls: &[(usize, usize)]) -> Vec<u32> {
 }
 
 /// The processes of each card of a node. Its replicas get a card each if there is room, and if they are wanted or a fault hits one.
-fn parts(
+fn process_groups(
     (plan, partition): (&Plan, Option<&Conditions>),
     history: &History,
     node: usize,
@@ -323,9 +339,15 @@ fn parts(
 ) -> Vec<Range<u32>> {
     let shape = &plan.shape.topology.nodes[node];
     let members = shape.member_processes();
-    let replicas: Vec<_> = members.clone().filter(|own| history.exists(*own)).collect();
+    let replicas: Vec<_> = members
+        .clone()
+        .filter(|process| history.exists(*process))
+        .collect();
     let is_hit = |fault: &netsplit_engine::plan::PlannedFault| {
-        let hit = fault.processes.iter().filter(|own| members.contains(own));
+        let hit = fault
+            .processes
+            .iter()
+            .filter(|process| members.contains(process));
         fault.does_something()
             && fault.from < fault.to
             && (1..replicas.len()).contains(&hit.count())
@@ -333,22 +355,25 @@ fn parts(
     let is_cut = partition.is_some_and(|conditions| {
         let sides = sides(plan, conditions);
         plan.shape.peer_routes[node].is_some()
-            && replicas.iter().any(|own| sides[*own as usize] > 0)
+            && replicas.iter().any(|process| sides[*process as usize] > 0)
     });
-    let changes = replicas.iter().any(|own| {
-        history.lives[*own as usize]
+    let changes = replicas.iter().any(|process| {
+        history.process_states[*process as usize]
             .iter()
-            .any(|life| life.status != history.lives[*own as usize][0].status)
+            .any(|life| life.status != history.process_states[*process as usize][0].status)
     });
-    let is_worth = is_wanted || is_cut || changes || plan.faults.iter().any(is_hit);
+    let should_split = is_wanted || is_cut || changes || plan.faults.iter().any(is_hit);
     let has_coordinators = shape.endpoints().start > 0;
-    if is_worth && !has_coordinators && (1..=free + 1).contains(&replicas.len()) {
-        return replicas.into_iter().map(|own| own..own + 1).collect();
+    if should_split && !has_coordinators && (1..=free + 1).contains(&replicas.len()) {
+        return replicas
+            .into_iter()
+            .map(|process| process..process + 1)
+            .collect();
     }
-    let all = if has_coordinators {
+    let processes = if has_coordinators {
         shape.processes()
     } else {
         members
     };
-    Vec::from([all])
+    Vec::from([processes])
 }
