@@ -42,7 +42,7 @@ pub struct Link {
     pub problems: Vec<Issue>,
 }
 
-/// Values of controls and of parameters, and interventions, that differ from the original.
+/// The control values, parameter values and injected faults that differ from the original scenario.
 type Changes = (Vec<(String, String)>, Vec<Value>);
 
 /// The seed to use if a link does not specify one.
@@ -134,7 +134,7 @@ impl Link {
     /// # Errors
     /// Returns an error for each invalid part of the link.
     pub fn follow(text: &str) -> Result<Self, Issues> {
-        Self::strictly(text, Self::open)
+        Self::open_strictly(text, Self::open)
     }
 
     /// Like [`Self::follow`], with a custom lab source as for [`Self::open_with`].
@@ -149,7 +149,7 @@ impl Link {
     }
 
     /// Opens a whole link with `open`, and refuses it if it has any problem.
-    fn strictly(text: &str, open: impl FnOnce(&str, &str) -> Self) -> Result<Self, Issues> {
+    fn open_strictly(text: &str, open: impl FnOnce(&str, &str) -> Self) -> Result<Self, Issues> {
         let (query, fragment) = Self::parts(text);
         let names_lab = query.split('&').any(|pair| pair.starts_with("lab="));
         if !names_lab && !fragment.starts_with("s1=") {
@@ -188,7 +188,7 @@ impl Link {
     fn read_all(mut self, pairs: &[(String, String)]) -> Self {
         for (place, (name, value)) in pairs.iter().enumerate() {
             if pairs[..place].iter().any(|(before, _)| before == name) {
-                self.problems.push(twice(name));
+                self.problems.push(duplicate_parameter(name));
             } else {
                 self.read(name, value);
             }
@@ -249,8 +249,8 @@ impl Link {
     }
 
     fn try_interventions(&mut self, packed: &str) -> Result<(), Vec<String>> {
-        let each = |issues: Issues| issues.0.iter().map(ToString::to_string).collect();
-        let Value::Array(faults) = unpack(packed).map_err(each)? else {
+        let messages = |issues: Issues| issues.0.iter().map(ToString::to_string).collect();
+        let Value::Array(faults) = unpack(packed).map_err(messages)? else {
             return Err(vec![
                 "expected a JSON list of faults, found another JSON type; copy the whole link again".to_owned(),
             ]);
@@ -258,7 +258,7 @@ impl Link {
         for fault in faults {
             self.document.intervene(fault);
         }
-        self.document.scenario().map(drop).map_err(each)
+        self.document.scenario().map(drop).map_err(messages)
     }
 
     /// Formats the link as `?...` or `?...#s1=...`, including the playback position and view settings.
@@ -302,8 +302,8 @@ impl Link {
 /// The first value of a query parameter.
 fn parameter(query: &str, name: &str) -> Option<String> {
     let mut pairs = form_urlencoded::parse(query.trim_start_matches('?').as_bytes());
-    let found = pairs.find(|(key, _)| key == name);
-    found.map(|(_, value)| value.into_owned())
+    let pair = pairs.find(|(key, _)| key == name);
+    pair.map(|(_, value)| value.into_owned())
 }
 
 /// Gives document-level issues the path `s1`, the link's fragment.
@@ -315,18 +315,18 @@ fn in_fragment(mut issues: Issues) -> Issues {
 }
 
 /// The error for a link that has both a lab name and a whole scenario.
-fn unused(lab: &str) -> Issue {
-    let found = shorten(lab);
+fn unused_lab(lab: &str) -> Issue {
+    let lab_name = shorten(lab);
     Issue {
         path: "lab".to_owned(),
         problem: format!(
-            "expected the link to contain either a lab name or a scenario, found both; the lab \"{found}\" was ignored"
+            "expected the link to contain either a lab name or a scenario, found both; the lab \"{lab_name}\" was ignored"
         ),
     }
 }
 
-/// The problem of a name that occurs twice in a link: the first one is read.
-fn twice(name: &str) -> Issue {
+/// The error for a duplicate link parameter. Its first value is used.
+fn duplicate_parameter(name: &str) -> Issue {
     Issue {
         path: shorten(name),
         problem:
@@ -351,7 +351,7 @@ fn source(
     if let Some(packed) = fragment.strip_prefix("s1=") {
         match open_packed(packed) {
             Ok(document) => {
-                problems.extend(lab.map(unused));
+                problems.extend(lab.map(unused_lab));
                 return (None, document);
             }
             Err(issues) => problems.extend(issues.0),
@@ -379,8 +379,8 @@ fn source(
 /// The scenario of a preset.
 fn preset(id: &str) -> Result<Document, String> {
     let known = presets::all().iter().map(|preset| preset.id);
-    let found = presets::find(id).map(|preset| preset.document());
-    found.ok_or_else(|| presets::unknown(id, known))
+    let document = presets::find(id).map(|preset| preset.document());
+    document.ok_or_else(|| presets::unknown(id, known))
 }
 
 fn open_packed(packed: &str) -> Result<Document, Issues> {
@@ -402,7 +402,7 @@ mod tests {
     }
 
     #[test]
-    fn every_preset_reads_and_its_link_is_short() {
+    fn every_preset_parses_and_has_a_short_link() {
         for preset in presets::all() {
             let document = preset.document();
             let scenario = document
@@ -417,7 +417,7 @@ mod tests {
     }
 
     #[test]
-    fn labs_may_come_from_elsewhere() {
+    fn labs_can_be_loaded_from_a_custom_source() {
         assert_eq!(
             Link::lab_of("?rate=5/s&lab=a%20b", ""),
             Some("a b".to_owned())
@@ -439,7 +439,7 @@ mod tests {
     }
 
     #[test]
-    fn a_link_names_only_what_differs() {
+    fn a_link_encodes_only_overrides() {
         let mut link = Link::open("lab=start", "");
         apply(&mut link.document, "rate", "300/s").unwrap();
         apply(&mut link.document, "latency", "5ms").unwrap();
@@ -459,7 +459,7 @@ mod tests {
     }
 
     #[test]
-    fn interventions_travel_beside_the_lab() {
+    fn injected_faults_are_encoded_beside_the_lab_id() {
         let mut link = Link::open("lab=start", "");
         link.document
             .intervene(serde_json::json!({ "fault": "crash", "at": "3s", "target": "db" }));
@@ -488,7 +488,7 @@ mod tests {
     }
 
     #[test]
-    fn other_changes_travel_as_a_whole_scenario() {
+    fn other_changes_are_encoded_as_a_whole_scenario() {
         let mut link = Link::open("lab=start", "");
         link.document.set("story.cues", Value::Null).unwrap();
         link.document.set("story.try", Value::Null).unwrap();
@@ -498,7 +498,7 @@ mod tests {
     }
 
     #[test]
-    fn broken_links_say_what_is_wrong_and_load_the_rest() {
+    fn a_broken_link_reports_errors_and_loads_its_valid_parts() {
         for (query, fragment, part) in [
             ("lab=nowhere", "", "unknown lab \"nowhere\"; expected start"),
             ("lab=start&rate=fast", "", "expected a rate"),
@@ -518,18 +518,18 @@ mod tests {
             ("", "s1=q1YqU7Iy1FFKSizKzcxTsqoGAA", "s1"),
         ] {
             let link = Link::open(query, fragment);
-            let said: Vec<_> = link.problems.iter().map(ToString::to_string).collect();
-            assert_eq!(said.len(), 1, "{query}#{fragment}: {said:?}");
+            let messages: Vec<_> = link.problems.iter().map(ToString::to_string).collect();
+            assert_eq!(messages.len(), 1, "{query}#{fragment}: {messages:?}");
             assert!(
-                said[0].contains(part) || part == "s1",
-                "{query}#{fragment}: {said:?}"
+                messages[0].contains(part) || part == "s1",
+                "{query}#{fragment}: {messages:?}"
             );
             assert!(link.document.scenario().is_ok());
         }
     }
 
     #[test]
-    fn links_are_told_from_files() {
+    fn links_are_distinguished_from_file_paths() {
         for link in [
             "?lab=start",
             "#s1=abc",
@@ -545,7 +545,7 @@ mod tests {
     }
 
     #[test]
-    fn a_link_is_followed_whole_or_not_at_all() {
+    fn follow_rejects_a_link_with_any_invalid_part() {
         let link = Link::follow("https://example.org/netsplit/?lab=start&seed=7").unwrap();
         assert_eq!((link.lab.as_deref(), link.seed), (Some("start"), 7));
         for (text, part) in [

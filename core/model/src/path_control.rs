@@ -6,7 +6,7 @@ use crate::runner;
 use crate::scenario::{ControlState, Document, Editor, apply, canonical_path, parameters};
 
 /// The slider spans this factor around the original value, within the parameter's range.
-const REACH: f64 = 10.0;
+const SLIDER_RANGE_FACTOR: f64 = 10.0;
 
 /// The control of the parameter at `path`; `None` if there is none. Its range depends only on `original`, so it stays during a drag.
 pub fn path_control(document: &Document, original: &Document, path: &str) -> Option<ControlState> {
@@ -26,10 +26,13 @@ pub fn path_control(document: &Document, original: &Document, path: &str) -> Opt
         && let Ok(value) = kind.parse(&control.original)
         && value > 0.0
     {
-        (*min, *max) = (min.max(value / REACH), max.min(value * REACH).max(value));
+        (*min, *max) = (
+            min.max(value / SLIDER_RANGE_FACTOR),
+            max.min(value * SLIDER_RANGE_FACTOR).max(value),
+        );
         if *kind == Kind::Count {
             (*min, *max) = (min.ceil(), largest_valid(original, path, value, *max));
-            *logarithmic &= *max > *min * REACH;
+            *logarithmic &= *max > *min * SLIDER_RANGE_FACTOR;
         }
     }
     Some(control)

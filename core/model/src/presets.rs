@@ -181,7 +181,7 @@ pub fn named(id: &str) -> Result<Preset, Issues> {
 
 /// The error message for the unknown lab `id`, which suggests the closest match in `known`.
 pub fn unknown<'a>(id: &str, known: impl Iterator<Item = &'a str>) -> String {
-    netsplit_base::params::unknown("lab", id, known)
+    netsplit_base::internal::NameSource::Labs.unknown("lab", id, known)
 }
 
 impl Preset {

@@ -1,7 +1,8 @@
-//! Checks what a story and the controls name: figures, tiles, embed controls, labels and standard sliders.
+//! Validates the references of a story and its controls: figures, tiles, embed controls, labels and standard sliders.
 //!
 //! These checks are apart from planning, because an edit that removes a figure must not stop a run.
 
+use netsplit_base::internal::NameSource;
 use netsplit_base::params::{Issues, Path, listed, shorten, unknown};
 use netsplit_engine::plan::{Plan, check_type};
 
@@ -13,7 +14,7 @@ use crate::{figures, runner};
 /// An embed has room for this many controls.
 const EMBED_CONTROLS: usize = 3;
 
-/// The figures that a plan offers, in words, if `id` is none of them.
+/// Lists the plan's figures for an error message if `id` is not among them.
 pub(crate) fn unknown_figure(id: &str, plan: &Plan) -> Option<String> {
     let names = figures::names(plan);
     let is_known = id == figures::DIAGRAM || names.iter().any(|name| name.matches(id));
@@ -31,9 +32,9 @@ pub fn check_story(document: &Document, issues: &mut Issues) {
     if let Some(expected) = unknown_figure(&story.figure, &plan) {
         issues.add(&path.child("figure"), mismatch(&expected, &story.figure));
     }
-    for (index, one) in story.tries.0.iter().enumerate() {
-        if let Some(id) = &one.figure
-            && let Ok(plan) = changed(document, &one.set).and_then(|tried| runner::plan(&tried))
+    for (index, step) in story.tries.0.iter().enumerate() {
+        if let Some(id) = &step.figure
+            && let Ok(plan) = changed(document, &step.set).and_then(|tried| runner::plan(&tried))
             && let Some(expected) = unknown_figure(id, &plan)
         {
             let path = path.child("tries").child(&index.to_string());
@@ -46,7 +47,10 @@ pub fn check_story(document: &Document, issues: &mut Issues) {
             issues.add(&path.child("tiles"), problem);
         } else if catalogue.unit_of(id).is_none() {
             let metrics = catalogue.metrics.iter().map(|(id, _)| *id);
-            issues.add(&path.child("tiles"), unknown("metric", id, metrics));
+            issues.add(
+                &path.child("tiles"),
+                NameSource::Metrics.unknown("metric", id, metrics),
+            );
         }
     }
     let states = [
@@ -64,9 +68,9 @@ pub fn check_story(document: &Document, issues: &mut Issues) {
         let path = Path::root().child("controls").child(&index.to_string());
         let mut before = scenario.controls[..index].iter();
         if let Some(slot) = control.replaces
-            && let Some(other) = before.find(|other| other.replaces == Some(slot))
+            && let Some(earlier) = before.find(|earlier| earlier.replaces == Some(slot))
         {
-            let (slot, first, second) = (slot.word(), &other.name, &control.name);
+            let (slot, first, second) = (slot.word(), &earlier.name, &control.name);
             let problem = format!(
                 "expected at most one control that replaces the built-in slider {slot}, found {first} and {second}"
             );

@@ -15,7 +15,7 @@ const FIRST_FAULTS: &str = "first.faults";
 
 /// The scenario and seed of the run that a link compares with, pinned or not.
 pub fn reference_run(link: &Link) -> Option<(Document, u32)> {
-    link.other(link.shown("baseline").or(link.shown(CHANGED_FROM))?)
+    link.decode_baseline(link.shown("baseline").or(link.shown(CHANGED_FROM))?)
         .ok()
 }
 
@@ -41,13 +41,13 @@ impl Link {
         let count = faults(document).len();
         let shorter = with_first_faults(self.start(), count);
         let prefix = shorter.is_some().then(|| (FIRST_FAULTS, count.to_string()));
-        let other = Self {
+        let baseline = Self {
             original: shorter.unwrap_or_else(|| self.start().clone()),
             seed,
             ..Self::to(document.clone())
         };
         let mut query = form_urlencoded::Serializer::new(String::new());
-        match other.settings() {
+        match baseline.settings() {
             Some(settings) => query.extend_pairs(prefix).extend_pairs(settings),
             None => query.append_pair("s1", &pack(document.value())),
         };
@@ -60,12 +60,12 @@ impl Link {
 
     /// The scenario and seed of the baseline run for comparison, if the link has one.
     pub fn baseline(&self) -> Option<(Document, u32)> {
-        self.other(self.shown("baseline")?).ok()
+        self.decode_baseline(self.shown("baseline")?).ok()
     }
 
     /// Decodes the scenario and seed of a baseline run.
-    pub(super) fn other(&self, settings: &str) -> Result<(Document, u32), Issues> {
-        let other = if let Some(whole) = settings.strip_prefix("s1=") {
+    pub(super) fn decode_baseline(&self, settings: &str) -> Result<(Document, u32), Issues> {
+        let baseline = if let Some(whole) = settings.strip_prefix("s1=") {
             let (whole, seed) = whole.split_once('&').unwrap_or((whole, ""));
             Self::open(seed, &format!("s1={whole}"))
         } else {
@@ -78,10 +78,10 @@ impl Link {
                 };
             Self::open_with(&format!("lab=&{settings}"), "", |_| Ok(start))
         };
-        if other.problems.is_empty() {
-            Ok((other.document, other.seed))
+        if baseline.problems.is_empty() {
+            Ok((baseline.document, baseline.seed))
         } else {
-            Err(Issues(other.problems))
+            Err(Issues(baseline.problems))
         }
     }
 
@@ -115,18 +115,18 @@ mod tests {
     }
 
     #[test]
-    fn a_link_carries_the_run_that_it_compares_with() {
+    fn a_baseline_round_trips_through_a_link() {
         let link = Link::open("lab=start&rate=200/s&seed=3", "");
-        let mut other = link.original.clone();
-        other.set("workload.users.rate", json!("50/s")).unwrap();
-        other.intervene(json!({ "at": "5s", "fault": "crash", "target": "db" }));
-        let opened = reopened(&link.clone().compared_with(&other, 9));
+        let mut baseline = link.original.clone();
+        baseline.set("workload.users.rate", json!("50/s")).unwrap();
+        baseline.intervene(json!({ "at": "5s", "fault": "crash", "target": "db" }));
+        let opened = reopened(&link.clone().compared_with(&baseline, 9));
         assert_eq!(opened.document, link.document);
-        assert_eq!(opened.baseline(), Some((other, 9)));
+        assert_eq!(opened.baseline(), Some((baseline, 9)));
     }
 
     #[test]
-    fn a_whole_scenario_is_compared_with_its_own_past() {
+    fn a_custom_scenario_can_have_its_earlier_version_as_baseline() {
         let mut document = Link::open("lab=start", "").document;
         let before = document.clone();
         document
@@ -137,7 +137,7 @@ mod tests {
     }
 
     #[test]
-    fn the_run_before_an_injected_fault_is_short() {
+    fn the_baseline_before_an_injected_fault_has_a_short_encoding() {
         for faults in [
             json!([{ "at": "1s", "fault": "crash", "target": "app/1" }]),
             Value::Null,
@@ -153,7 +153,7 @@ mod tests {
     }
 
     #[test]
-    fn a_baseline_that_means_nothing_is_told_and_left_out() {
+    fn an_invalid_baseline_is_reported_and_dropped() {
         let link = Link::open("lab=start&baseline=colour%3Dred", "");
         let [problem] = link.problems.as_slice() else {
             panic!("{:?}", link.problems);

@@ -53,9 +53,9 @@ impl Link {
     /// and pass them to [`Self::open_with_revisions`].
     pub fn revisions_of(query: &str, fragment: &str) -> Vec<Revision> {
         let lab = Self::lab_of(query, fragment);
-        let all = presets::revisions().iter().copied();
-        let own = all.filter(|revision| lab.as_deref() == Some(revision.lab));
-        candidates(query, own, |revision| revision.engine)
+        let archived = presets::revisions().iter().copied();
+        let lab_revisions = archived.filter(|revision| lab.as_deref() == Some(revision.lab));
+        candidates(query, lab_revisions, |revision| revision.engine)
     }
 
     /// Like [`Self::open_with`], but also takes archived versions of the lab (example scenario), for links created by older releases.
@@ -96,7 +96,7 @@ impl Link {
         find: impl FnOnce(&str) -> Result<Document, String>,
         revisions: &[(u32, Document)],
     ) -> Result<Self, Issues> {
-        Self::strictly(text, |query, fragment| {
+        Self::open_strictly(text, |query, fragment| {
             Self::open_with_revisions(query, fragment, find, revisions)
         })
     }

@@ -10,9 +10,10 @@ use serde_json::Value;
 use crate::scenario::read_json;
 
 /// The maximum decompressed size of a scenario, in bytes.
-const LARGEST: usize = 1_000_000;
+const MAX_UNPACKED_BYTES: usize = 1_000_000;
 
-const BROKEN: &str = "this part of the link is damaged or truncated; copy the whole link again";
+const DAMAGED_LINK: &str =
+    "this part of the link is damaged or truncated; copy the whole link again";
 
 /// Encodes a JSON value for use in a URL: compressed with DEFLATE, then encoded as base64url.
 pub fn pack(value: &Value) -> String {
@@ -29,19 +30,19 @@ pub fn pack(value: &Value) -> String {
 pub fn unpack(packed: &str) -> Result<Value, Issues> {
     let bytes = BASE64
         .decode(packed.trim_end_matches('='))
-        .map_err(|_| Issue::whole(BROKEN))?;
-    read_json(&unfold(&bytes).map_err(Issue::whole)?)
+        .map_err(|_| Issue::whole(DAMAGED_LINK))?;
+    read_json(&inflate_bounded(&bytes).map_err(Issue::whole)?)
 }
 
 /// Decompresses the data, rejecting truncated input and trailing bytes.
-fn unfold(bytes: &[u8]) -> Result<Vec<u8>, String> {
+fn inflate_bounded(bytes: &[u8]) -> Result<Vec<u8>, String> {
     let flags = inflate_flags::TINFL_FLAG_USING_NON_WRAPPING_OUTPUT_BUF;
-    let mut unfolding = Box::<DecompressorOxide>::default();
-    let mut text = vec![0; bytes.len().saturating_mul(4).clamp(64, LARGEST)];
+    let mut inflater = Box::<DecompressorOxide>::default();
+    let mut text = vec![0; bytes.len().saturating_mul(4).clamp(64, MAX_UNPACKED_BYTES)];
     let (mut read, mut written) = (0, 0);
     loop {
         let rest = bytes.get(read..).unwrap_or_default();
-        let (status, taken, given) = decompress(&mut unfolding, rest, &mut text, written, flags);
+        let (status, taken, given) = decompress(&mut inflater, rest, &mut text, written, flags);
         (read, written) = (read + taken, written + given);
         match status {
             TINFLStatus::Done if read < bytes.len() => {
@@ -54,15 +55,15 @@ fn unfold(bytes: &[u8]) -> Result<Vec<u8>, String> {
                 text.truncate(written);
                 return Ok(text);
             }
-            TINFLStatus::HasMoreOutput if text.len() < LARGEST => {
-                text.resize(text.len().saturating_mul(2).min(LARGEST), 0);
+            TINFLStatus::HasMoreOutput if text.len() < MAX_UNPACKED_BYTES => {
+                text.resize(text.len().saturating_mul(2).min(MAX_UNPACKED_BYTES), 0);
             }
             TINFLStatus::HasMoreOutput => {
                 return Err(format!(
-                    "expected a link that decompresses to at most {LARGEST} bytes, found a larger one"
+                    "expected a link that decompresses to at most {MAX_UNPACKED_BYTES} bytes, found a larger one"
                 ));
             }
-            _ => return Err(BROKEN.to_owned()),
+            _ => return Err(DAMAGED_LINK.to_owned()),
         }
     }
 }
@@ -74,15 +75,15 @@ mod tests {
 
     #[test]
     #[ignore = "slow: cargo xtask test"]
-    fn a_bomb_is_refused_before_it_unfolds() {
+    fn a_decompression_bomb_is_rejected() {
         let bomb = pack(&Value::from("a".repeat(50_000_000)));
         assert!(bomb.len() < 100_000);
-        let said = unpack(&bomb).unwrap_err().to_string();
-        assert!(said.contains("decompresses to at most"), "{said}");
+        let error = unpack(&bomb).unwrap_err().to_string();
+        assert!(error.contains("decompresses to at most"), "{error}");
     }
 
     #[test]
-    fn what_was_packed_comes_back_and_what_was_added_is_told() {
+    fn packing_round_trips_and_trailing_data_is_reported() {
         for value in [
             json!(null),
             json!({ "a": "b".repeat(100_000) }),
@@ -92,13 +93,13 @@ mod tests {
             assert_eq!(unpack(&packed), Ok(value));
             let mut bytes = BASE64.decode(&packed).unwrap();
             bytes.extend(b"more");
-            let said = unpack(&BASE64.encode(&bytes)).unwrap_err().to_string();
-            assert!(said.contains("found extra bytes (4)"), "{said}");
+            let error = unpack(&BASE64.encode(&bytes)).unwrap_err().to_string();
+            assert!(error.contains("found extra bytes (4)"), "{error}");
         }
     }
 
     #[test]
-    fn a_key_that_stands_twice_is_refused_in_a_link_too() {
+    fn a_duplicate_key_in_a_link_is_rejected() {
         let text = br#"{"v":1,"nodes":{"db":{},"db":{}}}"#;
         let packed = BASE64.encode(miniz_oxide::deflate::compress_to_vec(text, 9));
         assert_eq!(unpack(&packed).unwrap_err().0[0].path, "nodes.db");

@@ -22,7 +22,7 @@ impl Link {
         if pairs.iter().all(|(name, _)| name != "step") {
             return self.read_all(pairs);
         }
-        // A control may be named `step`, which only reading the link shows.
+        // A control may also be named `step`, which is known only after the link is parsed.
         let mut link = self.clone().read_all(pairs);
         let Some((_, step)) = link.shown("step").and(linked_step(&link)) else {
             return link;
@@ -46,7 +46,7 @@ impl Link {
             && self.document.positions() == document.positions()
     }
 
-    /// The link to write in place of one whose `step` is applied: just that step, or else all settings and `in-step`.
+    /// The form in which a link with an applied `step` is written: only `step`, or else every setting plus `in-step`.
     pub(super) fn unresolved(&self) -> Option<Self> {
         self.shown("step")
             .filter(|_| Origin::of(&self.original).applies_step)?;

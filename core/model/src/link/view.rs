@@ -32,7 +32,7 @@ impl Link {
     pub(super) fn read_view(&mut self, name: &str, value: &str) {
         let is_control = !is_reserved(name)
             && (self.document.scenario())
-                .is_ok_and(|scenario| scenario.controls.iter().any(|one| one.name == name));
+                .is_ok_and(|scenario| scenario.controls.iter().any(|control| control.name == name));
         if !is_control || apply(&mut self.document, name, value).is_err() {
             self.view.push((name.to_owned(), value.to_owned()));
         }
@@ -43,12 +43,12 @@ impl Link {
         let mut view = std::mem::take(&mut self.view);
         view.retain(|(name, value)| {
             let allowed = self.allowed(name, value);
-            let is_fine = allowed.is_none();
+            let is_valid = allowed.is_none();
             self.problems.extend(allowed.map(|allowed| Issue {
                 path: name.clone(),
                 problem: format!("expected {allowed}, found \"{}\"", shorten(value)),
             }));
-            is_fine
+            is_valid
         });
         self.view = view;
         self.check_window();
@@ -56,8 +56,8 @@ impl Link {
 
     /// The unparsed value of the presentation parameter `name`, such as `theme`, if the link sets it.
     pub fn shown(&self, name: &str) -> Option<&str> {
-        let found = self.view.iter().find(|(key, _)| key == name);
-        found.map(|(_, value)| value.as_str())
+        let setting = self.view.iter().find(|(key, _)| key == name);
+        setting.map(|(_, value)| value.as_str())
     }
 
     /// The time range that the view shows, in seconds, if the link sets one.
@@ -77,11 +77,11 @@ impl Link {
         self.shown(name)?.parse().ok()
     }
 
-    /// Description of the allowed values, if this one is not allowed.
+    /// Describes the allowed values if `value` is invalid for the view setting `name`.
     fn allowed(&self, name: &str, value: &str) -> Option<String> {
         let one_of = |words: &[&str]| {
-            let is_one = words.contains(&value);
-            (!is_one).then(|| format!("one of {}", words.join(", ")))
+            let is_listed = words.contains(&value);
+            (!is_listed).then(|| format!("one of {}", words.join(", ")))
         };
         match name {
             "embed" | "autoplay" => one_of(&["0", "1"]),
@@ -96,12 +96,12 @@ impl Link {
                 .is_none()
                 .then(|| "a time range such as 3.1s-3.4s".to_owned()),
             "baseline" | CHANGED_FROM => {
-                let issues = self.other(value).err()?;
+                let issues = self.decode_baseline(value).err()?;
                 Some(format!("valid settings for the baseline ({issues})"))
             }
             "name-a" | "name-b" => (value.chars().count() > LONGEST_NAME)
                 .then(|| format!("a name of at most {LONGEST_NAME} characters")),
-            "step" | IN_STEP => self.unknown_try(value),
+            "step" | IN_STEP => self.unknown_step(value),
             "controls" => self.unknown_control(value),
             "select" => self.unknown_part(value),
             "figure" => unknown_figure(value, &crate::runner::plan(&self.document).ok()?),
@@ -114,7 +114,8 @@ impl Link {
         let known = control_names(&scenario.controls);
         let mut wanted = names.split(',').filter(|name| !name.is_empty());
         let is_path = |name| path_control(&self.document, &self.document, name).is_some();
-        let are_known = wanted.all(|name| known.iter().any(|other| other == name) || is_path(name));
+        let are_known =
+            wanted.all(|name| known.iter().any(|control| control == name) || is_path(name));
         (!are_known).then(|| {
             format!(
                 "a list of {} or parameter paths, or an empty value",
@@ -123,8 +124,8 @@ impl Link {
         })
     }
 
-    /// Tries of the story are numbered from 1, as the page shows them.
-    fn unknown_try(&self, number: &str) -> Option<String> {
+    /// Validates a story step number. Steps count from 1, as on the page.
+    fn unknown_step(&self, number: &str) -> Option<String> {
         let tries = self.document.scenario().ok()?.story.tries.0.len();
         let is_known = number
             .parse()
@@ -140,8 +141,8 @@ impl Link {
                 .all(|node| scenario.nodes.contains_key(*node)),
             (None, Some((node, process))) => {
                 let number = process.strip_prefix('c').unwrap_or(process).parse();
-                scenario.nodes.get(node).is_some_and(|own| {
-                    let processes = hosting(&scenario, node, own).processes();
+                scenario.nodes.get(node).is_some_and(|definition| {
+                    let processes = hosting(&scenario, node, definition).processes();
                     number.is_ok_and(|k| (1..=processes).contains(&k))
                 })
             }
@@ -179,7 +180,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn views_that_mean_nothing_are_told_and_left_out() {
+    fn invalid_view_settings_are_reported_and_dropped() {
         for (part, words) in [
             ("view=map", "one of both, diagram, charts"),
             ("embed=yes", "one of 0, 1"),
@@ -219,7 +220,7 @@ mod tests {
     }
 
     #[test]
-    fn views_that_mean_something_are_kept() {
+    fn valid_view_settings_are_kept() {
         for part in [
             "embed=1&view=diagram&theme=dark&autoplay=1&controls=rate,latency",
             "from=1s&to=2.5s&tab=space-time&select=app/2",

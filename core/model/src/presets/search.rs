@@ -29,11 +29,11 @@ pub const QUESTIONS: [(&str, &str); 12] = [
 ];
 
 /// Stop words.
-const FILLING: &str = " a an and are at by can do does for from get has have how i if in is it me my not of on one or the three to two \
+const STOP_WORDS: &str = " a an and are at by can do does for from get has have how i if in is it me my not of on one or the three to two \
                        vs was what when where which who why with ";
 
 /// Groups of synonyms.
-const ALIKE: [&str; 16] = [
+const SYNONYMS: [&str; 16] = [
     "slow straggler tail p99 latency",
     "replica copy server node machine instance leaf",
     "retry attempt again",
@@ -53,98 +53,108 @@ const ALIKE: [&str; 16] = [
 ];
 
 /// The score of an exact match.
-const EXACT: u32 = 10;
-const BEGINNING: u32 = 7;
-const ALIKE_WORD: u32 = 4;
-const SLIP: u32 = 3;
+const EXACT_SCORE: u32 = 10;
+const PREFIX_SCORE: u32 = 7;
+const SYNONYM_SCORE: u32 = 4;
+const TYPO_SCORE: u32 = 3;
 
-/// Searches `all` for the labs that match the most words of the query `wanted`, best first. The flag is true if the matches
+/// Searches `all` for the labs that match the most words of the query `query`, best first. The flag is true if the matches
 /// are only approximate, as after a typo.
-pub fn search<'a>(all: &'a [Listed], wanted: &str) -> (Vec<&'a Listed>, bool) {
-    search_with_keywords(all, &[], wanted)
+pub fn search<'a>(all: &'a [Listed], query: &str) -> (Vec<&'a Listed>, bool) {
+    search_with_keywords(all, &[], query)
 }
 
 /// Like [`search`], but also matches each lab's `story.keywords`. Pass the keywords in the same order as the labs in `all`.
 pub fn search_with_keywords<'a>(
     all: &'a [Listed],
     keywords: &[Vec<String>],
-    wanted: &str,
+    query: &str,
 ) -> (Vec<&'a Listed>, bool) {
-    let (lowercase, phrase) = (wanted.to_lowercase(), phrase(wanted));
-    let wanted = words(&lowercase);
-    let found = best(all, keywords, &wanted, &phrase, meant);
-    if !found.is_empty() {
-        return (found, false);
+    let (lowercase, phrase) = (query.to_lowercase(), phrase(query));
+    let query = words(&lowercase);
+    let exact = best_matches(all, keywords, &query, &phrase, match_score);
+    if !exact.is_empty() {
+        return (exact, false);
     }
-    let found = best(all, keywords, &wanted, &phrase, nearly);
-    let is_near = !found.is_empty();
-    (found, is_near)
+    let approximate = best_matches(all, keywords, &query, &phrase, typo_score);
+    let is_near = !approximate.is_empty();
+    (approximate, is_near)
 }
 
 /// The words of a text without stop words, unless it has only stop words.
 fn words(text: &str) -> Vec<&str> {
-    let all: Vec<&str> = pieces(text).filter(|word| !word.is_empty()).collect();
-    let mut telling = all.clone();
-    telling.retain(|word| !FILLING.contains(&format!(" {word} ")));
-    if telling.is_empty() { all } else { telling }
+    let tokens: Vec<&str> = tokenize(text).filter(|word| !word.is_empty()).collect();
+    let mut significant = tokens.clone();
+    significant.retain(|word| !STOP_WORDS.contains(&format!(" {word} ")));
+    if significant.is_empty() {
+        tokens
+    } else {
+        significant
+    }
 }
 
-fn pieces(text: &str) -> impl Iterator<Item = &str> {
+fn tokenize(text: &str) -> impl Iterator<Item = &str> {
     text.split(|letter: char| !letter.is_alphanumeric())
 }
 
 /// The labs that match the most query words, ordered by score.
-fn best<'a>(
-    all: &'a [Listed],
+fn best_matches<'a>(
+    labs: &'a [Listed],
     keywords: &[Vec<String>],
-    wanted: &[&str],
+    query: &[&str],
     phrase: &str,
-    worth: fn(&str, &str) -> u32,
+    scorer: fn(&str, &str) -> u32,
 ) -> Vec<&'a Listed> {
-    let scored = all.iter().enumerate().map(|(index, lab)| {
+    let scored = labs.iter().enumerate().map(|(index, lab)| {
         let keywords = keywords.get(index).map_or(&[][..], Vec::as_slice);
-        let worths = wanted.iter().map(|word| in_lab(lab, keywords, word, worth));
-        let found: Vec<u32> = worths.filter(|worth| *worth > 0).collect();
+        let word_scores = query
+            .iter()
+            .map(|word| lab_score(lab, keywords, word, scorer));
+        let scores: Vec<u32> = word_scores.filter(|score| *score > 0).collect();
         (
-            found.len(),
-            found.iter().sum::<u32>() + of_phrase(lab, keywords, phrase),
+            scores.len(),
+            scores.iter().sum::<u32>() + phrase_score(lab, keywords, phrase),
             lab,
         )
     });
     let mut scored: Vec<_> = scored.collect();
-    let most = scored.iter().map(|one| one.0).max().unwrap_or(0);
-    scored.retain(|one| most > 0 && one.0 == most);
-    sort::by_key(&mut scored, |one| Reverse(one.1));
-    scored.into_iter().map(|one| one.2).collect()
+    let max_matched = scored
+        .iter()
+        .map(|&(matched, _, _)| matched)
+        .max()
+        .unwrap_or(0);
+    scored.retain(|&(matched, _, _)| max_matched > 0 && matched == max_matched);
+    sort::by_key(&mut scored, |&(_, score, _)| Reverse(score));
+    scored.into_iter().map(|(_, _, lab)| lab).collect()
 }
 
 /// The stems of a text's words, each between spaces, so that one phrase can be found in another.
 fn phrase(text: &str) -> String {
     let text = text.to_lowercase();
-    let stems = pieces(&text).filter(|word| !word.is_empty()).map(stem);
+    let stems = tokenize(&text).filter(|word| !word.is_empty()).map(stem);
     stems.fold(" ".to_owned(), |phrase, stem| phrase + stem + " ")
 }
 
 /// The score of the whole query as a phrase. It outweighs the same words scattered over a lab's text.
-fn of_phrase(lab: &Listed, keywords: &[String], wanted: &str) -> u32 {
+fn phrase_score(lab: &Listed, keywords: &[String], query: &str) -> u32 {
     let keywords: Vec<_> = keywords.iter().map(|keyword| phrase(keyword)).collect();
     let title = phrase(&lab.title);
     let matches = [
-        (2000, phrase(&lab.id) == wanted),
-        (1000, keywords.iter().any(|keyword| keyword == wanted)),
-        (400, title.starts_with(wanted)),
-        (400, title.contains(wanted)),
-        (300, keywords.iter().any(|keyword| keyword.contains(wanted))),
-        (100, phrase(&lab.claim).contains(wanted)),
+        (2000, phrase(&lab.id) == query),
+        (1000, keywords.iter().any(|keyword| keyword == query)),
+        (400, title.starts_with(query)),
+        (400, title.contains(query)),
+        (300, keywords.iter().any(|keyword| keyword.contains(query))),
+        (100, phrase(&lab.claim).contains(query)),
     ];
     matches
         .iter()
-        .map(|(worth, is_found)| worth * u32::from(*is_found))
+        .map(|(score, is_found)| score * u32::from(*is_found))
         .sum()
 }
 
 /// The score of a word in a lab. A match in the title counts more than one in a metric name.
-fn in_lab(lab: &Listed, keywords: &[String], wanted: &str, worth: fn(&str, &str) -> u32) -> u32 {
+fn lab_score(lab: &Listed, keywords: &[String], query: &str, score: fn(&str, &str) -> u32) -> u32 {
     let [keywords, controls, metrics] =
         [keywords, &lab.controls[..], &lab.metrics[..]].map(|words| words.join(" "));
     let name = format!("{} {}", lab.title, lab.id.replace('-', " "));
@@ -156,42 +166,42 @@ fn in_lab(lab: &Listed, keywords: &[String], wanted: &str, worth: fn(&str, &str)
         (4, &controls),
         (1, &metrics),
     ];
-    let worths = fields.into_iter().map(|(weight, text)| {
+    let word_scores = fields.into_iter().map(|(weight, text)| {
         let text = text.to_ascii_lowercase();
-        let worths = pieces(&text).map(|word| worth(wanted, word));
-        weight * worths.max().unwrap_or(0)
+        let word_scores = tokenize(&text).map(|word| score(query, word));
+        weight * word_scores.max().unwrap_or(0)
     });
-    worths.max().unwrap_or(0)
+    word_scores.max().unwrap_or(0)
 }
 
 /// Scores a word against a query word: an exact match, a shared stem or a synonym.
-fn meant(wanted: &str, word: &str) -> u32 {
-    let stem = stem(wanted);
-    if word == wanted {
-        EXACT
+fn match_score(query: &str, word: &str) -> u32 {
+    let stem = stem(query);
+    if word == query {
+        EXACT_SCORE
     } else if word.starts_with(stem) {
-        BEGINNING
-    } else if ALIKE
+        PREFIX_SCORE
+    } else if SYNONYMS
         .iter()
-        .any(|group| has(group, stem) && has_whole(group, word))
+        .any(|group| has_prefix(group, stem) && has_whole(group, word))
     {
-        ALIKE_WORD
+        SYNONYM_SCORE
     } else {
         0
     }
 }
 
 /// True if a word in the synonym group starts with `stem`.
-fn has(group: &str, stem: &str) -> bool {
+fn has_prefix(group: &str, stem: &str) -> bool {
     stem.len() > 2 && group.split(' ').any(|word| word.starts_with(stem))
 }
 
 /// True if a group has the word itself, with any ending: "SLO" is no synonym of "slow".
 fn has_whole(group: &str, word: &str) -> bool {
-    group.split(' ').any(|own| stem(own) == stem(word))
+    group.split(' ').any(|synonym| stem(synonym) == stem(word))
 }
 
-/// A word without its ending: hedging, hedged and hedges are one.
+/// Strips a word's suffix, so that "hedging", "hedged" and "hedges" match.
 fn stem(word: &str) -> &str {
     let endings = ["ing", "ies", "ed", "es", "s", "y", "e"];
     let cut = endings.iter().find_map(|ending| word.strip_suffix(ending));
@@ -199,15 +209,15 @@ fn stem(word: &str) -> &str {
 }
 
 /// Scores a word that differs from the query word by a typo.
-fn nearly(wanted: &str, word: &str) -> u32 {
-    let slips = if wanted.len() < 4 {
+fn typo_score(query: &str, word: &str) -> u32 {
+    let typos = if query.len() < 4 {
         0
     } else {
-        1 + wanted.len() / 9
+        1 + query.len() / 9
     };
     let is_near =
-        word.len().abs_diff(wanted.len()) <= slips && strsim::osa_distance(word, wanted) <= slips;
-    if is_near { SLIP } else { 0 }
+        word.len().abs_diff(query.len()) <= typos && strsim::osa_distance(word, query) <= typos;
+    if is_near { TYPO_SCORE } else { 0 }
 }
 
 #[cfg(test)]
@@ -233,8 +243,8 @@ mod tests {
 
     #[test]
     #[ignore = "slow: cargo xtask test"]
-    fn people_find_a_lab_by_their_own_words() {
-        let all = listed();
+    fn search_finds_labs_by_everyday_terms() {
+        let labs = listed();
         let keywords = |preset: &presets::Preset| {
             let scenario = preset.document().scenario().expect("a preset");
             scenario.story.keywords.clone()
@@ -250,22 +260,22 @@ mod tests {
             ("circuit braeker", "circuit-breaker"),
             ("cache expires", "cache-stampede"),
         ] {
-            let (found, _) = search_with_keywords(&all, &keywords, words);
-            let first: Vec<_> = found.iter().take(5).map(|lab| lab.id.as_str()).collect();
+            let (results, _) = search_with_keywords(&labs, &keywords, words);
+            let first: Vec<_> = results.iter().take(5).map(|lab| lab.id.as_str()).collect();
             assert!(first.contains(&lab), "{words}: {first:?}");
         }
-        assert!(search(&all, "nonsense").0.is_empty());
+        assert!(search(&labs, "nonsense").0.is_empty());
     }
 
     #[test]
     fn synonyms_match_whole_words() {
-        assert_eq!(meant("node", "servers"), ALIKE_WORD);
-        assert_eq!(meant("node", "series"), 0);
-        assert_eq!(meant("latency", "slo"), 0);
+        assert_eq!(match_score("node", "servers"), SYNONYM_SCORE);
+        assert_eq!(match_score("node", "series"), 0);
+        assert_eq!(match_score("latency", "slo"), 0);
     }
 
     #[test]
-    fn each_question_has_its_lab() {
+    fn every_suggested_question_has_a_lab() {
         for (question, lab) in QUESTIONS {
             assert!(presets::find(lab).is_some(), "{question}: {lab}");
         }

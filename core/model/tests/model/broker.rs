@@ -1,4 +1,4 @@
-//! Brokers in whole systems: what comes through, what comes twice, and what a crash loses.
+//! End-to-end broker tests: delivery, duplicates, and data loss on a crash.
 
 mod groups;
 mod replicas;
@@ -46,19 +46,19 @@ fn crash(target: &str) -> Value {
 }
 
 #[test]
-fn events_come_through_once_and_in_order() {
+fn events_are_delivered_once_and_in_order() {
     let run = run(&system(&json!({}), "disk", &json!([])));
     for verdict in ["no-event-lost", "no-event-twice", "events-in-order"] {
         assert!(holds(&run, verdict), "{verdict}");
     }
     assert_eq!(value(&run, "availability"), 1.0);
-    // A millisecond on the way, and the work behind others of the same partition.
+    // The mean includes 1 ms of network latency, the work, and queueing within the partition.
     let mean = value(&run, "event_mean");
     assert!((0.011..0.03).contains(&mean), "{mean}");
 }
 
 #[test]
-fn a_crash_of_the_subscriber_loses_only_what_was_acknowledged_before_the_work() {
+fn a_subscriber_crash_loses_events_only_with_at_most_once_delivery() {
     let crashed = |acknowledge: &str| {
         let topic = json!({ "acknowledge": acknowledge, "delivery": "queue" });
         run(&system(&topic, "disk", &crash("worker")))
@@ -73,7 +73,7 @@ fn a_crash_of_the_subscriber_loses_only_what_was_acknowledged_before_the_work() 
 }
 
 #[test]
-fn a_crash_of_the_broker_loses_what_is_in_memory_alone() {
+fn a_broker_crash_loses_events_that_are_only_in_memory() {
     let slow = json!([
         { "fault": "slow", "at": "6s", "lasts": "5s", "target": "worker", "factor": 20 },
         { "fault": "crash", "at": "8s", "lasts": "1s", "target": "events" }
@@ -86,7 +86,7 @@ fn a_crash_of_the_broker_loses_what_is_in_memory_alone() {
 }
 
 #[test]
-fn a_broker_that_crashes_loses_what_it_had_committed_and_not_delivered() {
+fn a_broker_crash_loses_committed_but_undelivered_events() {
     let faults = json!([
         { "fault": "latency", "at": "7s", "lasts": "3s", "from": ["events"], "to": ["worker"], "add": "300ms" },
         { "fault": "crash", "at": "8s", "lasts": "1s", "target": "events" },
@@ -94,13 +94,13 @@ fn a_broker_that_crashes_loses_what_it_had_committed_and_not_delivered() {
     ]);
     let topic = json!({ "acknowledge": "before", "delivery": "queue", "parallel": 1000 });
     let run = run(&system(&topic, "disk", &faults));
-    // 200 events a second, for as long as one is on its way.
+    // The loss is 200 events per second times the delivery latency.
     let lost = value(&run, "events_lost");
     assert!((40.0..90.0).contains(&lost), "{lost}");
 }
 
 #[test]
-fn an_acknowledgement_that_is_lost_makes_an_event_come_twice() {
+fn a_lost_acknowledgement_causes_a_redelivery() {
     let loss = json!([{ "fault": "loss", "at": "5s", "lasts": "5s", "from": ["worker"], "to": ["events"], "share": "20%" }]);
     let mut document = system(
         &json!({ "delivery": "queue", "parallel": 1000 }),
@@ -116,13 +116,13 @@ fn an_acknowledgement_that_is_lost_makes_an_event_come_twice() {
     let run = run(&document);
     assert!(holds(&run, "no-event-lost"));
     assert!(!holds(&run, "no-event-twice"));
-    // One in five of a thousand, and of those that come again.
+    // A fifth of the 1,000 events are redelivered, and so are a fifth of the redeliveries.
     let twice = value(&run, "events_twice");
     assert!((150.0..260.0).contains(&twice), "{twice}");
 }
 
 #[test]
-fn a_poisoned_event_is_put_aside() {
+fn a_poison_message_is_dead_lettered() {
     let mut document = system(&json!({ "deliveries": 3 }), "disk", &json!([]));
     let poison = json!([{ "fail": { "400": "2%" } }, { "work": "1ms" }]);
     document.set("nodes.worker.handlers.jobs", poison).unwrap();
@@ -133,13 +133,13 @@ fn a_poisoned_event_is_put_aside() {
 }
 
 #[test]
-fn a_queue_lets_events_overtake_each_other() {
+fn a_queue_may_reorder_events() {
     let run = run(&system(&json!({ "delivery": "queue" }), "disk", &json!([])));
     assert!(!holds(&run, "events-in-order"));
 }
 
 #[test]
-fn events_may_lead_back_and_each_subscriber_gets_its_own() {
+fn events_may_flow_back_and_reach_each_subscriber() {
     let mut document = system(&json!({ "to": ["worker", "shop"] }), "disk", &json!([]));
     document
         .set("nodes.shop.handlers.jobs", json!([{ "work": "1ms" }]))
@@ -161,20 +161,20 @@ fn events_may_lead_back_and_each_subscriber_gets_its_own() {
 }
 
 #[test]
-fn events_that_lead_back_to_themselves_are_told_of() {
+fn event_cycles_are_reported() {
     let noticed = |path: &str, value: Value| {
         let mut document = system(&json!({}), "disk", &json!([]));
         document.set(path, value).unwrap();
         let plan = runner::plan(&document).unwrap();
-        let says = plan.notices.iter().map(|notice| notice.problem.clone());
-        says.collect::<Vec<_>>()
+        let message = plan.notices.iter().map(|notice| notice.problem.clone());
+        message.collect::<Vec<_>>()
     };
     let publish = json!({ "publish": "jobs", "to": "events" });
     let fail = |status: &str| json!({ "fail": { status: "50%" } });
     let another = "each event triggers another event in an endless cycle: jobs -> jobs";
     for (steps, expected) in [
         (json!([publish]), Some(another)),
-        // It comes again until it does not fail.
+        // The event is redelivered until its handler succeeds.
         (json!([fail("500"), publish]), Some(another)),
         // Half of the events fail each time.
         (json!([fail("400"), publish]), None),
@@ -186,7 +186,7 @@ fn events_that_lead_back_to_themselves_are_told_of() {
 }
 
 #[test]
-fn what_is_too_old_when_its_subscriber_is_back_is_gone() {
+fn events_expire_while_their_subscriber_is_down() {
     let lost = |retention: &str| {
         let topic = json!({ "delivery": "queue", "parallel": 100, "retention": retention });
         let run = run(&system(&topic, "disk", &crash("worker")));
@@ -196,26 +196,26 @@ fn what_is_too_old_when_its_subscriber_is_back_is_gone() {
         );
         value(&run, "events_lost")
     };
-    // Of two seconds the last 500 ms are left, less what fails once more.
+    // Retention keeps the last 500 ms of the 2 s outage, minus events whose delivery fails again.
     let lost_most = lost("500ms");
     assert!((280.0..330.0).contains(&lost_most), "{lost_most}");
     assert_eq!(lost("4s"), 0.0);
 }
 
 #[test]
-fn a_broker_that_comes_back_has_dropped_what_is_too_old() {
+fn a_restarted_broker_drops_expired_events() {
     let faults = json!([
         { "fault": "crash", "at": "7s", "lasts": "5s", "target": "worker" },
         { "fault": "crash", "at": "8s", "lasts": "3s", "target": "events" }
     ]);
     let run = run(&system(&json!({ "retention": "2s" }), "disk", &faults));
-    // Those of a second, from the crash of the worker to that of the broker.
+    // The lost events are those of the second between the worker's crash and the broker's.
     let lost = value(&run, "events_lost");
     assert!((170.0..230.0).contains(&lost), "{lost}");
 }
 
 #[test]
-fn a_publisher_who_hears_nothing_publishes_again_unless_the_broker_knows_it() {
+fn a_retried_publish_is_duplicated_unless_the_broker_is_idempotent() {
     let loss = json!([{ "fault": "loss", "at": "5s", "lasts": "5s", "from": ["events"], "to": ["shop"], "share": "20%" }]);
     let twice = |keeps: &str, idempotent: bool| {
         let mut document = system(&json!({}), keeps, &loss);
@@ -237,16 +237,19 @@ fn a_publisher_who_hears_nothing_publishes_again_unless_the_broker_knows_it() {
         value(&run, "published_twice")
     };
     for keeps in ["disk", "memory"] {
-        // One in five of a thousand.
-        let found = twice(keeps, false);
-        assert!((150.0..250.0).contains(&found), "{keeps}: {found}");
+        // A fifth of the 1,000 events are published again.
+        let duplicates = twice(keeps, false);
+        assert!(
+            (150.0..250.0).contains(&duplicates),
+            "{keeps}: {duplicates}"
+        );
         assert_eq!(twice(keeps, true), 0.0, "{keeps}");
     }
 }
 
-/// A log that was cleaned up in the middle loses nothing, and repeats nothing that was done long ago.
+/// A log cleanup during the run loses no event, and redelivers none that was processed long ago.
 #[test]
-fn a_log_that_is_cleaned_up_keeps_what_is_open() {
+fn log_cleanup_keeps_unacknowledged_events() {
     let mut document = system(
         &json!({ "delivery": "queue", "parallel": 500 }),
         "disk",
@@ -265,13 +268,13 @@ fn a_log_that_is_cleaned_up_keeps_what_is_open() {
 }
 
 #[test]
-fn topics_that_lead_nowhere_are_refused() {
+fn invalid_topics_are_rejected() {
     let refused = |path: &str, value: Value| {
         let mut document = system(&json!({}), "disk", &json!([]));
         document.set(path, value).unwrap();
         runner::run(&document, 1).unwrap_err().to_string()
     };
-    for (path, value, says) in [
+    for (path, value, message) in [
         (
             "nodes.events.topics.jobs.to",
             json!([]),
@@ -319,7 +322,7 @@ fn topics_that_lead_nowhere_are_refused() {
             "found the name of a request type",
         ),
     ] {
-        let found = refused(path, value);
-        assert!(found.contains(says), "{path}: {found}");
+        let error = refused(path, value);
+        assert!(error.contains(message), "{path}: {error}");
     }
 }

@@ -1,4 +1,4 @@
-//! Caches in whole systems: what they spare the store, what is stale, what a crash loses.
+//! End-to-end cache tests: load on the store, staleness, and data loss on a crash.
 
 use netsplit_base::summary::Holds;
 use netsplit_scenario::internal::tested::plan::Settings;
@@ -35,7 +35,7 @@ fn loads(run: &Run) -> usize {
     run.recording.store_calls.len()
 }
 
-fn aside(on_write: &str) -> Value {
+fn cache_aside(on_write: &str) -> Value {
     json!([{ "cached": "cache", "load": [{ "call": "db" }], "on_write": on_write }])
 }
 
@@ -44,32 +44,35 @@ fn reads() -> Value {
 }
 
 #[test]
-fn a_cache_aside_spares_the_store_what_was_read_before() {
+fn cache_aside_serves_repeated_reads_without_the_store() {
     let cache = json!({ "kind": "cache" });
-    let run = system(&cache, &aside("invalidate"), &json!([]), &reads());
+    let run = system(&cache, &cache_aside("invalidate"), &json!([]), &reads());
     assert!((10..=30).contains(&loads(&run)), "{}", loads(&run));
     assert_eq!(value(&run, "hit_ratio"), 1.0);
     assert!(value(&run, "p50") < 0.006);
 }
 
 #[test]
-fn a_value_that_is_too_old_is_loaded_again() {
+fn an_expired_entry_is_reloaded() {
     let cache = json!({ "kind": "cache", "ttl": "1s" });
-    let run = system(&cache, &aside("invalidate"), &json!([]), &reads());
-    // Ten keys, each about once a second.
+    let run = system(&cache, &cache_aside("invalidate"), &json!([]), &reads());
+    // Each of the ten keys is reloaded about once per second.
     assert!((180..=280).contains(&loads(&run)), "{}", loads(&run));
 }
 
 #[test]
-fn a_cache_that_nobody_tells_of_writes_is_stale() {
+fn a_cache_without_invalidation_serves_stale_reads() {
     let mix = json!({ "reads": "90%", "keys": 10 });
     let cache = json!({ "kind": "cache" });
     let stale = |on_write| {
-        let run = system(&cache, &aside(on_write), &json!([]), &mix);
+        let run = system(&cache, &cache_aside(on_write), &json!([]), &mix);
         value(&run, "stale_answers")
     };
-    let [told, updated, forgotten] = ["invalidate", "update", "nothing"].map(stale);
-    assert!(told < 0.03 && updated < 0.03, "{told} {updated}");
+    let [invalidated, updated, forgotten] = ["invalidate", "update", "nothing"].map(stale);
+    assert!(
+        invalidated < 0.03 && updated < 0.03,
+        "{invalidated} {updated}"
+    );
     assert!(forgotten > 0.9, "{forgotten}");
 }
 
@@ -80,51 +83,56 @@ fn a_crash_and_a_flush_leave_a_cold_cache() {
         { "fault": "flush", "at": "5s", "target": "cache" },
         { "fault": "crash", "at": "10s", "lasts": "1s", "target": "cache" }
     ]);
-    let run = system(&cache, &aside("invalidate"), &faults, &reads());
+    let run = system(&cache, &cache_aside("invalidate"), &faults, &reads());
     assert_eq!(
         value(&run, "availability"),
         1.0,
         "the store answers meanwhile"
     );
-    // Ten keys three times, and a second of everything.
+    // Each of the ten keys is loaded three times, and every read misses for one second.
     assert!((200..=320).contains(&loads(&run)), "{}", loads(&run));
 }
 
 #[test]
-fn one_loads_for_all_if_loads_are_coalesced() {
+fn concurrent_misses_share_one_load_when_coalesced() {
     let hot = json!({ "reads": "100%", "keys": 1 });
     let loads_of = |coalesce: bool| {
         let cache = json!({ "kind": "cache", "ttl": "2s", "coalesce": coalesce });
-        loads(&system(&cache, &aside("invalidate"), &json!([]), &hot))
+        loads(&system(
+            &cache,
+            &cache_aside("invalidate"),
+            &json!([]),
+            &hot,
+        ))
     };
-    let (all, one) = (loads_of(false), loads_of(true));
-    assert_eq!(one, 10);
-    // About 1 + 200/s * 24 ms each time.
-    assert!((35..=80).contains(&all), "{all}");
+    let (uncoalesced, coalesced) = (loads_of(false), loads_of(true));
+    assert_eq!(coalesced, 10);
+    // Each expiry causes about 1 + 200/s * 24 ms loads.
+    assert!((35..=80).contains(&uncoalesced), "{uncoalesced}");
 }
 
 #[test]
-fn who_waits_for_a_load_that_fails_loads_itself() {
+fn a_waiter_loads_the_key_itself_when_a_coalesced_load_fails() {
     let cache = json!({ "kind": "cache", "ttl": "2s", "coalesce": true, "lease": "50ms" });
     let faults =
         json!([{ "fault": "errors", "at": "5s", "lasts": "3s", "target": "db", "share": "100%" }]);
     let hot = json!({ "reads": "100%", "keys": 1 });
-    let run = system(&cache, &aside("invalidate"), &faults, &hot);
+    let run = system(&cache, &cache_aside("invalidate"), &faults, &hot);
     let availability = value(&run, "availability");
     assert!((0.95..0.995).contains(&availability), "{availability}");
 }
 
 /// A cache in front of the store, with this write policy.
-fn before(write: &str, faults: &Value) -> Run {
+fn inline_cache(write: &str, faults: &Value) -> Run {
     let cache = json!({ "kind": "cache", "store": "db", "write": write, "delay": "500ms" });
     let mix = json!({ "reads": "50%", "keys": 100 });
     system(&cache, &json!([{ "call": "cache" }]), faults, &mix)
 }
 
 #[test]
-fn a_cache_before_a_store_reads_and_writes_it() {
+fn an_inline_cache_reads_and_writes_its_store() {
     for write in ["through", "around", "behind"] {
-        let run = before(write, &json!([]));
+        let run = inline_cache(write, &json!([]));
         assert_eq!(value(&run, "availability"), 1.0, "{write}");
         let stale = value(&run, "stale_answers");
         assert!(stale < 0.02, "{write}: {stale}");
@@ -133,16 +141,19 @@ fn a_cache_before_a_store_reads_and_writes_it() {
 }
 
 #[test]
-fn what_is_written_behind_is_quick_spares_writes_and_is_lost_in_a_crash() {
+fn write_behind_is_fast_merges_writes_and_loses_them_in_a_crash() {
     let crash = json!([{ "fault": "crash", "at": "10s", "lasts": "1s", "target": "cache" }]);
-    let (through, behind) = (before("through", &crash), before("behind", &crash));
+    let (through, behind) = (
+        inline_cache("through", &crash),
+        inline_cache("behind", &crash),
+    );
     assert!(loads(&behind) < loads(&through));
     assert!(value(&behind, "mean") < value(&through, "mean"));
     assert_eq!(
         behind.summary.metric("writes_lost").unwrap().value,
         Some(value(&behind, "writes_lost"))
     );
-    // 100 writes a second wait half a second each, one for each of 100 keys at most.
+    // 100 writes per second are buffered for 0.5 s each, with at most one pending write for each of the 100 keys.
     let lost = value(&behind, "writes_lost");
     assert!((20.0..=60.0).contains(&lost), "{lost}");
     assert!(through.summary.metric("writes_lost").is_none());
@@ -159,7 +170,7 @@ fn what_is_written_behind_is_quick_spares_writes_and_is_lost_in_a_crash() {
 }
 
 #[test]
-fn what_is_no_cache_or_store_is_refused() {
+fn a_cache_or_store_of_the_wrong_node_kind_is_rejected() {
     let refused = |nodes: Value, faults: Value| {
         let value = json!({
             "v": 1, "nodes": nodes, "faults": faults,
@@ -177,31 +188,36 @@ fn what_is_no_cache_or_store_is_refused() {
             "db": { "kind": "store" }
         })
     };
-    let says = refused(nodes("db", "db"), json!([]));
+    let message = refused(nodes("db", "db"), json!([]));
     assert!(
-        says.contains("expected a cache without a backing `store`, found db (kind store)"),
-        "{says}"
+        message.contains("expected a cache without a backing `store`, found db (kind store)"),
+        "{message}"
     );
-    let says = refused(nodes("cache", "db"), json!([]));
+    let message = refused(nodes("cache", "db"), json!([]));
     assert!(
-        says.contains("without a backing `store`, found cache"),
-        "{says}"
+        message.contains("without a backing `store`, found cache"),
+        "{message}"
     );
-    let says = refused(nodes("aside", "app"), json!([]));
+    let message = refused(nodes("aside", "app"), json!([]));
     assert!(
-        says.contains("expected a store, found app (kind service)"),
-        "{says}"
+        message.contains("expected a store, found app (kind service)"),
+        "{message}"
     );
     let flush = json!([{ "fault": "flush", "at": "1s", "target": "db" }]);
-    let says = refused(nodes("aside", "db"), flush);
-    assert!(says.contains("expected a cache, found db"), "{says}");
+    let message = refused(nodes("aside", "db"), flush);
+    assert!(message.contains("expected a cache, found db"), "{message}");
 }
 
 #[test]
 fn the_settings_of_a_run_share_the_warm_keys() {
     let cache = json!({ "kind": "cache", "warm": true });
     let set = json!([{ "fault": "set", "at": "5s", "path": "nodes.cache.capacity", "value": 5 }]);
-    let run = system(&cache, &aside("invalidate"), &set, &json!({ "keys": 20 }));
+    let run = system(
+        &cache,
+        &cache_aside("invalidate"),
+        &set,
+        &json!({ "keys": 20 }),
+    );
     let node = usize::from(run.plan.shape.node("cache").unwrap());
     let [first, later] = [0, 1].map(|index| {
         let settings = &run.plan.settings[index].nodes[node];

@@ -8,7 +8,7 @@ use netsplit_model::scenario::Document;
 
 const DETECTORS: [&str; 4] = ["timeout", "phi", "probe", "swim"];
 
-/// Six processes that watch each other, 100 requests a second for the leader, and 30 s.
+/// Six processes monitor each other for 30 s, while the leader serves 100 requests per second.
 fn cluster(detector: &Value, changes: &[(&str, Value)]) -> Document {
     let mut document = Document::from_value(json!({
         "v": 1, "duration": "30s",
@@ -28,7 +28,7 @@ fn cluster(detector: &Value, changes: &[(&str, Value)]) -> Document {
 }
 
 #[test]
-fn the_next_one_leads_once_a_crash_is_noticed() {
+fn the_next_member_leads_once_a_crash_is_detected() {
     for by in DETECTORS {
         for scope in ["process", "host"] {
             let crash =
@@ -38,7 +38,7 @@ fn the_next_one_leads_once_a_crash_is_noticed() {
             assert!((0.5..6.0).contains(&detection), "{by}: {detection}");
             assert!(value(&run, "all_know") >= detection);
             assert_eq!(value(&run, "false_alarms"), 0.0, "{by}");
-            // Nobody answers in the time between, and all do before and after.
+            // Requests fail only between the crash and its detection.
             let missed = (1.0 - value(&run, "availability")) * 30.0;
             let all_know = value(&run, "all_know");
             assert!(
@@ -50,23 +50,26 @@ fn the_next_one_leads_once_a_crash_is_noticed() {
     }
 }
 
-/// A process that wakes up may take the others for dead, too: it has not heard of them for as long.
+/// A resumed process may also suspect its peers, because it received nothing from them during its pause.
 #[test]
 fn a_long_pause_is_a_false_alarm_and_makes_two_leaders() {
     for by in DETECTORS {
-        for (lasts, alarms) in [("300ms", false), ("12s", true)] {
-            let pause =
-                json!([{ "fault": "pause", "at": "10s", "lasts": lasts, "target": "cluster/1" }]);
+        for (duration, alarms) in [("300ms", false), ("12s", true)] {
+            let pause = json!([{ "fault": "pause", "at": "10s", "lasts": duration, "target": "cluster/1" }]);
             let run = run(&cluster(&json!({ "by": by }), &[("faults", pause)]), 1).unwrap();
-            assert_eq!(value(&run, "false_alarms") > 0.0, alarms, "{by}, {lasts}");
-            assert_eq!(holds(&run, "one-leader"), !alarms, "{by}, {lasts}");
+            assert_eq!(
+                value(&run, "false_alarms") > 0.0,
+                alarms,
+                "{by}, {duration}"
+            );
+            assert_eq!(holds(&run, "one-leader"), !alarms, "{by}, {duration}");
             assert!(run.summary.metric("detection").unwrap().value.is_none());
         }
     }
 }
 
 #[test]
-fn patience_saves_alarms_and_costs_time() {
+fn a_longer_timeout_trades_false_positives_for_detection_time() {
     let fault =
         |kind| json!([{ "fault": kind, "at": "10s", "lasts": "6s", "target": "cluster/2" }]);
     let measured = |kind, grace: &str, id| {
@@ -86,7 +89,7 @@ fn patience_saves_alarms_and_costs_time() {
     assert!((patient - hasty - 2.0).abs() < 0.01, "{hasty} {patient}");
 }
 
-/// Heartbeats go to all others, questions and answers too; SWIM sends as many messages in a group of any size.
+/// Heartbeats and probes go to every peer; a SWIM member sends the same number of messages in a group of any size.
 #[test]
 fn only_swim_costs_the_same_in_a_large_group() {
     let cost = |by: &str, replicas: u32| {
@@ -106,7 +109,7 @@ fn only_swim_costs_the_same_in_a_large_group() {
 }
 
 #[test]
-fn other_settings_hold_from_the_middle_of_a_run_on() {
+fn detector_settings_can_change_during_a_run() {
     for by in DETECTORS {
         let faults = json!([
             { "fault": "set", "at": "5s", "path": "nodes.cluster.grace", "value": "20s" },
@@ -118,7 +121,7 @@ fn other_settings_hold_from_the_middle_of_a_run_on() {
 }
 
 #[test]
-fn an_answer_cannot_take_longer_than_the_interval() {
+fn a_probe_timeout_above_the_interval_is_rejected() {
     for by in ["probe", "swim"] {
         let document = cluster(&json!({ "by": by, "timeout": "2s" }), &[]);
         let issues = plan(&document).unwrap_err().to_string();

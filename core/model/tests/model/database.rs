@@ -80,7 +80,7 @@ fn verdict(run: &Run, id: &str) -> (Holds, String) {
 }
 
 #[test]
-fn each_level_of_isolation_keeps_what_it_promises() {
+fn each_isolation_level_keeps_its_guarantees() {
     for (isolation, serializable, anomaly, broken) in [
         ("read-committed", Holds::No, "a lost update", ""),
         (
@@ -104,12 +104,12 @@ fn each_level_of_isolation_keeps_what_it_promises() {
     ] {
         let changes = [("nodes.bank.isolation", json!(isolation))];
         let run = run(&couples(&changes), 1).unwrap();
-        let (holds, says) = verdict(&run, "serializable");
-        assert_eq!(holds, serializable, "{isolation}: {says}");
-        assert!(says.contains(anomaly), "{isolation}: {says}");
-        let (holds, says) = verdict(&run, "rules-hold");
-        assert_eq!(holds, serializable, "{isolation}: {says}");
-        assert!(says.contains(broken), "{isolation}: {says}");
+        let (holds, message) = verdict(&run, "serializable");
+        assert_eq!(holds, serializable, "{isolation}: {message}");
+        assert!(message.contains(anomaly), "{isolation}: {message}");
+        let (holds, message) = verdict(&run, "rules-hold");
+        assert_eq!(holds, serializable, "{isolation}: {message}");
+        assert!(message.contains(broken), "{isolation}: {message}");
         assert_eq!(value(&run, "anomalies") > 0.0, serializable == Holds::No);
         assert_eq!(verdict(&run, "conservation").0, Holds::Yes);
         assert!(run.ended(Outcome::Declined) > 100, "{isolation}");
@@ -117,7 +117,7 @@ fn each_level_of_isolation_keeps_what_it_promises() {
 }
 
 #[test]
-fn a_conflict_aborts_and_callers_may_ask_again() {
+fn a_conflict_aborts_and_callers_may_retry() {
     let retry = json!({ "retry": { "attempts": 5, "on": ["conflict"] } });
     let changes = [("calls", json!({ "app->bank": retry }))];
     let [once, again] = [&[][..], &changes].map(|changes| run(&couples(changes), 1).unwrap());
@@ -127,27 +127,27 @@ fn a_conflict_aborts_and_callers_may_ask_again() {
 }
 
 #[test]
-fn a_crash_undoes_nothing_that_anybody_has_heard_of() {
+fn acknowledged_commits_survive_a_crash() {
     for isolation in params::Isolation::WORDS {
         let crash = json!([{ "fault": "crash", "at": "3s", "lasts": "1s", "target": "bank" }]);
         let changes = [
             ("nodes.bank.isolation", json!(isolation)),
             ("nodes.bank.fsync", json!("20ms")),
-            // One after the other: whatever is lost would be missed.
+            // Transactions run serially, so any lost commit would be detected.
             ("nodes.bank.concurrency", json!(1)),
             ("faults", crash),
         ];
         let run = run(&couples(&changes), 1).unwrap();
         for id in ["serializable", "rules-hold", "conservation"] {
-            let (holds, says) = verdict(&run, id);
-            assert_eq!(holds, Holds::Yes, "{isolation}: {says}");
+            let (holds, message) = verdict(&run, id);
+            assert_eq!(holds, Holds::Yes, "{isolation}: {message}");
         }
         assert!(run.ended(Outcome::Error) > 10, "{isolation}");
     }
 }
 
 #[test]
-fn statements_that_make_no_sense_are_refused_at_their_place() {
+fn invalid_statements_are_rejected_with_their_path() {
     let at = "nodes.bank.transactions.ann-deposits";
     refuses(&[
         (
@@ -178,7 +178,7 @@ fn statements_that_make_no_sense_are_refused_at_their_place() {
 }
 
 #[test]
-fn what_a_database_does_not_have_is_refused_where_it_is_wanted() {
+fn unknown_database_references_are_rejected_with_their_path() {
     refuses(&[
         (
             "nodes.bank.rules".to_owned(),
@@ -215,14 +215,14 @@ fn what_a_database_does_not_have_is_refused_where_it_is_wanted() {
 
 /// Asserts that each value at its path is rejected with this path suffix and message.
 fn refuses(cases: &[(String, Value, &str, &str)]) {
-    for (path, value, place, says) in cases {
+    for (path, value, place, message) in cases {
         let issues = plan(&couples(&[(path, value.clone())]))
             .map(drop)
             .unwrap_err();
         let found = issues
             .0
             .iter()
-            .any(|issue| issue.path.ends_with(place) && issue.problem.contains(says));
+            .any(|issue| issue.path.ends_with(place) && issue.problem.contains(message));
         assert!(found, "{path}: {issues:?}");
     }
 }

@@ -5,18 +5,22 @@ use netsplit_scenario::internal::tested::wal::Lsn;
 
 #[test]
 fn jumps_find_the_same_fork_point_as_a_walk() {
-    let parent = |own: usize| {
-        own.checked_sub(1 + own * own % 7 / 2)
-            .filter(|_| own != 150)
+    let parent = |timeline: usize| {
+        timeline
+            .checked_sub(1 + timeline * timeline % 7 / 2)
+            .filter(|_| timeline != 150)
     };
     let mut timelines = Timelines::default();
-    for own in 0..200 {
-        timelines.push(Lsn(parent(own).map_or(0, |_| own as u32)), parent(own));
+    for timeline in 0..200 {
+        timelines.push(
+            Lsn(parent(timeline).map_or(0, |_| timeline as u32)),
+            parent(timeline),
+        );
         for ancestor in 0..200 {
-            let mut path = std::iter::successors(Some(own), |own| parent(*own));
-            let child = path.find(|own| parent(*own) == Some(ancestor));
+            let mut path = std::iter::successors(Some(timeline), |descendant| parent(*descendant));
+            let child = path.find(|descendant| parent(*descendant) == Some(ancestor));
             assert_eq!(
-                timelines.fork_point(own, ancestor),
+                timelines.fork_point(timeline, ancestor),
                 Lsn(child.unwrap_or(0) as u32)
             );
         }

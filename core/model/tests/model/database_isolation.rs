@@ -13,9 +13,9 @@ use netsplit_checker::verdicts::isolation::{self};
 const COLUMNS: [&str; 3] = ["a", "b", "c"];
 
 /// A generator of small pseudorandom numbers.
-struct Dice(u64);
+struct Rng(u64);
 
-impl Dice {
+impl Rng {
     fn roll(&mut self, below: usize) -> usize {
         let step = self.0.wrapping_mul(6_364_136_223_846_793_005);
         self.0 = step.wrapping_add(1);
@@ -24,17 +24,17 @@ impl Dice {
 }
 
 /// Reads a column, or writes one from another.
-fn statement(dice: &mut Dice) -> Statement {
-    let column = dice.roll(3) as u32;
-    if dice.roll(2) == 0 {
+fn statement(rng: &mut Rng) -> Statement {
+    let column = rng.roll(3) as u32;
+    if rng.roll(2) == 0 {
         return Statement::Read(vec![column]);
     }
-    let sum = Expression::sum(&format!("{} + 1", COLUMNS[dice.roll(3)])).unwrap();
+    let sum = Expression::sum(&format!("{} + 1", COLUMNS[rng.roll(3)])).unwrap();
     Statement::Write(vec![(column, Formula::new(sum, &COLUMNS).unwrap())])
 }
 
 /// A running transaction and its position.
-struct Own {
+struct OpenTransaction {
     number: u32,
     execution: Execution,
     statements: Vec<Statement>,
@@ -42,15 +42,18 @@ struct Own {
 }
 
 /// Executes a transaction's next statement or its commit. Returns the result if the transaction has ended.
-fn go_on(database: &mut Database, own: &mut Own) -> Option<Result<Commit, Abort>> {
-    let Some(statement) = own.statements.last() else {
-        return Some(database.commit(own.number));
+fn advance(
+    database: &mut Database,
+    transaction: &mut OpenTransaction,
+) -> Option<Result<Commit, Abort>> {
+    let Some(statement) = transaction.statements.last() else {
+        return Some(database.commit(transaction.number));
     };
-    match own.execution.carry_out(statement, database) {
-        Ok(()) => drop(own.statements.pop()),
-        Err(Stop::Waits) => own.waits = true,
+    match transaction.execution.carry_out(statement, database) {
+        Ok(()) => drop(transaction.statements.pop()),
+        Err(Stop::Waits) => transaction.waits = true,
         Err(Stop::Aborted(why)) => {
-            database.abort(own.number);
+            database.abort(transaction.number);
             return Some(Err(why));
         }
     }
@@ -58,29 +61,29 @@ fn go_on(database: &mut Database, own: &mut Own) -> Option<Result<Commit, Abort>
 }
 
 /// Six randomly interleaved transactions on one row, at most four at a time.
-fn ended(isolation: Isolation, dice: &mut Dice) -> Vec<Ended> {
+fn run_interleaved(isolation: Isolation, rng: &mut Rng) -> Vec<Ended> {
     let log: [Vec<(u32, i64)>; 0] = [];
     let mut database = Database::recover(isolation, vec![0; 3], &log);
-    let (mut open, mut ended, mut begun) = (Vec::<Own>::new(), Vec::new(), 0);
+    let (mut open, mut ended, mut begun) = (Vec::<OpenTransaction>::new(), Vec::new(), 0);
     while ended.len() < 6 {
         while open.len() < 4 && begun < 6 {
             begun += 1;
             database.begin(begun);
-            open.push(Own {
+            open.push(OpenTransaction {
                 number: begun,
                 execution: Execution::new(begun, 0, 3),
-                statements: (0..4).map(|_| statement(dice)).collect(),
+                statements: (0..4).map(|_| statement(rng)).collect(),
                 waits: false,
             });
         }
-        let place = dice.roll(open.len());
+        let place = rng.roll(open.len());
         if open[place].waits {
             continue;
         }
-        let end = go_on(&mut database, &mut open[place]);
+        let end = advance(&mut database, &mut open[place]);
         while let Some(woken) = database.next_woken() {
             let mut open = open.iter_mut();
-            open.find(|own| own.number == woken).unwrap().waits = false;
+            open.find(|waiter| waiter.number == woken).unwrap().waits = false;
         }
         if let Some(end) = end {
             let commit = end.clone().unwrap_or_default();
@@ -100,7 +103,7 @@ fn ended(isolation: Isolation, dice: &mut Dice) -> Vec<Ended> {
 }
 
 #[test]
-fn in_any_order_each_level_has_the_anomalies_that_it_allows() {
+fn random_interleavings_show_the_anomalies_that_each_level_allows() {
     use Anomaly::{AntiDependencyCycle, LostUpdate, ReadSkew, WriteSkew};
     let (none, skews): (&[_], &[_]) = (&[], &[WriteSkew, AntiDependencyCycle]);
     for (isolation, allowed) in [
@@ -112,16 +115,18 @@ fn in_any_order_each_level_has_the_anomalies_that_it_allows() {
         (Isolation::Serializable, none),
         (Isolation::SerializableSnapshot, none),
     ] {
-        let (mut dice, mut found) = (Dice(1), Vec::new());
+        let (mut rng, mut seen_anomalies) = (Rng(1), Vec::new());
         for _ in 0..2_000 {
-            let ended = ended(isolation, &mut dice);
+            let ended = run_interleaved(isolation, &mut rng);
             if let Some(finding) = isolation::check(&history(&ended)).finding {
                 let anomaly = finding.anomaly;
                 assert!(allowed.contains(&anomaly), "{isolation:?}: {ended:?}");
-                found.push(anomaly);
+                seen_anomalies.push(anomaly);
             }
         }
-        let missing = allowed.iter().filter(|anomaly| !found.contains(anomaly));
-        assert_eq!(missing.count(), 0, "{isolation:?}: {found:?}");
+        let missing = allowed
+            .iter()
+            .filter(|anomaly| !seen_anomalies.contains(anomaly));
+        assert_eq!(missing.count(), 0, "{isolation:?}: {seen_anomalies:?}");
     }
 }

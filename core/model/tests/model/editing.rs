@@ -3,7 +3,7 @@
 use netsplit_model::scenario::*;
 
 #[test]
-fn settings_are_all_tried_and_each_refusal_is_told() {
+fn every_invalid_setting_is_reported() {
     let mut document = netsplit_model::presets::first().document();
     let settings = ["rate", "colour", "latency"].map(|name| (name.into(), "5ms".into()));
     let issues = change(&mut document, &settings).unwrap_err();

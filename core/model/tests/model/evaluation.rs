@@ -20,7 +20,7 @@ fn no_two_metrics_share_a_name() {
 }
 
 #[test]
-fn what_matters_everywhere_is_shown_first() {
+fn general_metrics_are_listed_first() {
     let ids: Vec<_> = metrics().map(|metric| metric.id).collect();
     let first = ["availability", "goodput", "p50", "p99", "amplification"];
     assert_eq!(ids[..first.len()], first);
@@ -30,23 +30,27 @@ fn what_matters_everywhere_is_shown_first() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn a_metric_that_names_a_line_has_it() {
+fn the_chart_line_of_every_metric_exists() {
     for preset in presets::all() {
         let run = runner::run(&preset.document(), 1).expect("it is fine");
         for metric in &run.summary.metrics {
             let Some((chart, line)) = &metric.line else {
                 continue;
             };
-            let chart = run.summary.charts.iter().find(|one| one.id == *chart);
-            let lines = chart.map(|chart| chart.lines.iter().map(|one| &one.name));
-            let found = lines.is_some_and(|mut lines| lines.any(|name| name == line));
-            assert!(found, "{}: {} of {}", preset.id, line, metric.id);
+            let chart = run
+                .summary
+                .charts
+                .iter()
+                .find(|candidate| candidate.id == *chart);
+            let lines = chart.map(|chart| chart.lines.iter().map(|line| &line.name));
+            let has_line = lines.is_some_and(|mut lines| lines.any(|name| name == line));
+            assert!(has_line, "{}: {} of {}", preset.id, line, metric.id);
         }
     }
 }
 
 /// The verdicts of a run in which nothing happened, by name.
-fn judged(nodes: &Value, calls: &Value, to: &str) -> Vec<String> {
+fn verdict_ids(nodes: &Value, calls: &Value, to: &str) -> Vec<String> {
     let workload = json!({ "users": { "loop": "open", "to": to, "rate": "1/s" } });
     let value = json!({ "v": 1, "nodes": nodes, "calls": calls, "workload": workload });
     let plan = runner::plan(&Document::from_value(value).unwrap()).unwrap();
@@ -63,7 +67,7 @@ fn judged(nodes: &Value, calls: &Value, to: &str) -> Vec<String> {
 }
 
 #[test]
-fn what_there_is_to_judge_is_judged_and_nothing_else() {
+fn only_applicable_verdicts_are_checked() {
     let ids: BTreeSet<_> = verdicts().map(|verdict| verdict.id).collect();
     assert_eq!(ids.len(), verdicts().count(), "each has a name of its own");
     let service = json!({
@@ -71,15 +75,15 @@ fn what_there_is_to_judge_is_judged_and_nothing_else() {
         "web": { "kind": "service", "handlers": { "any": [{ "work": "1ms" }] } }
     });
     let always = ["conservation", "littles-law"];
-    assert_eq!(judged(&service, &json!({}), "web"), always);
+    assert_eq!(verdict_ids(&service, &json!({}), "web"), always);
     let guarded = json!({ "users->web": { "breaker": { "failures": 2 } } });
-    let found = judged(&service, &guarded, "web");
-    assert_eq!(found, [&["breaker-legal"][..], &always].concat());
+    let checked = verdict_ids(&service, &guarded, "web");
+    assert_eq!(checked, [&["breaker-legal"][..], &always].concat());
     let store = json!({
         "users": { "kind": "client" },
         "db": { "kind": "store", "replication": { "mode": "raft", "replicas": 3 } }
     });
-    let found = judged(&store, &json!({}), "db");
+    let checked = verdict_ids(&store, &json!({}), "db");
     let raft = [
         "linearizable",
         "nothing-lost",
@@ -88,21 +92,21 @@ fn what_there_is_to_judge_is_judged_and_nothing_else() {
         "state-machine-safety",
         "log-matching",
     ];
-    assert_eq!(found, [&raft[..], &always].concat());
+    assert_eq!(checked, [&raft[..], &always].concat());
     let leaders = json!({
         "users": { "kind": "client" },
         "db": { "kind": "store", "replication": { "mode": "multi-leader" } }
     });
-    let found = judged(&leaders, &json!({}), "db");
-    let own = ["linearizable", "nothing-lost", "converges"];
-    assert_eq!(found, [&own[..], &always].concat());
+    let checked = verdict_ids(&leaders, &json!({}), "db");
+    let store_verdicts = ["linearizable", "nothing-lost", "converges"];
+    assert_eq!(checked, [&store_verdicts[..], &always].concat());
     let participant = json!({ "kind": "participant", "accounts": 3, "balance": 100 });
     let sagas = json!({
         "users": { "kind": "client" },
         "transfer": { "kind": "orchestrator", "steps": [{ "debit": "a" }, { "credit": "b" }] },
         "a": participant, "b": participant
     });
-    let found = judged(&sagas, &json!({}), "transfer");
+    let checked = verdict_ids(&sagas, &json!({}), "transfer");
     let sagas = ["all-or-compensated", "money-conserved", "nothing-stuck"];
-    assert_eq!(found, [&sagas[..], &always].concat());
+    assert_eq!(checked, [&sagas[..], &always].concat());
 }

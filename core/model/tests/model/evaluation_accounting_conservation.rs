@@ -31,7 +31,7 @@ fn recording(endings: &[u8], in_flight: u64) -> Recording {
 }
 
 #[test]
-fn once_or_in_flight_is_fine() {
+fn a_request_that_ends_once_or_is_in_flight_passes() {
     let verdict = judge(&recording(&[1, 1, 0], 1));
     assert_eq!(verdict.holds, Holds::Yes);
     assert_eq!(
@@ -42,7 +42,7 @@ fn once_or_in_flight_is_fine() {
 }
 
 #[test]
-fn twice_is_a_violation() {
+fn a_request_that_ends_twice_is_a_violation() {
     let verdict = judge(&recording(&[1, 1, 2], 0));
     assert_eq!(verdict.holds, Holds::No);
     let evidence = verdict.evidence.unwrap();
@@ -51,7 +51,7 @@ fn twice_is_a_violation() {
 }
 
 #[test]
-fn to_vanish_is_a_violation() {
+fn a_request_that_vanishes_is_a_violation() {
     let verdict = judge(&recording(&[1, 1, 0, 0, 1], 1));
     assert_eq!(verdict.holds, Holds::No);
     assert_eq!(
@@ -64,7 +64,7 @@ fn to_vanish_is_a_violation() {
 }
 
 #[test]
-fn more_in_flight_than_were_sent_is_a_violation_that_no_request_shows() {
+fn an_excess_in_flight_count_is_a_violation_without_a_witness() {
     let verdict = judge(&recording(&[1, 1], 1));
     assert_eq!((verdict.holds, verdict.evidence), (Holds::No, None));
 }

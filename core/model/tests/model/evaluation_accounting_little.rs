@@ -40,7 +40,7 @@ fn recording() -> Recording {
 }
 
 #[test]
-fn both_sides_are_said_of_the_node_with_most_inside() {
+fn both_sides_of_littles_law_are_reported_for_the_busiest_node() {
     let verdict = check(&Facts::new(&plan(), &recording()));
     assert_eq!(verdict.holds, Holds::Yes);
     let sides = "1.000 = 2.0/s x 500.000 ms.";
@@ -49,7 +49,7 @@ fn both_sides_are_said_of_the_node_with_most_inside() {
 }
 
 #[test]
-fn a_nanosecond_of_difference_is_shown_with_all_processes_of_the_node() {
+fn a_one_nanosecond_mismatch_cites_all_processes_of_the_node() {
     let mut recording = recording();
     recording.nodes[1].area += 1;
     let verdict = check(&Facts::new(&plan(), &recording));

@@ -17,11 +17,11 @@ fn read(age: u64, behind: u32) -> Read {
 }
 
 #[test]
-fn a_write_is_visible_from_the_age_on_after_which_hardly_a_read_misses_it() {
+fn visibility_delay_is_the_age_after_which_almost_no_read_is_stale() {
     let mut reads: Vec<_> = (0..5000)
         .map(|age| read(age, u32::from(age < 100)))
         .collect();
-    // Four that miss it among 4,900 are less than one in a thousand, and one more is not.
+    // Four stale reads in 4,900 are below the threshold of 0.1%; five are above it.
     reads.extend([read(200, 1), read(300, 1), read(400, 1), read(500, 1)]);
     let visible_after = |reads: &[Read]| Ages::new(reads).visible_after();
     assert_eq!(visible_after(&reads), Some(Span(100)));
@@ -32,7 +32,7 @@ fn a_write_is_visible_from_the_age_on_after_which_hardly_a_read_misses_it() {
 }
 
 #[test]
-fn points_over_ages_stand_for_as_many_reads_each() {
+fn each_point_of_the_age_curve_covers_equally_many_reads() {
     let reads: Vec<_> = (0..400).map(|age| read(age, u32::from(age < 20))).collect();
     let points = Ages::new(&reads).points();
     assert_eq!(points.len(), POINTS);
@@ -44,7 +44,7 @@ fn points_over_ages_stand_for_as_many_reads_each() {
 }
 
 #[test]
-fn points_over_versions_count_back_from_the_newest() {
+fn the_version_curve_counts_back_from_the_newest_version() {
     let nothing_to_see = Read {
         age: None,
         ..read(0, 0)

@@ -34,7 +34,7 @@ fn call(kind: Verb, outcome: Option<Outcome>, attempts: u16) -> StoreCall {
 }
 
 #[test]
-fn an_outcome_is_known_only_where_it_is_certain() {
+fn an_ambiguous_call_has_an_unknown_outcome() {
     for (kind, outcome, attempts, expected) in [
         (Write, Some(Outcome::Success), 1, Completion::Done),
         (CompareAndSet, Some(Outcome::Success), 3, Completion::Done),
@@ -63,19 +63,19 @@ fn an_outcome_is_known_only_where_it_is_certain() {
         (Write, Some(Outcome::Timeout), 1, Completion::Unknown),
         (Write, None, 1, Completion::Unknown),
     ] {
-        let found = completion(&call(kind, outcome, attempts));
-        assert_eq!(found, expected, "{kind:?} {outcome:?} after {attempts}");
+        let actual = completion(&call(kind, outcome, attempts));
+        assert_eq!(actual, expected, "{kind:?} {outcome:?} after {attempts}");
     }
 }
 
 #[test]
 fn a_history_has_the_keys_in_order_and_each_call_with_its_time() {
-    let other = StoreCall {
+    let other_key = StoreCall {
         key: 1,
         expected: 4,
         ..call(CompareAndSet, None, 1)
     };
-    let calls = [call(Read, Some(Outcome::Success), 1), other];
+    let calls = [call(Read, Some(Outcome::Success), 1), other_key];
     let history = for_checker(&calls, 0..);
     assert_eq!(history.keys, [Value::Int(1), Value::Int(3)]);
     let requests = history.operations.iter().map(|operation| operation.source);
@@ -110,7 +110,7 @@ fn plan() -> Plan {
 }
 
 #[test]
-fn of_several_stores_the_one_that_lies_is_shown() {
+fn the_non_linearizable_store_is_reported_among_several() {
     let plan = plan();
     let read = |store, value| StoreCall {
         store,
@@ -135,6 +135,6 @@ fn of_several_stores_the_one_that_lies_is_shown() {
 }
 
 #[test]
-fn zero_is_no_value() {
+fn zero_means_that_a_key_has_no_value() {
     assert_eq!(value(0), Value::Nil);
 }

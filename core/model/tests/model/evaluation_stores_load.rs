@@ -7,7 +7,7 @@ use netsplit_base::time::Instant;
 use netsplit_engine::recording::StoreCall;
 
 #[test]
-fn calls_count_while_they_are_under_way() {
+fn calls_count_as_load_while_in_flight() {
     let call = |(invoked, completed): (u64, u64)| StoreCall {
         store: 0,
         attempts: 1,
@@ -20,12 +20,12 @@ fn calls_count_while_they_are_under_way() {
         completed: Instant(completed),
         outcome: Some(Outcome::Success),
     };
-    let most = |times: &[(u64, u64)]| {
+    let peak_load = |times: &[(u64, u64)]| {
         let calls: Vec<_> = times.iter().copied().map(call).collect();
         at_once(calls.iter())
     };
-    assert_eq!(most(&[(0, 10), (5, 15), (10, 20), (30, 40)]), 2);
-    assert_eq!(most(&[(5, 5), (6, 6)]), 0, "refused at once");
-    assert_eq!(most(&[(0, u64::MAX), (5, 6), (5, 7)]), 3);
-    assert_eq!(most(&[]), 0);
+    assert_eq!(peak_load(&[(0, 10), (5, 15), (10, 20), (30, 40)]), 2);
+    assert_eq!(peak_load(&[(5, 5), (6, 6)]), 0, "refused at once");
+    assert_eq!(peak_load(&[(0, u64::MAX), (5, 6), (5, 7)]), 3);
+    assert_eq!(peak_load(&[]), 0);
 }

@@ -7,8 +7,8 @@ use netsplit_model::runner;
 use netsplit_model::scenario::Document;
 
 /// The two verdicts on users who read and write the same few keys at replicas that are 50 ms apart.
-fn judged(replication: &Value, balance: &str, workload: &Value) -> [Holds; 2] {
-    judge(&scenario(replication, balance, workload))
+fn session_verdicts(replication: &Value, balance: &str, workload: &Value) -> [Holds; 2] {
+    verdicts_of(&scenario(replication, balance, workload))
 }
 
 fn scenario(replication: &Value, balance: &str, workload: &Value) -> Value {
@@ -28,7 +28,7 @@ fn scenario(replication: &Value, balance: &str, workload: &Value) -> Value {
     })
 }
 
-fn judge(value: &Value) -> [Holds; 2] {
+fn verdicts_of(value: &Value) -> [Holds; 2] {
     let run = runner::run(&Document::from_value(value.clone()).unwrap(), 1).unwrap();
     ["read-your-writes", "monotonic-reads"].map(|id| {
         let mut verdicts = run.summary.verdicts.iter();
@@ -43,18 +43,30 @@ fn users() -> Value {
 }
 
 #[test]
-fn who_changes_replicas_may_go_back_in_time() {
+fn switching_replicas_can_violate_session_guarantees() {
     let leaders = json!({ "mode": "multi-leader", "lag": "500ms" });
-    assert_eq!(judged(&leaders, "random", &users()), [Holds::No; 2]);
-    assert_eq!(judged(&leaders, "nearest", &users()), [Holds::Yes; 2]);
+    assert_eq!(
+        session_verdicts(&leaders, "random", &users()),
+        [Holds::No; 2]
+    );
+    assert_eq!(
+        session_verdicts(&leaders, "nearest", &users()),
+        [Holds::Yes; 2]
+    );
     let followers = json!({ "mode": "leader-follower", "reads": "any", "lag": "500ms" });
-    assert_eq!(judged(&followers, "random", &users()), [Holds::No; 2]);
+    assert_eq!(
+        session_verdicts(&followers, "random", &users()),
+        [Holds::No; 2]
+    );
     let leader = json!({ "mode": "leader-follower", "reads": "leader", "lag": "500ms" });
-    assert_eq!(judged(&leader, "random", &users()), [Holds::Yes; 2]);
+    assert_eq!(
+        session_verdicts(&leader, "random", &users()),
+        [Holds::Yes; 2]
+    );
 }
 
 #[test]
-fn every_replicated_store_can_keep_what_its_users_have_seen() {
+fn every_replicated_store_can_provide_session_guarantees() {
     let modes = [
         json!({ "mode": "leader-follower", "reads": "any" }),
         json!({ "mode": "raft", "reads": "any", "election_timeout": "3s" }),
@@ -64,7 +76,7 @@ fn every_replicated_store_can_keep_what_its_users_have_seen() {
     for mode in modes {
         let mut value = scenario(&mode, "random", &users());
         value["network"]["links"] = json!({ "db->db": { "latency": "exp(200ms)" } });
-        assert_eq!(judge(&value), [Holds::No; 2], "{mode}");
+        assert_eq!(verdicts_of(&value), [Holds::No; 2], "{mode}");
         let replication = &mut value["nodes"]["db"]["replication"];
         if mode["reads"].is_null() {
             replication["sessions"] = json!(true);
@@ -72,7 +84,7 @@ fn every_replicated_store_can_keep_what_its_users_have_seen() {
             replication["reads"] = json!("causal");
         }
         assert_eq!(
-            judge(&value),
+            verdicts_of(&value),
             [Holds::Yes; 2],
             "{replication}",
             replication = value["nodes"]["db"]["replication"]
@@ -81,7 +93,7 @@ fn every_replicated_store_can_keep_what_its_users_have_seen() {
 }
 
 #[test]
-fn a_ribbon_shows_until_when_each_promise_held() {
+fn a_state_timeline_shows_how_long_each_guarantee_held() {
     let summary = |mode: &Value, wanted: &Value| {
         let mut value = scenario(mode, "random", &users());
         value["objectives"] = wanted.clone();
@@ -89,23 +101,26 @@ fn a_ribbon_shows_until_when_each_promise_held() {
         runner::run(&document, 1).unwrap().summary
     };
     let rows = |summary: &Summary| {
-        let mut ribbons = summary.state_timelines.iter();
-        let ribbon = ribbons.find(|one| one.id == "guarantees");
-        ribbon.map_or_else(Vec::new, |ribbon| ribbon.rows.clone())
+        let mut timelines = summary.state_timelines.iter();
+        let guarantees = timelines.find(|timeline| timeline.id == "guarantees");
+        guarantees.map_or_else(Vec::new, |guarantees| guarantees.rows.clone())
     };
-    let all = json!([{ "want": "read-your-writes" }, { "want": "monotonic-reads" }]);
-    let late = summary(&json!({ "mode": "multi-leader", "lag": "500ms" }), &all);
+    let objectives = json!([{ "want": "read-your-writes" }, { "want": "monotonic-reads" }]);
+    let late = summary(
+        &json!({ "mode": "multi-leader", "lag": "500ms" }),
+        &objectives,
+    );
     assert_eq!(rows(&late).len(), 3);
     for row in rows(&late) {
         let mut verdicts = late.verdicts.iter();
-        let verdict = verdicts.find(|one| one.name == row.label).unwrap();
+        let verdict = verdicts.find(|verdict| verdict.name == row.label).unwrap();
         let broken = verdict.evidence.as_ref().unwrap().at;
         let ends: Vec<_> = row.spans.iter().map(|span| (span.from, span.to)).collect();
         assert_eq!(ends, [(0.0, broken), (broken, 10.0)], "{}", row.label);
     }
     let alone = json!({ "mode": "single" });
     for (wanted, count) in [
-        (all, 3),
+        (objectives, 3),
         (json!([{ "want": "linearizable" }]), 1),
         (json!([]), 0),
     ] {
@@ -116,10 +131,13 @@ fn a_ribbon_shows_until_when_each_promise_held() {
 }
 
 #[test]
-fn without_sessions_nothing_can_be_said() {
+fn session_guarantees_are_undecided_without_sessions() {
     let open = json!({ "loop": "open", "rate": "50/s" });
     let leaders = json!({ "mode": "multi-leader", "lag": "500ms" });
-    assert_eq!(judged(&leaders, "random", &open), [Holds::Undecided; 2]);
+    assert_eq!(
+        session_verdicts(&leaders, "random", &open),
+        [Holds::Undecided; 2]
+    );
 }
 
 #[test]

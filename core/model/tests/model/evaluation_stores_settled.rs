@@ -34,7 +34,7 @@ fn a_write_is_done_when_the_last_store_has_it() {
 }
 
 #[test]
-fn what_is_never_done_counts_until_the_end() {
+fn a_write_that_never_settles_counts_until_the_run_ends() {
     let some = settled(&json!([{ "fail": { "503": "50%" } }, { "call": "feeds" }]));
     assert!((some - 9.5).abs() < 0.6, "{some}");
 }

@@ -35,7 +35,7 @@ fn stale(calls: Vec<StoreCall>, value: u32, from: u64) -> bool {
 }
 
 #[test]
-fn a_read_is_stale_if_a_write_after_the_one_that_it_returned_was_confirmed_before_it_began() {
+fn a_read_is_stale_if_a_newer_write_was_acknowledged_before_it_began() {
     let two = || vec![write(1, 10, 20), write(2, 30, 40)];
     assert!(stale(two(), 1, 41));
     assert!(!stale(two(), 2, 41));
@@ -45,7 +45,7 @@ fn a_read_is_stale_if_a_write_after_the_one_that_it_returned_was_confirmed_befor
 }
 
 #[test]
-fn a_read_is_as_far_behind_as_there_are_newer_writes_that_it_had_to_see() {
+fn version_lag_counts_the_acknowledged_writes_that_a_read_missed() {
     let three = || vec![write(1, 10, 20), write(2, 30, 40), write(3, 50, 60)];
     let behind = |value, from| read(three(), value, from).behind;
     assert_eq!([0, 1, 2, 3].map(|value| behind(value, 65)), [3, 2, 1, 0]);
@@ -57,7 +57,7 @@ fn a_read_is_as_far_behind_as_there_are_newer_writes_that_it_had_to_see() {
         "not yet confirmed"
     );
     assert_eq!(read(Vec::new(), 0, 60).age, None);
-    // The one that began last counts, whichever was confirmed last.
+    // The write that began last counts, whatever the order of the acknowledgements.
     let overlapping = vec![write(1, 10, 50), write(2, 20, 40)];
     assert_eq!(read(overlapping, 2, 60).age, Some(Span(20)));
 }
@@ -68,13 +68,13 @@ fn a_value_is_out_of_date_from_the_first_newer_write_on() {
     let three = || vec![write(1, 10, 20), write(2, 30, 40), write(3, 50, 60)];
     let of = |value| outdated(three(), value, 65);
     assert_eq!([0, 1, 2, 3].map(of), [45, 25, 5, 0].map(Span));
-    // The one that began later was confirmed first.
+    // The write that began later was acknowledged first.
     let overlapping = vec![write(1, 10, 20), write(2, 30, 60), write(3, 40, 50)];
     assert_eq!(outdated(overlapping, 1, 65), Span(15));
 }
 
 #[test]
-fn what_cannot_be_ordered_is_not_stale() {
+fn concurrent_operations_do_not_count_as_stale() {
     assert!(!stale(vec![write(1, 10, 30), write(2, 20, 40)], 1, 50));
     let unconfirmed = StoreCall {
         outcome: Some(Outcome::Timeout),
@@ -89,7 +89,7 @@ fn what_cannot_be_ordered_is_not_stale() {
 }
 
 #[test]
-fn shares_are_of_what_began_in_the_window() {
+fn ratios_count_only_calls_that_began_in_the_window() {
     let read = |invoked, behind| Read {
         invoked: Instant(invoked),
         completed: Instant(invoked + 5),

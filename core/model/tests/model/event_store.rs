@@ -1,4 +1,4 @@
-//! Event stores and projections in whole systems: what restarts cost, what a bug leaves behind, and who sees what when.
+//! End-to-end tests of event stores and projections: restart cost, recovery from bugs, and read visibility.
 
 use serde_json::{Value, json};
 
@@ -6,7 +6,7 @@ use crate::measured::{self, holds, value};
 use netsplit_model::runner::{self, Run};
 use netsplit_model::scenario::Document;
 
-/// Users write and read at an event store, with these settings over its own, while `faults` happen.
+/// Runs users against an event store, with these setting overrides and faults.
 fn accounts(settings: &Value, faults: &Value) -> Run {
     let mut value = json!({
         "v": 1, "duration": "20s", "warm_up": "1s", "cool_down": "2s",
@@ -40,15 +40,15 @@ fn crash(target: &str) -> Value {
 }
 
 #[test]
-fn a_restart_replays_what_came_after_the_last_snapshot() {
-    let all = accounts(&json!({}), &crash("accounts"));
-    // Half of 200 requests a second for 10 s, a millisecond each.
-    assert!((900.0..1100.0).contains(&value(&all, "replayed")));
-    assert!((0.9..1.1).contains(&value(&all, "replay_time")));
+fn a_restart_replays_the_events_after_the_last_snapshot() {
+    let full_replay = accounts(&json!({}), &crash("accounts"));
+    // Half of the 200 requests per second are writes, so 10 s leave about 1,000 events to replay.
+    assert!((900.0..1100.0).contains(&value(&full_replay, "replayed")));
+    assert!((0.9..1.1).contains(&value(&full_replay, "replay_time")));
     let some = accounts(&json!({ "snapshots": 50 }), &crash("accounts"));
     assert!(value(&some, "replayed") <= 60.0);
     assert!(value(&some, "replay_time") < 0.07);
-    for run in [all, some] {
+    for run in [full_replay, some] {
         assert!(holds(&run, "replay-equals-state"));
     }
 }
@@ -59,11 +59,11 @@ fn events_wait_while_a_snapshot_is_written() {
         let settings = json!({ "snapshots": snapshots, "save": "1ms" });
         value(&accounts(&settings, &json!([])), "mean")
     };
-    // 100 entities take 100 ms, once in 100 events.
+    // A snapshot of 100 entities takes 100 ms, and is written every 100 events.
     assert!(mean(&json!(100)) > 1.5 * mean(&Value::Null));
 }
 
-/// A version with a bug is there for two seconds; then comes another one, with a restart.
+/// A buggy version runs for two seconds, and a restart then replaces it.
 fn with_a_bug(settings: &Value) -> Run {
     let faults = json!([
         { "fault": "set", "at": "8s", "path": "nodes.accounts.bug", "value": "20%" },
@@ -74,7 +74,7 @@ fn with_a_bug(settings: &Value) -> Run {
 }
 
 #[test]
-fn all_events_mend_what_a_bug_has_done_and_a_snapshot_keeps_it() {
+fn a_full_replay_repairs_corrupt_state_but_a_snapshot_preserves_it() {
     let mended = with_a_bug(&json!({ "snapshots": 50 }));
     assert!(holds(&mended, "replay-equals-state"));
     assert!(value(&mended, "wrong_answers") > 0.01);
@@ -110,7 +110,7 @@ fn shop(workload: &Value, view: &Value, faults: &Value) -> Run {
 }
 
 #[test]
-fn a_projection_is_behind_by_half_of_its_sleep_and_a_token_waits_for_that() {
+fn a_projection_lags_by_half_its_poll_interval_and_token_reads_wait() {
     let behind = shop(&json!({}), &json!({}), &json!([]));
     assert!((0.04..0.06).contains(&value(&behind, "projection_mean")));
     assert!((0.095..0.105).contains(&value(&behind, "projection_lag")));
@@ -126,21 +126,21 @@ fn a_projection_is_behind_by_half_of_its_sleep_and_a_token_waits_for_that() {
 }
 
 #[test]
-fn each_process_of_a_projection_follows_on_its_own() {
+fn projection_replicas_consume_independently() {
     let down = json!([{ "fault": "crash", "at": "10s", "lasts": "2s", "target": "view/2" }]);
     let run = shop(&json!({}), &json!({ "replicas": 3 }), &down);
     assert!(holds(&run, "projections-whole"));
-    // Of all events that are shown by three processes, one in 25 came while one of these was down.
+    // Across the three replicas, one event in 25 arrived while its replica was down.
     assert!((1.0..2.0).contains(&value(&run, "projection_lag")));
 }
 
 #[test]
-fn a_projection_in_memory_begins_with_the_first_event_again() {
+fn an_in_memory_projection_restarts_from_the_first_event() {
     let slow = json!({ "keeps": "memory", "apply": "1ms", "batch": 10 });
     let flush = json!([{ "fault": "flush", "at": "10s", "target": "view" }]);
     for fault in [crash("view"), flush] {
         let run = shop(&json!({}), &slow, &fault);
-        // About 950 events of 20 users who write five times a second, a millisecond each.
+        // Twenty users with five writes per second produce about 950 events, and each takes 1 ms to replay.
         assert!(
             (0.7..1.5).contains(&value(&run, "rebuilt")),
             "{}",
@@ -155,20 +155,21 @@ fn a_projection_in_memory_begins_with_the_first_event_again() {
 }
 
 #[test]
-fn a_projection_that_is_cut_off_shows_less() {
+fn a_partitioned_projection_falls_behind() {
     let cut = json!([{ "fault": "cut", "at": "10s", "from": ["view"], "to": ["orders"] }]);
     let run = shop(&json!({}), &json!({}), &cut);
     assert!(!holds(&run, "projections-whole"));
     assert!(value(&run, "projection_lag") > 5.0);
     let is_missed = |at: f64| (10.0..run.plan.window.1.as_secs()).contains(&at);
-    let all = run.recording.operations.iter();
-    let missed = all.filter(|one| one.kind.mutates() && is_missed(one.arrived.as_secs()));
+    let requests = run.recording.operations.iter();
+    let missed =
+        requests.filter(|request| request.kind.mutates() && is_missed(request.arrived.as_secs()));
     let share = value(&run, "projection_behind") / missed.count() as f64;
     assert!((0.98..1.05).contains(&share), "{share}");
 }
 
 #[test]
-fn what_no_projection_can_follow_is_refused() {
+fn an_invalid_projection_source_is_rejected() {
     let refused = |view: Value, calls: Value| {
         let value = json!({
             "v": 1,
@@ -184,17 +185,20 @@ fn what_no_projection_can_follow_is_refused() {
         let refused = runner::run(&Document::from_value(value).unwrap(), 1);
         refused.unwrap_err().to_string()
     };
-    let says = refused(json!({ "kind": "projection", "follows": "db" }), json!({}));
+    let message = refused(json!({ "kind": "projection", "follows": "db" }), json!({}));
     assert!(
-        says.contains("unknown event store") && says.contains("; expected orders"),
-        "{says}"
+        message.contains("unknown event store") && message.contains("; expected orders"),
+        "{message}"
     );
     let retries = json!({ "view->orders": { "timeout": "1s" } });
-    let says = refused(
+    let message = refused(
         json!({ "kind": "projection", "follows": "orders" }),
         retries,
     );
-    assert!(says.contains("polls with its own `timeout`"), "{says}");
+    assert!(
+        message.contains("polls with its own `timeout`"),
+        "{message}"
+    );
 }
 
 #[test]
@@ -208,9 +212,9 @@ fn a_projection_is_rebuilt_from_any_moment_that_has_passed() {
             assert!(holds(&run, "projections-whole") && holds(&run, "read-your-writes"));
             value(&run, "rebuilt")
         };
-        let all = rebuilt(None);
+        let full_rebuild = rebuilt(None);
         for (moment, expected) in [("3s", 0.7), ("8s", 0.2), ("15s", 1.0)] {
-            let share = rebuilt(Some(moment)) / all;
+            let share = rebuilt(Some(moment)) / full_rebuild;
             assert!((share - expected).abs() < 0.1, "{moment}: {share}");
         }
     }

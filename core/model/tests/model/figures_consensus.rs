@@ -25,11 +25,17 @@ fn figure(replay: &Replay, seconds: f64) -> Consensus {
 fn a_split_vote_has_several_candidates_and_no_majority() {
     let state = figure(&replay("raft-election"), 5.16);
     assert!(state.caption.headline.starts_with("Split vote"));
-    let count = |role| state.members.iter().filter(|one| one.role == role).count();
+    let count = |role| {
+        state
+            .members
+            .iter()
+            .filter(|member| member.role == role)
+            .count()
+    };
     assert_eq!((count("leader"), count("down")), (0, 1));
     assert!(count("candidate") > 1);
     let events = state.timeline.events.iter();
-    let timeouts = events.filter(|one| one.cause.is_none());
+    let timeouts = events.filter(|event| event.cause.is_none());
     assert_eq!(timeouts.count(), count("candidate"));
 }
 
@@ -70,7 +76,11 @@ fn duelling_proposers_choose_nothing() {
     let state = figure(&replay, 6.0);
     assert!(state.caption.headline.ends_with("no value chosen"));
     assert_eq!(
-        state.members.iter().filter(|one| one.is_proposer).count(),
+        state
+            .members
+            .iter()
+            .filter(|member| member.is_proposer)
+            .count(),
         4
     );
 }

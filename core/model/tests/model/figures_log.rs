@@ -55,13 +55,23 @@ fn at(replay: &Replay, seconds: f64) -> Subscription {
     let Body::Log(mut log) = figure.body else {
         panic!("{figure:?}");
     };
-    let mut partitions = log.subscriptions.iter().flat_map(|one| &one.partitions);
-    assert!(partitions.all(|one| one.lag <= log.scale && one.in_flight <= one.lag));
+    let mut partitions = log
+        .subscriptions
+        .iter()
+        .flat_map(|subscription| &subscription.partitions);
+    assert!(
+        partitions
+            .all(|partition| partition.lag <= log.scale && partition.in_flight <= partition.lag)
+    );
     log.subscriptions.remove(0)
 }
 
 fn lag(subscription: &Subscription) -> u32 {
-    subscription.partitions.iter().map(|one| one.lag).sum()
+    subscription
+        .partitions
+        .iter()
+        .map(|partition| partition.lag)
+        .sum()
 }
 
 #[test]
@@ -70,15 +80,19 @@ fn a_fast_consumer_keeps_up() {
     assert_eq!(at(&replay, 0.0).status, "no events yet");
     let state = at(&replay, 5.0);
     assert_eq!(state.status, "keeping up");
-    let owners: Vec<_> = state.partitions.iter().map(|one| one.owner).collect();
+    let owners: Vec<_> = state
+        .partitions
+        .iter()
+        .map(|partition| partition.owner)
+        .collect();
     assert_eq!(owners, [0, 1, 0, 1].map(Some));
-    let end: u32 = state.partitions.iter().map(|one| one.end).sum();
+    let end: u32 = state.partitions.iter().map(|partition| partition.end).sum();
     assert!((499..=500).contains(&end), "{end}");
     assert!(
         state
             .partitions
             .iter()
-            .all(|one| one.offset + one.lag == one.end)
+            .all(|partition| partition.offset + partition.lag == partition.end)
     );
 }
 
@@ -88,7 +102,12 @@ fn a_slow_consumer_lags_by_the_difference_of_the_rates() {
     let state = at(&broker(&[work("100ms")]), 5.0);
     assert_eq!(state.status, "consumer slower than producer");
     assert!((300..315).contains(&lag(&state)), "{state:?}");
-    assert!(state.partitions.iter().all(|one| one.in_flight == 1));
+    assert!(
+        state
+            .partitions
+            .iter()
+            .all(|partition| partition.in_flight == 1)
+    );
 }
 
 #[test]
@@ -98,8 +117,18 @@ fn a_crashed_consumer_keeps_its_partitions_until_the_session_times_out() {
     assert_eq!(before.status, "partition owner down");
     assert_eq!(before.consumers[1].state, "down");
     let after = at(&replay, 7.5);
-    assert!(after.partitions.iter().all(|one| one.owner == Some(0)));
-    assert!(after.counters.iter().any(|one| one.0 == "1 rebalance"));
+    assert!(
+        after
+            .partitions
+            .iter()
+            .all(|partition| partition.owner == Some(0))
+    );
+    assert!(
+        after
+            .counters
+            .iter()
+            .any(|counter| counter.0 == "1 rebalance")
+    );
 }
 
 #[test]
@@ -152,7 +181,10 @@ fn consumers_beyond_the_number_of_partitions_are_idle() {
         5.0,
     );
     assert_eq!(state.status, "more consumers than partitions");
-    let idle = state.consumers.iter().filter(|one| one.state == "idle");
+    let idle = state
+        .consumers
+        .iter()
+        .filter(|consumer| consumer.state == "idle");
     assert_eq!(idle.count(), 2);
 }
 

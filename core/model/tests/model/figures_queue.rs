@@ -76,17 +76,17 @@ fn gates_show_their_levels() {
     let limited = overloaded("fifo", &limit);
     let taken = at(&limited, "queue", 0.58)
         .node
-        .total(|own| own.busy + own.queued);
+        .total(|replica| replica.busy + replica.queued);
     assert_eq!(
         gate(&limited, "queue", 0.58),
         GateState::Tokens(20 - taken, 20)
     );
     assert_eq!(gate(&limited, "queue", 4.0), GateState::Tokens(0, 20));
     let pods = lab("connection-stampede");
-    let GateState::Permits(used, idle, all) = gate(&pods, "queue:db", 60.0) else {
+    let GateState::Permits(used, idle, capacity) = gate(&pods, "queue:db", 60.0) else {
         panic!("expected a pool");
     };
-    assert_eq!((used + idle, all), (500, 500));
+    assert_eq!((used + idle, capacity), (500, 500));
 }
 
 #[test]
@@ -121,7 +121,7 @@ fn a_crashed_replica_fails_its_requests() {
         queue.node.replicas[replica]
             .messages
             .iter()
-            .any(|own| own.0 == kind)
+            .any(|&(message, _)| message == kind)
     };
     assert_eq!(queue.node.replicas[1].fault, "crashed");
     assert!(has(1, Message::Failure) && !has(1, Message::Success));
@@ -132,6 +132,6 @@ fn a_crashed_replica_fails_its_requests() {
 fn calls_come_before_nodes_in_flow_order() {
     let mut names = lab("circuit-breaker").figures();
     names.retain(|name| name.matches("queue"));
-    let ids: Vec<_> = names.iter().map(|own| own.id.as_str()).collect();
+    let ids: Vec<_> = names.iter().map(|name| name.id.as_str()).collect();
     assert_eq!(ids, ["queue:a->b", "queue:a", "queue:b"]);
 }

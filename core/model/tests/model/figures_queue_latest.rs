@@ -9,8 +9,11 @@ fn a_full_table_agrees_with_a_map() {
         let (mut table, mut map) = (Latest::with_capacity(capacity), BTreeMap::new());
         let key = |number: usize| (number as u32 % 3, number as u32 / 6, (number % 2) as u16);
         for index in 0..4 * capacity {
-            let own = key(index * 7 % capacity);
-            assert_eq!(table.insert(own, index), map.insert(own, index));
+            let message_key = key(index * 7 % capacity);
+            assert_eq!(
+                table.insert(message_key, index),
+                map.insert(message_key, index)
+            );
         }
         for number in 0..2 * capacity {
             assert_eq!(table.get(key(number)), map.get(&key(number)).copied());

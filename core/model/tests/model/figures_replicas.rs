@@ -30,10 +30,10 @@ fn figures(lab: &str, settings: &[(&str, &str)]) -> Vec<Replicas> {
 
 #[test]
 fn a_stale_read_has_disjoint_quorums() {
-    let all = figures("quorum", &[]);
-    let stale: Vec<_> = all
+    let frames = figures("quorum", &[]);
+    let stale: Vec<_> = frames
         .iter()
-        .filter(|own| own.caption.starts_with("Stale"))
+        .filter(|figure| figure.caption.starts_with("Stale"))
         .collect();
     assert!(!stale.is_empty());
     for figure in stale {
@@ -46,18 +46,21 @@ fn a_stale_read_has_disjoint_quorums() {
 
 #[test]
 fn majority_quorums_always_overlap() {
-    let all = figures("quorum", &[("r", "3")]);
-    assert!(all[0].lanes.is_empty());
-    for figure in all[4..].iter().filter(|own| own.lanes[1].cells.len() == 3) {
+    let frames = figures("quorum", &[("r", "3")]);
+    assert!(frames[0].lanes.is_empty());
+    for figure in frames[4..]
+        .iter()
+        .filter(|figure| figure.lanes[1].cells.len() == 3)
+    {
         assert!(!figure.overlap.is_empty());
         assert_eq!(figure.tone, Tone::Good);
     }
-    assert!(!all[40].replicas[4].is_up);
+    assert!(!frames[40].replicas[4].is_up);
 }
 
 #[test]
 fn a_ring_shows_quorums_among_the_replicas_of_the_key() {
-    let all = figures(
+    let frames = figures(
         "quorum",
         &[
             ("r", "3"),
@@ -67,11 +70,11 @@ fn a_ring_shows_quorums_among_the_replicas_of_the_key() {
             ("nodes.db.replication.coordinator_hints", "true"),
         ],
     );
-    let examples: Vec<_> = all
+    let examples: Vec<_> = frames
         .iter()
         .filter(|figure| !figure.lanes.is_empty())
         .collect();
-    assert!(examples.len() > all.len() / 2);
+    assert!(examples.len() > frames.len() / 2);
     for figure in examples {
         let stores_key = |node: u32| !figure.replicas[node as usize].values.is_empty();
         assert_eq!((0..8).filter(|node| stores_key(*node)).count(), 5);
@@ -92,19 +95,19 @@ fn the_minority_side_of_a_partition_gets_no_quorum() {
 
 #[test]
 fn a_failover_drops_the_unreplicated_end_of_the_log() {
-    let all = figures("leader-follower", &[]);
+    let frames = figures("leader-follower", &[]);
     let dropped = |figure: &Replicas| figure.logs[0].length - figure.logs[0].matched;
     // The lab loses 8 acknowledged writes; the old leader discards them when it returns at 16 s.
     assert_eq!(
-        [28, 44, 72].map(|quarter| dropped(&all[quarter])),
+        [28, 44, 72].map(|quarter| dropped(&frames[quarter])),
         [0, 8, 0]
     );
 }
 
 #[test]
 fn partitioned_leaders_diverge_and_then_converge() {
-    let all = figures("multi-leader", &[]);
-    let during = &all[32];
+    let frames = figures("multi-leader", &[]);
+    let during = &frames[32];
     assert_ne!(during.replicas[0].values, during.replicas[1].values);
     assert!(
         during
@@ -113,13 +116,13 @@ fn partitioned_leaders_diverge_and_then_converge() {
             .all(|replica| replica.state.ends_with("writes behind"))
     );
     assert!(
-        all[0]
+        frames[0]
             .replicas
             .iter()
             .all(|replica| replica.tone == Tone::Good)
     );
     assert!(
-        all[44].lanes[1..]
+        frames[44].lanes[1..]
             .iter()
             .all(|lane| lane.detail == "converged")
     );

@@ -57,6 +57,6 @@ fn ring_positions_match_the_placement() {
     .places(1000, &[0, 1, 2]);
     let mut keys: Vec<u32> = (0..1000).collect();
     keys.sort_by_key(|key| ring_position(*key));
-    let arcs = keys.chunk_by(|one, next| places[*one as usize] == places[*next as usize]);
+    let arcs = keys.chunk_by(|key, next| places[*key as usize] == places[*next as usize]);
     assert_eq!(arcs.count(), 4);
 }

@@ -48,7 +48,7 @@ fn participants_block_while_the_coordinator_is_down() {
         blocked
             .arrows
             .iter()
-            .filter(|one| one.label == "yes")
+            .filter(|arrow| arrow.label == "yes")
             .count(),
         2
     );
@@ -77,8 +77,8 @@ fn an_order_saga_compensates_in_reverse_order() {
     let settings = [("saga", "order"), ("nodes.b.refuse", "100%")];
     let [state] = figures_with("saga-orchestration", &settings, "transaction", [5.99]);
     let receivers = |label: &str| -> Vec<&str> {
-        let arrows = state.arrows.iter().filter(|one| one.label == label);
-        let lanes = arrows.map(|one| &state.lanes[one.to.0 as usize]);
+        let arrows = state.arrows.iter().filter(|arrow| arrow.label == label);
+        let lanes = arrows.map(|arrow| &state.lanes[arrow.to.0 as usize]);
         lanes.map(|lane| lane.name.as_str()).collect()
     };
     let steps = ["Order", "Payment (A)", "Inventory (B)"];
@@ -99,7 +99,7 @@ fn inventory_publishes_its_reservation_and_its_release() {
     ];
     let [state] = figures_with("saga-choreography", &settings, "transaction", [5.99]);
     let arrows = state.arrows.iter();
-    let published = arrows.filter(|one| state.lanes[one.from.0 as usize].name == "Inventory");
-    let topics: Vec<_> = published.map(|one| one.label.as_str()).collect();
+    let published = arrows.filter(|arrow| state.lanes[arrow.from.0 as usize].name == "Inventory");
+    let topics: Vec<_> = published.map(|arrow| arrow.label.as_str()).collect();
     assert_eq!(topics, ["inventory-reserved", "inventory-released"]);
 }

@@ -1,4 +1,4 @@
-//! Ledgers in whole systems: services that react to each other's events, and events that cross.
+//! End-to-end ledger tests: choreographed services, and events that arrive out of order.
 
 use std::collections::BTreeSet;
 
@@ -11,13 +11,13 @@ use crate::measured::{holds, value, verdict};
 use netsplit_model::runner::{self, Run};
 use netsplit_model::scenario::Document;
 
-/// Payment and inventory both listen for orders, and each gives back what it took if the other refuses.
+/// Payment and inventory both consume orders, and each releases its reservation if the other rejects the order.
 fn document(rule: &str, faults: &Value) -> Document {
     let topic = |to: &[&str]| json!({ "to": to, "delivery": "queue", "pause": "1s" });
-    let ledger = |returns: &str, told: [&str; 3]| {
+    let ledger = |returns: &str, topics: [&str; 3]| {
         json!({
             "kind": "ledger", "takes": "created", "returns": [returns], "rule": rule, "refuse": "20%",
-            "tells": { "to": "events", "taken": told[0], "refused": told[1], "returned": told[2] }
+            "tells": { "to": "events", "taken": topics[0], "refused": topics[1], "returned": topics[2] }
         })
     };
     let value = json!({
@@ -54,13 +54,13 @@ fn services_that_react_to_events_agree_on_each_order() {
     for rule in ["trust", "sequence", "state", "replay"] {
         let run = system(rule, &json!([]));
         assert!(holds(&run, "orders-whole"), "{rule}");
-        // One in three of a thousand orders is refused by one of the two or by both.
+        // A third of the 1,000 orders are rejected by at least one service.
         assert!(value(&run, "phantoms_passing") > 100.0, "{rule}");
     }
 }
 
 #[test]
-fn events_that_cross_leave_phantoms_unless_a_rule_knows_of_it() {
+fn reordered_events_leave_phantom_reservations_unless_a_rule_handles_them() {
     let glitch = json!([{ "fault": "loss", "at": "5s", "lasts": "5s", "from": ["events"], "to": ["stock"], "share": "30%" }]);
     let phantoms = |rule| value(&system(rule, &glitch), "phantoms");
     assert!(phantoms("trust") > 3.0);
@@ -72,7 +72,7 @@ fn events_that_cross_leave_phantoms_unless_a_rule_knows_of_it() {
 }
 
 #[test]
-fn a_crash_loses_neither_what_was_taken_nor_what_is_to_be_told() {
+fn reservations_and_unpublished_events_survive_a_crash() {
     for target in ["payment", "stock", "events"] {
         let crash = json!([{ "fault": "crash", "at": "8s", "lasts": "1s", "target": target }]);
         let run = system("state", &crash);
@@ -80,21 +80,21 @@ fn a_crash_loses_neither_what_was_taken_nor_what_is_to_be_told() {
     }
 }
 
-/// The same system under loss, in which the stock declares its states; `changes` are below the stock.
+/// The system under packet loss, with an explicit state machine for the stock. Paths in `changes` are relative to that node.
 fn declared(rule: &str, changes: &[(&str, Value)]) -> Document {
     let glitch = json!([{ "fault": "loss", "at": "5s", "lasts": "5s", "from": ["events"], "to": ["stock"], "share": "30%" }]);
     let transitions = json!([
         { "on": "created", "from": ["new"], "into": "held", "does": "take" },
         { "on": "unpaid", "from": ["held"], "into": "void", "does": "return" }
     ]);
-    let own = [
+    let stock_settings = [
         ("takes", Value::Null),
         ("returns", Value::Null),
         ("states", json!(["new", "held", "void"])),
         ("transitions", transitions),
     ];
     let mut document = document(rule, &glitch);
-    for (path, value) in own.iter().chain(changes) {
+    for (path, value) in stock_settings.iter().chain(changes) {
         let path = format!("nodes.stock.{path}");
         document.set(&path, value.clone()).unwrap();
     }
@@ -111,14 +111,14 @@ fn a_guard_that_drops_an_early_event_leaves_a_phantom() {
 }
 
 #[test]
-fn the_evidence_shows_where_events_crossed() {
+fn the_evidence_shows_the_reordered_events() {
     let run = runner::run(&declared("deduplicate", &[]), 1).unwrap();
     let evidence = verdict(&run, "orders-whole").evidence.as_ref().unwrap();
     assert!(evidence.says.contains("(new, void, held)"), "{evidence:?}");
 }
 
 #[test]
-fn the_short_form_takes_only_what_is_confirmed_by_the_rule_state() {
+fn the_short_form_reserves_only_confirmed_orders_under_the_state_rule() {
     let passing = |rule| {
         let mut document = document(rule, &json!([]));
         for (path, value) in [
@@ -138,10 +138,10 @@ fn the_short_form_takes_only_what_is_confirmed_by_the_rule_state() {
 }
 
 #[test]
-fn a_state_machine_that_cannot_work_is_refused_at_its_place() {
+fn an_invalid_state_machine_is_rejected_with_its_path() {
     let again = json!({ "on": "created", "from": ["new"], "into": "void" });
     let many: Vec<_> = (0..33).map(|number| number.to_string()).collect();
-    for (path, value, says) in [
+    for (path, value, message) in [
         (
             "transitions.0.into",
             json!("void"),
@@ -191,12 +191,12 @@ fn a_state_machine_that_cannot_work_is_refused_at_its_place() {
         ("takes", json!("created"), "one of the two forms"),
     ] {
         let refused = runner::plan(&declared("state", &[(path, value)])).unwrap_err();
-        assert!(refused.to_string().contains(says), "{refused}");
+        assert!(refused.to_string().contains(message), "{refused}");
     }
 }
 
 #[test]
-fn a_restart_under_another_rule_keeps_what_was_done() {
+fn a_restart_under_another_rule_keeps_earlier_transitions() {
     // Under `state` the stock reserves nothing before a payment. A replay under `trust` would invent those reservations and release them.
     const CANCELLED: Change = Change::Entered(4);
     let faults = json!([

@@ -8,7 +8,7 @@ use netsplit_model::runner::{plan, run};
 use netsplit_model::scenario::Document;
 
 /// Three processes that ask the limiter before each request; 100 requests a second for 10 s.
-fn asking(limiter: &Value, calls: &Value) -> Document {
+fn rate_limited(limiter: &Value, calls: &Value) -> Document {
     let mut value = json!({
         "v": 1, "duration": "10s",
         "nodes": {
@@ -20,11 +20,11 @@ fn asking(limiter: &Value, calls: &Value) -> Document {
         "network": { "latency": "100us" },
         "workload": { "users": { "loop": "open", "to": "app", "rate": "100/s", "arrivals": "constant", "mix": { "keys": 10 } } }
     });
-    if let (Some(all), Some(more)) = (
+    if let (Some(settings), Some(more)) = (
         value["nodes"]["limiter"].as_object_mut(),
         limiter.as_object(),
     ) {
-        all.extend(more.clone());
+        settings.extend(more.clone());
     }
     Document::from_value(value).unwrap()
 }
@@ -32,7 +32,7 @@ fn asking(limiter: &Value, calls: &Value) -> Document {
 #[test]
 fn all_processes_share_one_limit() {
     let limit = json!({ "limit": { "by": "token-bucket", "rate": "20/s", "burst": 10 } });
-    let run = run(&asking(&limit, &json!({})), 1).unwrap();
+    let run = run(&rate_limited(&limit, &json!({})), 1).unwrap();
     let (passed, refused) = (
         run.ended(Outcome::Success),
         run.ended(Outcome::TooManyRequests),
@@ -45,14 +45,14 @@ fn all_processes_share_one_limit() {
 fn each_key_may_have_a_limit_of_its_own() {
     let limit =
         json!({ "per_key": true, "limit": { "by": "fixed-window", "limit": 5, "window": "10s" } });
-    let run = run(&asking(&limit, &json!({})), 1).unwrap();
+    let run = run(&rate_limited(&limit, &json!({})), 1).unwrap();
     assert_eq!(run.ended(Outcome::Success), 50);
 }
 
 #[test]
-fn who_waits_in_a_leaky_bucket_leaves_evenly() {
+fn a_leaky_bucket_releases_requests_evenly() {
     let limit = json!({ "limit": { "by": "leaky-bucket", "rate": "50/s", "queue": 10 } });
-    let run = run(&asking(&limit, &json!({})), 1).unwrap();
+    let run = run(&rate_limited(&limit, &json!({})), 1).unwrap();
     let passed = run.ended(Outcome::Success);
     assert!((495..=502).contains(&passed), "{passed}");
     let p99 = run.summary.metric("p99_success").unwrap().value.unwrap();
@@ -60,12 +60,12 @@ fn who_waits_in_a_leaky_bucket_leaves_evenly() {
 }
 
 #[test]
-fn callers_come_back_when_they_are_told() {
+fn callers_honour_retry_after() {
     let limit = json!({ "limit": { "by": "token-bucket", "rate": "80/s", "burst": 1 } });
     let retry = |heeds: bool| {
         let retry = json!({ "attempts": 2, "retry_after": heeds });
         let calls = json!({ "app->limiter": { "retry": retry } });
-        let run = run(&asking(&limit, &calls), 1).unwrap();
+        let run = run(&rate_limited(&limit, &calls), 1).unwrap();
         run.ended(Outcome::Success)
     };
     let (heeding, hasty) = (retry(true), retry(false));
@@ -73,9 +73,11 @@ fn callers_come_back_when_they_are_told() {
 }
 
 #[test]
-fn a_limit_that_only_callers_can_find_is_refused() {
+fn a_limiter_node_rejects_a_client_side_limit() {
     let limit = json!({ "limit": { "by": "aimd" } });
-    let issues = plan(&asking(&limit, &json!({}))).unwrap_err().to_string();
+    let issues = plan(&rate_limited(&limit, &json!({})))
+        .unwrap_err()
+        .to_string();
     assert!(
         issues.contains("nodes.limiter.limit.by") && issues.contains("found aimd"),
         "{issues}"

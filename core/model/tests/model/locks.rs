@@ -1,4 +1,4 @@
-//! Locks in whole runs: owners that take turns, crash, and come back late.
+//! End-to-end lock tests: contention, crashed holders and stale holders.
 
 use crate::measured::Counts;
 use netsplit_engine::vocabulary::Outcome;
@@ -46,7 +46,7 @@ fn payments(changes: &[(&str, Value)]) -> Document {
 const VERDICTS: [&str; 4] = ["mutual-exclusion", "rules-hold", "adds-up", "conservation"];
 
 #[test]
-fn one_pays_while_the_other_waits() {
+fn a_lock_serialises_two_payments() {
     let run = run(&payments(&[]), 1).unwrap();
     assert_eq!(
         VERDICTS.map(|id| holds(&run, id)),
@@ -55,7 +55,7 @@ fn one_pays_while_the_other_waits() {
         run.summary.verdicts
     );
     assert_eq!(value(&run, "expired_leases"), 0.0);
-    // As long as the other holds the lock: 20 ms of work, three transactions, and messages.
+    // The wait equals the other payment's hold time: 20 ms of work, three transactions and their messages.
     let wait = value(&run, "lock_wait");
     assert!((0.025..0.040).contains(&wait), "{wait}");
 }
@@ -74,7 +74,7 @@ fn a_declined_payment_counts_towards_goodput() {
 }
 
 #[test]
-fn without_a_lock_both_pay() {
+fn without_a_lock_both_payments_succeed() {
     let mut document = payments(&[]);
     let steps = document.get("nodes.payments.handlers.any.0.do").cloned();
     let steps = steps.unwrap();
@@ -84,12 +84,12 @@ fn without_a_lock_both_pay() {
         VERDICTS.map(|id| holds(&run, id)),
         [false, false, true, true]
     );
-    let says = &run.summary.verdict("mutual-exclusion").unwrap().says;
-    assert!(says.starts_with("Nothing to check"), "{says}");
+    let message = &run.summary.verdict("mutual-exclusion").unwrap().says;
+    assert!(message.starts_with("Nothing to check"), "{message}");
 }
 
 #[test]
-fn a_lease_frees_what_a_crashed_owner_holds_and_money_is_on_its_way() {
+fn lease_expiry_frees_the_lock_of_a_holder_that_crashed_mid_payment() {
     let crash = json!([{ "fault": "crash", "at": "3s", "lasts": "1s", "target": "payments/1" }]);
     let run = run(&payments(&[("faults", crash)]), 1).unwrap();
     let [exclusion, rules, adds_up, conserved] = VERDICTS.map(|id| holds(&run, id));
@@ -99,7 +99,7 @@ fn a_lease_frees_what_a_crashed_owner_holds_and_money_is_on_its_way() {
 }
 
 #[test]
-fn an_owner_that_was_paused_is_late_and_its_token_tells() {
+fn a_fencing_token_exposes_a_paused_lock_holder() {
     let pause = json!([{ "fault": "pause", "at": "3s", "lasts": "1s", "target": "payments/1" }]);
     for fencing in [false, true] {
         let changes = [
@@ -115,7 +115,7 @@ fn an_owner_that_was_paused_is_late_and_its_token_tells() {
 }
 
 #[test]
-fn a_failure_gives_the_lock_back_and_goes_on() {
+fn a_failure_releases_the_lock_and_propagates() {
     let steps = json!([{ "locked": "locks", "do": [{ "transaction": "check", "at": "bank" }, { "fail": { "409": "100%" } }] }]);
     let changes = [("nodes.payments.handlers.any", steps)];
     let run = run(&payments(&changes), 1).unwrap();
@@ -128,7 +128,7 @@ fn a_failure_gives_the_lock_back_and_goes_on() {
 #[test]
 fn only_lock_services_grant_locks_and_one_at_a_time() {
     let locked = |by: &str, inner: Value| json!([{ "locked": by, "do": inner }]);
-    for (steps, says) in [
+    for (steps, message) in [
         (
             locked("bank", json!([])),
             "a node of kind `locks`), found bank",
@@ -148,6 +148,6 @@ fn only_lock_services_grant_locks_and_one_at_a_time() {
     ] {
         let changes = [("nodes.payments.handlers.any", steps)];
         let issues = plan(&payments(&changes)).unwrap_err().to_string();
-        assert!(issues.contains(says), "{issues}");
+        assert!(issues.contains(message), "{issues}");
     }
 }

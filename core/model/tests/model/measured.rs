@@ -58,7 +58,7 @@ impl Counts for Run {
 
     fn attempts(&self, route: &str, outcome: Outcome) -> u64 {
         let mut routes = self.summary.routes.iter();
-        let route = routes.find(|one| one.route == route).expect(route);
+        let route = routes.find(|totals| totals.route == route).expect(route);
         route.outcomes[outcome as usize]
     }
 }

@@ -4,7 +4,7 @@ use netsplit_base::time::Span;
 use netsplit_model::{presets, runner};
 
 #[test]
-fn bins_are_round_and_few() {
+fn time_bins_have_round_widths_and_a_bounded_count() {
     for (duration, bin) in [
         ("30s", Span::from_millis(200)),
         ("60s", Span::from_millis(500)),

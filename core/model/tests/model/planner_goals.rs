@@ -7,7 +7,7 @@ use netsplit_base::params::Path;
 use netsplit_engine::plan::{Goal, Notice};
 
 #[test]
-fn objectives_read_what_people_write() {
+fn slos_parse_in_common_notations() {
     let catalogue = netsplit_model::runner::catalogue();
     let parse = |text| Goal::parse(text, &catalogue);
     let goal = parse("p99 <= 250ms").unwrap();
@@ -36,7 +36,7 @@ fn objectives_read_what_people_write() {
 }
 
 #[test]
-fn objectives_that_are_settled_before_the_run_are_told() {
+fn trivially_true_or_false_slos_are_reported() {
     let catalogue = netsplit_model::runner::catalogue();
     let notice = |want: &str| {
         let goal = Goal::parse(want, &catalogue).unwrap();
@@ -54,8 +54,8 @@ fn objectives_that_are_settled_before_the_run_are_told() {
         ("goodput >= 0/s", "always passes"),
         ("terms <= -1", "always fails"),
     ] {
-        let said = notice(want).unwrap_or_else(|| panic!("{want}")).to_string();
-        assert!(said.contains(words), "{want}: {said}");
+        let text = notice(want).unwrap_or_else(|| panic!("{want}")).to_string();
+        assert!(text.contains(words), "{want}: {text}");
     }
     for want in [
         "availability >= 100%",

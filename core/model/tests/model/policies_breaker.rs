@@ -29,12 +29,13 @@ fn run(counts: &str, failures: u32, open: &str) -> Run {
 /// Changes of the breaker's state, in milliseconds after the first request.
 fn changes(run: &Run) -> Vec<(BreakerState, u64)> {
     let start = run.recording.operations[0].arrived;
-    let all = run.recording.observations.iter();
-    all.filter_map(|seen| match seen.what {
-        Observed::Breaker { to, .. } => Some((to, ((seen.at - start).0 + 500_000) / 1_000_000)),
-        _ => None,
-    })
-    .collect()
+    let observations = run.recording.observations.iter();
+    observations
+        .filter_map(|seen| match seen.what {
+            Observed::Breaker { to, .. } => Some((to, ((seen.at - start).0 + 500_000) / 1_000_000)),
+            _ => None,
+        })
+        .collect()
 }
 
 #[test]

@@ -1,6 +1,6 @@
-//! Histories made by hand: a legal one, and each rule broken in it once.
+//! Constructed circuit breaker histories: a legal history, and one violation of each invariant.
 
-mod played;
+mod generated;
 
 use netsplit_base::summary::Holds;
 use netsplit_engine::recording::{Asked, Observation, Told};
@@ -39,7 +39,7 @@ fn judge(plan: &Plan, recording: &Recording) -> Judgement {
     check(&Facts::new(plan, recording))
 }
 
-fn usual() -> Plan {
+fn default_plan() -> Plan {
     plan(&serde_json::json!({ "failures": 2, "open": "10s" }))
 }
 
@@ -47,7 +47,7 @@ fn at(seconds: u64) -> Instant {
     Instant(seconds * 1_000_000_000)
 }
 
-/// A history in the making: each call to it is the next turn.
+/// A history builder. Each recorded event gets the next sequence number.
 #[derive(Default)]
 struct History {
     recording: Recording,
@@ -60,7 +60,7 @@ impl History {
         self.turn
     }
 
-    fn ask(&mut self, seconds: u64, passed: bool) -> usize {
+    fn begin_call(&mut self, seconds: u64, passed: bool) -> usize {
         let turn = self.turn();
         let asked = Asked {
             process: 1,
@@ -78,7 +78,7 @@ impl History {
         self.recording.guarded.len() - 1
     }
 
-    fn tell(&mut self, seconds: u64, call: usize, success: bool) {
+    fn end_call(&mut self, seconds: u64, call: usize, success: bool) {
         let turn = self.turn();
         self.recording.guarded[call].told = Some(Told {
             at: at(seconds),
@@ -93,8 +93,8 @@ impl History {
     }
 
     fn call(&mut self, seconds: u64, success: bool) {
-        let call = self.ask(seconds, true);
-        self.tell(seconds, call, success);
+        let call = self.begin_call(seconds, true);
+        self.end_call(seconds, call, success);
     }
 
     fn change(&mut self, seconds: u64, to: BreakerState, cause: Cause) {
@@ -112,7 +112,7 @@ impl History {
         });
     }
 
-    /// It has opened at 2 s, by the rules.
+    /// A legal history in which the breaker opened at 2 s.
     fn opened() -> Self {
         let mut history = Self::default();
         history.call(1, false);
@@ -121,7 +121,7 @@ impl History {
         history
     }
 
-    /// It has been half open since 12 s, by the rules.
+    /// A legal history in which the breaker has been half-open since 12 s.
     fn half_open() -> Self {
         let mut history = Self::opened();
         history.change(12, HalfOpen, Cause::Time);
@@ -129,10 +129,10 @@ impl History {
     }
 
     fn verdict(&self) -> Judgement {
-        judge(&usual(), &self.recording)
+        judge(&default_plan(), &self.recording)
     }
 
-    fn breaks(&self, rule: &str) {
+    fn assert_violates(&self, rule: &str) {
         let verdict = self.verdict();
         assert_eq!(verdict.holds, Holds::No, "{rule}: {}", verdict.says);
         assert!(verdict.says.contains(rule), "{rule}: {}", verdict.says);
@@ -142,19 +142,19 @@ impl History {
 }
 
 #[test]
-fn a_whole_round_by_the_rules_holds() {
+fn a_legal_cycle_through_all_states_passes() {
     let mut history = History::default();
-    let late = history.ask(0, true);
+    let late = history.begin_call(0, true);
     for (seconds, success) in [(1, false), (1, true), (1, false), (2, false)] {
         history.call(seconds, success);
     }
     history.change(2, Open, Cause::Calls);
-    history.ask(5, false);
-    history.tell(6, late, true);
+    history.begin_call(5, false);
+    history.end_call(6, late, true);
     history.change(12, HalfOpen, Cause::Time);
-    let probe = history.ask(12, true);
-    history.ask(12, false);
-    history.tell(13, probe, false);
+    let probe = history.begin_call(12, true);
+    history.begin_call(12, false);
+    history.end_call(13, probe, false);
     history.change(13, Open, Cause::Calls);
     history.change(24, HalfOpen, Cause::Time);
     history.call(24, true);
@@ -177,74 +177,82 @@ fn where_there_is_no_breaker_there_is_no_verdict() {
 }
 
 #[test]
-fn it_opens_at_the_threshold_and_only_there() {
+fn the_breaker_must_open_exactly_at_its_threshold() {
     let mut early = History::default();
     early.call(1, false);
     early.change(1, Open, Cause::Calls);
-    early.breaks("from closed to open although the condition for that transition was not met");
+    early.assert_violates(
+        "from closed to open although the condition for that transition was not met",
+    );
     let mut late = History::default();
     late.call(1, false);
     late.call(2, false);
-    late.ask(3, true);
+    late.begin_call(3, true);
     late.change(3, Open, Cause::Calls);
-    late.breaks("stayed closed when it should have become open");
+    late.assert_violates("stayed closed when it should have become open");
     let mut never = History::default();
     never.call(1, false);
     never.call(2, false);
-    never.breaks("stayed closed when it should have become open");
+    never.assert_violates("stayed closed when it should have become open");
     never.call(3, true);
-    never.breaks("stayed closed when it should have become open");
+    never.assert_violates("stayed closed when it should have become open");
 }
 
 #[test]
 fn while_open_no_call_passes_and_none_probes_early() {
     let mut leaky = History::opened();
-    leaky.ask(3, true);
-    leaky.breaks("admitted a call while open");
+    leaky.begin_call(3, true);
+    leaky.assert_violates("admitted a call while open");
     let mut hasty = History::opened();
     hasty.change(11, HalfOpen, Cause::Time);
-    hasty.breaks("half-open before its open duration had elapsed");
+    hasty.assert_violates("half-open before its open duration had elapsed");
     let mut stubborn = History::opened();
-    stubborn.ask(13, false);
-    stubborn.breaks("rejected a call that should have been a probe");
+    stubborn.begin_call(13, false);
+    stubborn.assert_violates("rejected a call that should have been a probe");
     let mut jump = History::opened();
     jump.change(12, Closed, Cause::Time);
-    jump.breaks("from open to closed although the condition for that transition was not met");
+    jump.assert_violates(
+        "from open to closed although the condition for that transition was not met",
+    );
 }
 
 #[test]
 fn half_open_lets_its_probes_pass_and_no_more() {
     let mut greedy = History::half_open();
-    greedy.ask(12, true);
-    greedy.ask(12, true);
-    greedy.breaks("admitted more probes than its limit");
+    greedy.begin_call(12, true);
+    greedy.begin_call(12, true);
+    greedy.assert_violates("admitted more probes than its limit");
     let mut shy = History::half_open();
-    shy.ask(12, false);
-    shy.breaks("rejected a call that should have been a probe");
+    shy.begin_call(12, false);
+    shy.assert_violates("rejected a call that should have been a probe");
     let mut blind = History::half_open();
     blind.call(12, false);
     blind.change(12, Closed, Cause::Calls);
-    blind.breaks("from half open to closed although the condition for that transition was not met");
+    blind.assert_violates(
+        "from half open to closed although the condition for that transition was not met",
+    );
     let mut hopeful = History::half_open();
-    hopeful.ask(12, true);
+    hopeful.begin_call(12, true);
     hopeful.change(13, Closed, Cause::Calls);
-    hopeful
-        .breaks("from half open to closed although the condition for that transition was not met");
+    hopeful.assert_violates(
+        "from half open to closed although the condition for that transition was not met",
+    );
 }
 
 #[test]
-fn while_closed_every_call_passes_and_states_follow_each_other() {
+fn a_closed_breaker_admits_every_call_and_transitions_are_ordered() {
     let mut closed = History::default();
-    closed.ask(1, false);
-    closed.breaks("rejected a call while closed");
+    closed.begin_call(1, false);
+    closed.assert_violates("rejected a call while closed");
     let mut broken = History::default();
     broken.change(1, HalfOpen, Cause::Time);
-    broken
-        .breaks("from closed to half open although the condition for that transition was not met");
+    broken.assert_violates(
+        "from closed to half open although the condition for that transition was not met",
+    );
 }
 
 #[test]
-fn shares_and_slow_calls_are_counted_too() {
+fn failure_ratios_and_slow_calls_are_checked() {
     let by_share = plan(&serde_json::json!({
         "open": "10s",
         "slow": "500ms",
@@ -255,8 +263,8 @@ fn shares_and_slow_calls_are_counted_too() {
         history.call(seconds, success);
     }
     // Of the four calls of the last ten seconds one has failed and one was slow.
-    let slow = history.ask(22, true);
-    history.tell(23, slow, true);
+    let slow = history.begin_call(22, true);
+    history.end_call(23, slow, true);
     let holds = |history: &History| judge(&by_share, &history.recording).holds;
     assert_eq!(holds(&history), Holds::No, "it had to open");
     history.change(23, Open, Cause::Calls);
@@ -264,7 +272,7 @@ fn shares_and_slow_calls_are_counted_too() {
 }
 
 #[test]
-fn an_intervention_changes_the_rules_from_its_moment_on() {
+fn changed_settings_apply_from_the_time_of_the_change() {
     let set = serde_json::json!([
         { "fault": "set", "at": "5s", "path": "calls.users->a.breaker.open", "value": "1s" }
     ]);

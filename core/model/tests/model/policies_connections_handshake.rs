@@ -26,8 +26,9 @@ fn run(tls: &str, reuse: bool, faults: &Value) -> Run {
 
 /// Latency of each request in milliseconds.
 fn latencies(run: &Run) -> Vec<u64> {
-    let all = run.recording.operations.iter();
-    all.map(|own| ((own.completed - own.arrived).0 + 500_000) / 1_000_000)
+    let requests = run.recording.operations.iter();
+    requests
+        .map(|request| ((request.completed - request.arrived).0 + 500_000) / 1_000_000)
         .collect()
 }
 

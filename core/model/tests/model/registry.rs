@@ -1,4 +1,4 @@
-//! Registries in whole runs: a dead instance gets calls until it has left every list.
+//! End-to-end service discovery tests: a dead instance receives calls until every cached list has dropped it.
 
 use serde_json::{Value, json};
 
@@ -6,7 +6,7 @@ use crate::measured::value;
 use netsplit_model::runner::{plan, run};
 use netsplit_model::scenario::Document;
 
-/// Three copies of an app that send a heartbeat a second, are listed for 5 s, and have callers that ask every 2 s.
+/// Three instances with a 1 s heartbeat and a 5 s TTL, whose callers refresh their lists every 2 s.
 fn app(changes: &[(&str, Value)]) -> Document {
     let mut document = Document::from_value(json!({
         "v": 1, "duration": "40s",
@@ -26,12 +26,12 @@ fn app(changes: &[(&str, Value)]) -> Document {
     document
 }
 
-fn crash(target: &str, lasts: &str) -> Value {
-    json!({ "fault": "crash", "at": "10s", "lasts": lasts, "target": target, "scope": "host" })
+fn crash(target: &str, duration: &str) -> Value {
+    json!({ "fault": "crash", "at": "10s", "lasts": duration, "target": target, "scope": "host" })
 }
 
 #[test]
-fn who_is_down_is_called_until_it_is_off_all_lists() {
+fn a_crashed_instance_receives_calls_until_every_list_drops_it() {
     let run = run(&app(&[("faults", json!([crash("app/2", "30s")]))]), 1).unwrap();
     let (delisted, forgotten) = (value(&run, "delisted"), value(&run, "forgotten"));
     assert!((4.0..5.01).contains(&delisted), "{delisted}");
@@ -39,7 +39,7 @@ fn who_is_down_is_called_until_it_is_off_all_lists() {
         (delisted - 0.05..delisted + 2.1).contains(&forgotten),
         "{forgotten}"
     );
-    // One request in three goes there, and each of them fails, like the few that it had begun when it crashed.
+    // A third of the requests go to the crashed instance and fail, as do the few that it was serving.
     let misdirected = value(&run, "misdirected");
     assert!(
         (misdirected - forgotten * 100.0 / 3.0).abs() < 2.0,
@@ -54,7 +54,7 @@ fn who_is_down_is_called_until_it_is_off_all_lists() {
 }
 
 #[test]
-fn who_is_back_is_called_again() {
+fn a_restarted_instance_receives_calls_again() {
     let run = run(&app(&[("faults", json!([crash("app/2", "15s")]))]), 1).unwrap();
     let mut processes = run.plan.shape.topology.processes.iter();
     let process = processes
@@ -70,7 +70,7 @@ fn who_is_back_is_called_again() {
 }
 
 #[test]
-fn without_a_registry_old_lists_hold() {
+fn callers_keep_cached_lists_while_the_registry_is_down() {
     let registry = crash("registry", "30s");
     let alone = run(&app(&[("faults", json!([registry]))]), 1).unwrap();
     assert_eq!(value(&alone, "availability"), 1.0);
@@ -92,13 +92,13 @@ fn a_list_survives_a_crash_of_its_registry() {
 }
 
 #[test]
-fn a_time_to_live_that_is_too_short_drops_who_is_up() {
+fn a_short_ttl_drops_healthy_instances() {
     let run = run(&app(&[("nodes.registry.ttl", json!("500ms"))]), 1).unwrap();
     assert!(value(&run, "wrongly_delisted") > 90.0);
 }
 
 #[test]
-fn other_settings_hold_from_the_middle_of_a_run_on() {
+fn registry_settings_can_change_during_a_run() {
     let set = json!({ "fault": "set", "at": "5s", "path": "nodes.registry.ttl", "value": "15s" });
     let faults = json!([set, crash("app/2", "30s")]);
     let run = run(&app(&[("faults", faults)]), 1).unwrap();
@@ -107,7 +107,7 @@ fn other_settings_hold_from_the_middle_of_a_run_on() {
 }
 
 #[test]
-fn what_is_no_registry_is_refused() {
+fn a_registry_of_the_wrong_node_kind_is_rejected() {
     let cases = [
         (
             "nodes.app.registers.at",

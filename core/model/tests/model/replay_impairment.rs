@@ -6,36 +6,43 @@ use netsplit_engine::kernel::{LinkCondition, ProcessCondition};
 use netsplit_replay::internal::tested::impairment::{RouteLinks, of_process};
 
 #[test]
-fn a_process_that_is_fine_has_none() {
+fn a_healthy_process_has_no_impairments() {
     assert!(of_process(&ProcessCondition::default()).is_empty());
     assert!(
-        together(&[LinkCondition::default()])
+        route_links(&[LinkCondition::default()])
             .impairments()
             .is_empty()
     );
 }
 
 #[test]
-fn each_kind_is_told() {
+fn every_impairment_kind_is_reported() {
     let condition = ProcessCondition {
         slowness: 10.0,
         errors: 0.25,
         clock_offset: -2_000_000_000,
         ..ProcessCondition::default()
     };
-    let all = of_process(&condition);
-    let kinds: Vec<Kind> = all.iter().map(|one| one.kind).collect();
+    let impairments = of_process(&condition);
+    let kinds: Vec<Kind> = impairments
+        .iter()
+        .map(|impairment| impairment.kind)
+        .collect();
     assert_eq!(kinds, [Kind::Slow, Kind::Faulty, Kind::Clock]);
-    assert_eq!(all[0].says, "processing takes 10x as long");
-    assert!(all[2].says.contains("offset -2 s"), "{}", all[2].says);
+    assert_eq!(impairments[0].says, "processing takes 10x as long");
+    assert!(
+        impairments[2].says.contains("offset -2 s"),
+        "{}",
+        impairments[2].says
+    );
 }
 
-fn together(links: &[LinkCondition]) -> RouteLinks {
-    let mut all = RouteLinks::default();
+fn route_links(links: &[LinkCondition]) -> RouteLinks {
+    let mut route = RouteLinks::default();
     for link in links {
-        all.take(link);
+        route.take(link);
     }
-    all
+    route
 }
 
 #[test]
@@ -51,9 +58,9 @@ fn a_route_is_as_bad_as_its_worst_link() {
             ..LinkCondition::default()
         },
     ];
-    let route = together(&links);
+    let route = route_links(&links);
     assert_eq!(route.cut(), 0.5);
-    let all = route.impairments();
-    assert_eq!(all[0].says, "200ms of added latency");
-    assert_eq!(all[1].kind, Kind::Lossy);
+    let impairments = route.impairments();
+    assert_eq!(impairments[0].says, "200ms of added latency");
+    assert_eq!(impairments[1].kind, Kind::Lossy);
 }

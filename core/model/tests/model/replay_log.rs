@@ -16,10 +16,10 @@ fn lines_are_found_by_words_by_kind_and_by_node() {
         let sought = Sought { text, node, kind };
         replay.log_of(Instant::from_secs(12.0), usize::MAX, &sought)
     };
-    let all = log("", EventKind::All, None);
+    let unfiltered = log("", EventKind::All, None);
     let notable = log("", EventKind::Notable, None);
-    assert!(!notable.is_empty() && notable.len() * 10 < all.len());
-    assert!(notable.iter().all(|line| all.contains(line)));
+    assert!(!notable.is_empty() && notable.len() * 10 < unfiltered.len());
+    assert!(notable.iter().all(|line| unfiltered.contains(line)));
     let kinds = [
         EventKind::Message,
         EventKind::Request,
@@ -29,24 +29,24 @@ fn lines_are_found_by_words_by_kind_and_by_node() {
     let parts = kinds.map(|kind| log("", kind, None).len());
     assert_eq!(
         parts.iter().sum::<usize>(),
-        all.len(),
+        unfiltered.len(),
         "each line is of one kind"
     );
     let nodes = 0..run.plan.shape.topology.nodes.len() as u32;
     for node in nodes {
         let here = log("", EventKind::All, Some(node));
-        assert!(!here.is_empty() && here.len() < all.len());
+        assert!(!here.is_empty() && here.len() < unfiltered.len());
     }
-    let place = &all
+    let place = &unfiltered
         .iter()
         .find(|line| line.place.contains(' '))
         .unwrap()
         .place;
-    let found = log(&place.to_uppercase(), EventKind::All, None);
-    assert!(found.iter().all(|line| {
+    let matching = log(&place.to_uppercase(), EventKind::All, None);
+    assert!(matching.iter().all(|line| {
         let text = format!("{} {}", line.place, line.says);
         place.split(' ').all(|word| text.contains(word))
     }));
-    assert!(!found.is_empty());
+    assert!(!matching.is_empty());
     assert!(log("nothing says this", EventKind::All, None).is_empty());
 }

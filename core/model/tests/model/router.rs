@@ -1,4 +1,4 @@
-//! Partitioned stores in whole systems: what moves when a shard joins or leaves, and that nothing is lost on the way.
+//! End-to-end sharding tests: keys migrate without loss when a shard joins or leaves.
 
 use netsplit_base::summary::Holds;
 use netsplit_base::time::Instant;
@@ -8,7 +8,7 @@ use crate::measured::{self, check, value};
 use netsplit_model::runner::{self, Run};
 use netsplit_model::scenario::Document;
 
-/// Four stores behind a router, of which three are in use until 4 s; `changes` by path.
+/// Four shards behind a router, three of them in use until 4 s. `changes` overrides settings by path.
 fn shards(changes: &[(&str, Value)]) -> Result<Run, String> {
     runner::run(&document(changes), 1).map_err(|issues| issues.to_string())
 }
@@ -39,14 +39,14 @@ fn document(changes: &[(&str, Value)]) -> Document {
 }
 
 fn verdict(run: &Run, id: &str) -> (Holds, String) {
-    let found = measured::verdict(run, id);
-    let evidence = found.evidence.as_ref().map(|evidence| &evidence.says);
-    (found.holds, evidence.unwrap_or(&found.says).clone())
+    let result = measured::verdict(run, id);
+    let evidence = result.evidence.as_ref().map(|evidence| &evidence.says);
+    (result.holds, evidence.unwrap_or(&result.says).clone())
 }
 
 #[test]
 fn a_shard_joins_and_takes_its_share() {
-    for (by, least, most) in [
+    for (by, min, max) in [
         ("modulo", 0.749, 0.751),
         ("ring", 0.15, 0.35),
         ("range", 0.49, 0.51),
@@ -54,7 +54,7 @@ fn a_shard_joins_and_takes_its_share() {
         let run = shards(&[("nodes.router.by", json!(by))]).unwrap();
         check(&run, by);
         let moved = value(&run, "keys_moved");
-        assert!((least..most).contains(&moved), "{by}: {moved}");
+        assert!((min..max).contains(&moved), "{by}: {moved}");
         let took = value(&run, "rebalancing");
         assert!((took - moved * 600.0 / 200.0).abs() < 0.1, "{by}: {took} s");
         assert_eq!(value(&run, "availability"), 1.0, "{by}");
@@ -62,7 +62,7 @@ fn a_shard_joins_and_takes_its_share() {
 }
 
 #[test]
-fn a_shard_leaves_with_nothing_left_behind() {
+fn a_leaving_shard_hands_over_all_its_keys() {
     let leave = json!([
         { "fault": "set", "at": "3s", "path": "nodes.router.active", "value": 2 },
         { "fault": "set", "at": "4s", "path": "nodes.router.active", "value": 4 }
@@ -73,7 +73,7 @@ fn a_shard_leaves_with_nothing_left_behind() {
 }
 
 #[test]
-fn nothing_is_lost_when_somebody_crashes_in_the_middle() {
+fn a_crash_during_migration_loses_no_data() {
     for target in ["router", "one", "four"] {
         let faults = json!([
             { "fault": "set", "at": "4s", "path": "nodes.router.active", "value": 4 },
@@ -93,8 +93,8 @@ fn a_search_is_as_slow_as_the_slowest_shard() {
         check(&run, "search");
         value(&run, "p50")
     };
-    let (one, all) = (p50(json!(["look"])), p50(json!(["search"])));
-    assert!(all > 1.3 * one, "{one} {all}");
+    let (lookup, search) = (p50(json!(["look"])), p50(json!(["search"])));
+    assert!(search > 1.3 * lookup, "{lookup} {search}");
 }
 
 #[test]
@@ -104,9 +104,9 @@ fn data_leaves_its_region_unless_it_is_kept_there() {
     assert!(run.summary.verdict("data-at-home").is_none());
     let required = ("objectives", json!([{ "want": "data-at-home" }]));
     let run = shards(&[abroad.clone(), required]).unwrap();
-    let (holds, says) = verdict(&run, "data-at-home");
+    let (holds, message) = verdict(&run, "data-at-home");
     assert_eq!(holds, Holds::No);
-    assert!(says.contains("to two, in region us"), "{says}");
+    assert!(message.contains("to two, in region us"), "{message}");
     let kept = [abroad, ("nodes.router.by", json!("region"))];
     check(&shards(&kept).unwrap(), "region");
     let nowhere = [
@@ -117,13 +117,13 @@ fn data_leaves_its_region_unless_it_is_kept_there() {
     assert!(refused.contains("region, asia, found none"), "{refused}");
 }
 
-/// Two routers of the same shards, of which one has not heard of the new one.
+/// Two routers share the shards, but only one knows of the new shard.
 #[test]
-fn routers_that_disagree_are_found_out() {
-    let other =
+fn inconsistent_routers_are_detected() {
+    let stale_router =
         json!({ "kind": "router", "keys": 600, "shards": ["one", "two", "three"], "by": "modulo" });
     let changes = [
-        ("nodes.other", other),
+        ("nodes.other", stale_router),
         ("nodes.others", json!({ "kind": "client" })),
         ("nodes.router.by", json!("modulo")),
         (
@@ -132,14 +132,14 @@ fn routers_that_disagree_are_found_out() {
         ),
     ];
     let run = shards(&changes).unwrap();
-    let (holds, says) = verdict(&run, "one-shard-a-key");
+    let (holds, message) = verdict(&run, "one-shard-a-key");
     assert_eq!(holds, Holds::No);
-    assert!(says.contains("had not been migrated"), "{says}");
+    assert!(message.contains("had not been migrated"), "{message}");
 }
 
 #[test]
-fn what_makes_no_sense_is_refused_where_it_stands() {
-    for (path, value, says) in [
+fn invalid_router_settings_are_rejected_with_their_path() {
+    for (path, value, message) in [
         (
             "nodes.router.shards",
             json!([]),
@@ -186,10 +186,10 @@ fn what_makes_no_sense_is_refused_where_it_stands() {
             "found the unknown request type \"find\"",
         ),
     ] {
-        // Only ranges have borders.
+        // Only range sharding has split points.
         let changes = [(path, value.clone()), ("nodes.router.by", json!("range"))];
         let refused = shards(&changes).expect_err("it makes no sense");
-        assert!(refused.contains(says), "{path} = {value}: {refused}");
+        assert!(refused.contains(message), "{path} = {value}: {refused}");
     }
 }
 
@@ -207,7 +207,7 @@ fn with_bandwidth(bandwidth: &str, fault: Option<Value>) -> Run {
 }
 
 #[test]
-fn data_moves_as_fast_as_both_bandwidth_and_pace_allow() {
+fn migration_is_limited_by_bandwidth_and_migration_rate() {
     for (bandwidth, expected) in [("50MB", 9.0), ("100MB", 4.5), ("10GB", 2.25)] {
         let took = value(&with_bandwidth(bandwidth, None), "rebalancing");
         assert!(
@@ -218,8 +218,8 @@ fn data_moves_as_fast_as_both_bandwidth_and_pace_allow() {
 }
 
 #[test]
-fn a_key_is_not_available_while_its_data_is_on_its_way() {
-    // 10 s for one key, and users wait for 2 s.
+fn a_key_is_unavailable_while_it_migrates() {
+    // A key takes 10 s to migrate, and users time out after 2 s.
     let availability = value(&with_bandwidth("100KB", None), "availability");
     assert!((0.99..1.0).contains(&availability), "{availability}");
 }
@@ -235,13 +235,13 @@ fn transfers_go_on_after_a_crash_or_a_pause() {
 
 /// The hash ring does not depend on when the router restarts.
 #[test]
-fn other_luck_moves_no_key() {
+fn reseeding_moves_no_key() {
     let restart = json!([{ "fault": "restart", "at": "3s", "target": "router", "boot": "100ms" }]);
     let document = document(&[("nodes.router.by", json!("ring")), ("faults", restart)]);
     let plan = std::sync::Arc::new(runner::plan(&document).unwrap());
-    let other = netsplit_base::luck::Seed(1 << 32 | 1);
+    let other_seed = netsplit_base::luck::Seed(1 << 32 | 1);
     let simulation =
-        runner::simulation(&plan, 1, None).with_luck_from(Instant::from_secs(2.0), other);
+        runner::simulation(&plan, 1, None).with_luck_from(Instant::from_secs(2.0), other_seed);
     let summary = runner::judge(&plan, &simulation.run());
     assert_eq!(summary.metric("keys_moved").unwrap().value, Some(0.0));
 }

@@ -18,7 +18,7 @@ fn simulation(scenario: serde_json::Value) -> Simulation {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn what_piles_up_ends_the_run() {
+fn an_unbounded_backlog_ends_the_run_at_the_memory_limit() {
     let flood = |handler: serde_json::Value| {
         json!({
             "v": 1,
@@ -46,7 +46,7 @@ fn what_piles_up_ends_the_run() {
 
 /// A store whose processes lose every packet to each other and then crash, one after the other.
 #[test]
-fn nothing_is_kept_for_the_dead() {
+fn crashed_processes_retain_no_memory() {
     let crash = |process: u32| json!({ "fault": "crash", "at": format!("{}s", 2 + process), "target": format!("db/{process}") });
     let mut run = simulation(json!({
         "v": 1,

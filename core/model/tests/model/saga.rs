@@ -42,7 +42,7 @@ fn transfers(rate: &str, changes: &[(&str, Value)]) -> Run {
     run(&document, 1).unwrap()
 }
 
-fn all(run: &Run) -> Vec<Saga> {
+fn sagas_of(run: &Run) -> Vec<Saga> {
     sagas(&run.plan, &run.recording, Instant::NEVER)
 }
 
@@ -50,20 +50,20 @@ fn all(run: &Run) -> Vec<Saga> {
 fn a_hundred_dollars_go_from_a_to_b() {
     let run = transfers("2/s", &[]);
     check(&run, "quiet");
-    let done = all(&run);
+    let done = sagas_of(&run);
     let requests = run.recording.operations.len() as u64;
     assert_eq!(done.len() as u64, requests - run.recording.in_flight);
     for saga in &done {
         let moved: Vec<_> = saga.steps.iter().map(|step| step.moved).collect();
         assert_eq!(moved, [-100, 100]);
         let took = saga.progress - saga.begun;
-        // Two orders, each with work, a sync and two messages, and a sync of the log after each.
+        // Two commands, each with work, an fsync and two messages, and an fsync of the saga log after each.
         assert_eq!(took.0, 2 * (1 + 3 + 2 + 1 + 2) * 1_000_000);
     }
 }
 
 #[test]
-fn steps_at_once_take_as_long_as_one() {
+fn parallel_steps_take_as_long_as_one_step() {
     for refuse in ["0%", "100%"] {
         let changes = [
             ("nodes.transfer.at_once", json!(true)),
@@ -71,9 +71,9 @@ fn steps_at_once_take_as_long_as_one() {
         ];
         let run = transfers("2/s", &changes);
         check(&run, refuse);
-        for saga in all(&run) {
+        for saga in sagas_of(&run) {
             let took = saga.progress - saga.begun;
-            // An order with work, a sync and two messages, and a sync of the log; and the same again for the way back.
+            // A command takes work, an fsync, two messages and an fsync of the saga log. Compensation takes the same again.
             let rounds = if refuse == "0%" { 1 } else { 2 };
             assert_eq!(took.0, rounds * (1 + 3 + 2 + 1 + 2) * 1_000_000);
         }
@@ -81,7 +81,7 @@ fn steps_at_once_take_as_long_as_one() {
 }
 
 #[test]
-fn a_trip_is_booked_as_a_whole_or_not_at_all_without_any_money() {
+fn a_booking_saga_without_money_is_all_or_nothing() {
     let steps = json!([{ "action": "a" }, { "action": "b" }, { "action": "a" }]);
     for (refuse, outcome) in [("0%", Outcome::Success), ("100%", Outcome::Compensated)] {
         let changes = [
@@ -94,15 +94,15 @@ fn a_trip_is_booked_as_a_whole_or_not_at_all_without_any_money() {
             .recording
             .operations
             .iter()
-            .filter_map(|own| own.outcome);
-        assert!(outcomes.clone().all(|own| own == outcome) && outcomes.count() > 5);
-        let mut steps = all(&run).into_iter().flat_map(|saga| saga.steps);
+            .filter_map(|request| request.outcome);
+        assert!(outcomes.clone().all(|actual| actual == outcome) && outcomes.count() > 5);
+        let mut steps = sagas_of(&run).into_iter().flat_map(|saga| saga.steps);
         assert!(steps.all(|step| step.moved == 0));
     }
 }
 
 #[test]
-fn a_saga_that_takes_too_long_turns_back() {
+fn a_saga_that_times_out_compensates() {
     let slow =
         json!([{ "fault": "slow", "at": "3s", "lasts": "2s", "target": "b", "factor": 100 }]);
     for (limit, outcome) in [
@@ -118,18 +118,18 @@ fn a_saga_that_takes_too_long_turns_back() {
         let run = transfers("1/s", &changes);
         check(&run, "slow");
         let operations = run.recording.operations.iter();
-        let hit = operations.filter(|own| (3.1..4.5).contains(&own.arrived.as_secs()));
-        let outcomes: Vec<_> = hit.filter_map(|own| own.outcome).collect();
+        let hit = operations.filter(|request| (3.1..4.5).contains(&request.arrived.as_secs()));
+        let outcomes: Vec<_> = hit.filter_map(|request| request.outcome).collect();
         assert!(!outcomes.is_empty());
         assert!(
-            outcomes.iter().all(|own| *own == outcome),
+            outcomes.iter().all(|actual| *actual == outcome),
             "{limit}: {outcomes:?}"
         );
     }
 }
 
 #[test]
-fn it_ends_well_whenever_anybody_crashes() {
+fn guarantees_hold_for_a_crash_of_any_node_at_any_time() {
     for refuse in ["0%", "100%"] {
         for target in ["transfer", "a", "b"] {
             // The only saga begins at 1 s and takes less than 30 ms.
@@ -139,7 +139,7 @@ fn it_ends_well_whenever_anybody_crashes() {
                 let run = transfers("1/s", &changes);
                 let case = format!("{target} crashes at {at} ms, B refuses {refuse}");
                 check(&run, &case);
-                let ended = all(&run);
+                let ended = sagas_of(&run);
                 assert!(
                     ended.iter().all(|saga| saga.outcome().is_some()),
                     "{case}: {ended:?}"
@@ -164,24 +164,24 @@ fn a_request_that_is_repeated_is_one_saga() {
     let route = &run.summary.routes;
     let calls = route.iter().find(|route| route.route == "users->transfer");
     assert!(calls.unwrap().attempts > calls.unwrap().originals + 20);
-    let done = all(&run);
+    let done = sagas_of(&run);
     let requests = &run.recording.operations;
     assert!(done.len() <= requests.len());
     for saga in done {
         let moved: Vec<_> = saga.steps.iter().map(|step| step.moved.abs()).collect();
         assert!(moved.iter().all(|moved| *moved <= 100), "{moved:?}");
-        let told = requests[saga.request() as usize].outcome;
-        if told == Some(Outcome::Success) {
+        let client_outcome = requests[saga.request() as usize].outcome;
+        if client_outcome == Some(Outcome::Success) {
             assert_eq!(saga.outcome(), Some(saga::SagaOutcome::Completed));
         }
     }
 }
 
 #[test]
-fn a_debit_without_cover_is_refused() {
+fn a_debit_with_insufficient_funds_is_rejected() {
     let run = transfers("10/s", &[("nodes.a.balance", json!(200))]);
     check(&run, "no cover");
-    let completed = all(&run)
+    let completed = sagas_of(&run)
         .iter()
         .filter(|saga| saga.outcome() == Some(saga::SagaOutcome::Completed))
         .count();
@@ -193,15 +193,15 @@ fn a_debit_without_cover_is_refused() {
 }
 
 #[test]
-fn who_gives_up_loses_money_and_who_waits_for_the_dead_is_stuck() {
+fn a_dead_participant_blocks_a_saga_and_giving_up_loses_money() {
     let down = json!([{ "fault": "crash", "at": "1s", "target": "b" }]);
     let waits = transfers("10/s", &[("faults", down.clone())]);
-    let found = VERDICTS.map(|id| verdict(&waits, id).holds);
-    assert_eq!(found, [Holds::Undecided, Holds::Undecided, Holds::No]);
+    let results = VERDICTS.map(|id| verdict(&waits, id).holds);
+    assert_eq!(results, [Holds::Undecided, Holds::Undecided, Holds::No]);
     let limit = ("nodes.transfer.compensations", json!(2));
     let gives_up = transfers("10/s", &[("faults", down), limit]);
-    let found = VERDICTS.map(|id| verdict(&gives_up, id).holds);
-    assert_eq!(found, [Holds::No, Holds::No, Holds::No]);
+    let results = VERDICTS.map(|id| verdict(&gives_up, id).holds);
+    assert_eq!(results, [Holds::No, Holds::No, Holds::No]);
     let stuck = gives_up.summary.verdicts.iter();
     let stuck = stuck.filter(|verdict| VERDICTS.contains(&verdict.id.as_str()));
     for evidence in stuck.map(|verdict| verdict.evidence.as_ref().unwrap()) {
@@ -211,17 +211,20 @@ fn who_gives_up_loses_money_and_who_waits_for_the_dead_is_stuck() {
 }
 
 #[test]
-fn a_read_is_told_how_many_sagas_are_under_way() {
+fn a_read_returns_the_number_of_sagas_in_flight() {
     let mix = ("workload.users.mix.reads", json!("50%"));
     let down = json!([{ "fault": "pause", "at": "1s", "target": "b" }]);
     let run = transfers("20/s", &[mix, ("faults", down)]);
     let reads = run.recording.operations.iter();
     let reads = reads.filter(|operation| operation.value > 0 && operation.is_success());
-    let told: Vec<_> = reads
+    let responses: Vec<_> = reads
         .filter(|operation| operation.kind == Verb::Read)
         .map(|operation| operation.value)
         .collect();
-    assert!(told.len() > 20 && told.is_sorted(), "{told:?}");
+    assert!(
+        responses.len() > 20 && responses.is_sorted(),
+        "{responses:?}"
+    );
 }
 
 #[test]

@@ -17,7 +17,7 @@ use netsplit_model::node_kinds::saga::params::Moves;
 use netsplit_model::scenario::Document;
 
 const COMPLETED: Phase = Phase::Ended(SagaOutcome::Completed);
-const BACK: Phase = Phase::Ended(SagaOutcome::Compensated);
+const COMPENSATED: Phase = Phase::Ended(SagaOutcome::Compensated);
 
 /// Transfers from A to B: processes 0 and 1, their orchestrator is process 2.
 fn plan() -> Plan {
@@ -46,7 +46,7 @@ fn at(millis: u64) -> Instant {
     Instant(millis * 1_000_000)
 }
 
-/// The saga of request 7, which got as far as this in its first second.
+/// The saga of request 7, which reached this phase in its first second.
 fn saga(phase: Phase, effects: [Option<Effect>; 2]) -> Saga {
     let step = |(participant, effect): (u32, Option<Effect>)| SagaStep {
         participant,
@@ -84,7 +84,7 @@ fn half_way() -> Saga {
     saga(Phase::Acting { step: 1 }, [Some(Acted), None])
 }
 
-fn turning_back() -> Saga {
+fn compensating() -> Saga {
     saga(
         Phase::Compensating { left: 1 },
         [Some(Acted), Some(Refused)],
@@ -92,14 +92,17 @@ fn turning_back() -> Saga {
 }
 
 #[test]
-fn a_saga_that_is_over_is_whole() {
+fn a_finished_saga_must_be_atomic() {
     for (saga, holds) in [
         (saga(COMPLETED, [Some(Acted), Some(Acted)]), Holds::Yes),
         (saga(COMPLETED, [Some(Acted), None]), Holds::No),
-        (saga(BACK, [Some(Compensated), Some(Refused)]), Holds::Yes),
-        (saga(BACK, [Some(Acted), Some(Refused)]), Holds::No),
+        (
+            saga(COMPENSATED, [Some(Compensated), Some(Refused)]),
+            Holds::Yes,
+        ),
+        (saga(COMPENSATED, [Some(Acted), Some(Refused)]), Holds::No),
         (half_way(), Holds::Undecided),
-        (given_up(turning_back()), Holds::No),
+        (given_up(compensating()), Holds::No),
         (
             given_up(saga(Phase::Compensating { left: 1 }, [None, Some(Refused)])),
             Holds::Yes,
@@ -111,16 +114,16 @@ fn a_saga_that_is_over_is_whole() {
 }
 
 #[test]
-fn ends_are_counted_and_what_is_left_has_a_name() {
+fn outcomes_are_counted_and_leftover_effects_are_named() {
     let done = saga(COMPLETED, [Some(Acted), Some(Acted)]);
-    let back = saga(BACK, [Some(Compensated), Some(Refused)]);
+    let back = saga(COMPENSATED, [Some(Compensated), Some(Refused)]);
     let sagas = [done.clone(), done, back, half_way()];
     let verdict = atomicity(&sagas);
     assert_eq!(
         verdict.says,
         "Sagas: 4 started, 3 finished (2 completed, 1 compensated)."
     );
-    let evidence = atomicity(&[given_up(turning_back())]).evidence;
+    let evidence = atomicity(&[given_up(compensating())]).evidence;
     let evidence = evidence.expect("what is wrong is shown");
     assert_eq!(
         (evidence.requests, evidence.processes),
@@ -133,7 +136,7 @@ fn ends_are_counted_and_what_is_left_has_a_name() {
 }
 
 #[test]
-fn money_under_way_is_not_lost_and_money_left_behind_is() {
+fn money_in_flight_is_conserved_but_abandoned_money_is_lost() {
     let done = saga(COMPLETED, [Some(Acted); 2]);
     let verdict = money_conserved(&plan(), &[done, half_way()]);
     assert_eq!(verdict.holds, Holds::Yes);
@@ -141,7 +144,7 @@ fn money_under_way_is_not_lost_and_money_left_behind_is() {
         verdict.says,
         "The accounts held $60,000 at the start and $59,900 at the end, and unfinished sagas are still transferring $100."
     );
-    let verdict = money_conserved(&plan(), &[given_up(turning_back())]);
+    let verdict = money_conserved(&plan(), &[given_up(compensating())]);
     assert_eq!(verdict.holds, Holds::No);
     assert_eq!(
         verdict.says,
@@ -151,11 +154,11 @@ fn money_under_way_is_not_lost_and_money_left_behind_is() {
 
 #[test]
 fn a_saga_is_stuck_when_it_waits_for_longer_than_all_attempts_take() {
-    // Half as long again as 50, 100 and 200 ms.
+    // The limit is 1.5 times the sum of 50, 100 and 200 ms.
     for (saga, end, holds) in [
         (half_way(), 1_525, Holds::Undecided),
         (half_way(), 1_526, Holds::No),
-        (given_up(turning_back()), 1_001, Holds::No),
+        (given_up(compensating()), 1_001, Holds::No),
         (saga(COMPLETED, [Some(Acted); 2]), 9_000, Holds::Yes),
     ] {
         let recording = Recording {
@@ -168,6 +171,6 @@ fn a_saga_is_stuck_when_it_waits_for_longer_than_all_attempts_take() {
 }
 
 #[test]
-fn a_debt_has_its_sign_before_the_dollars() {
+fn a_negative_amount_has_its_minus_before_the_dollar_sign() {
     assert_eq!([-5, 0, 5].map(dollars), ["-$5", "$0", "$5"]);
 }

@@ -19,7 +19,7 @@ fn every_alias_names_a_declared_key_and_hides_none() {
     for (owner, keys) in KEYS {
         let mut count = 0;
         each_schema(&mut schema, owner, &mut |object| {
-            // A try may also be a plain string.
+            // A story step may also be a plain string.
             if object["type"] == "string" {
                 return;
             }
@@ -168,9 +168,9 @@ fn settings_take_aliases() {
 
 #[test]
 fn two_spellings_of_a_key_are_refused() {
-    for other in ["concurrency", "threads"] {
+    for alias in ["concurrency", "threads"] {
         let both =
-            document(json!({ "nodes": { "a": { "kind": "service", other: 1, "workers": 2 } } }));
+            document(json!({ "nodes": { "a": { "kind": "service", alias: 1, "workers": 2 } } }));
         assert_eq!(
             both.scenario().unwrap_err().to_string(),
             "nodes.a.workers: found both `workers` and another spelling of `concurrency`; keep one of them"

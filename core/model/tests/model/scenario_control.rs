@@ -1,4 +1,4 @@
-//! Controls: what they show, and what a value typed for one does.
+//! Tests of reading and setting control values.
 
 use netsplit_model::scenario::*;
 use serde_json::Value;
@@ -34,7 +34,7 @@ fn text_of(document: &Document, name: &str) -> String {
 }
 
 #[test]
-fn controls_show_what_the_document_says() {
+fn controls_show_the_values_of_the_document() {
     let shown: Vec<_> = controls(&document(), &document())
         .into_iter()
         .map(|state| state.text)
@@ -55,7 +55,7 @@ fn a_template_writes_the_value_into_every_path() {
 }
 
 #[test]
-fn options_and_none_are_values_like_others() {
+fn a_control_accepts_options_and_none() {
     let mut document = document();
     apply(&mut document, "disk", "fast").unwrap();
     assert_eq!(text_of(&document, "disk"), "fast");
@@ -66,7 +66,7 @@ fn options_and_none_are_values_like_others() {
 }
 
 #[test]
-fn what_is_not_allowed_is_refused_and_changes_nothing() {
+fn an_invalid_value_is_rejected_and_changes_nothing() {
     for (name, text, part) in [
         ("rate", "2000000/s", "expected 0.001/s to 1000000/s"),
         ("rate", "5ms", "expected a rate"),
@@ -88,9 +88,9 @@ fn a_conditional_control_exists_only_under_its_condition() {
         .unwrap()
         .document();
     let bound = |document: &Document| {
-        let mut all = controls(document, &original).into_iter();
-        let found = all.find(|state| state.name == "bound");
-        found.map(|state| (state.text, state.original))
+        let mut states = controls(document, &original).into_iter();
+        let control = states.find(|state| state.name == "bound");
+        control.map(|state| (state.text, state.original))
     };
     let mut document = original.clone();
     assert_eq!(bound(&document), None);

@@ -40,7 +40,7 @@ fn items_of_lists_are_found_by_number_and_by_name() {
 }
 
 #[test]
-fn a_change_is_seen_by_whoever_reads_next() {
+fn an_edit_is_visible_to_the_next_read() {
     let mut document = netsplit_model::presets::first().document();
     let before = document.scenario().unwrap();
     assert!(Arc::ptr_eq(&before, &document.scenario().unwrap()));
@@ -51,7 +51,7 @@ fn a_change_is_seen_by_whoever_reads_next() {
 }
 
 #[test]
-fn what_is_no_scenario_is_refused_with_a_sentence() {
+fn an_invalid_document_is_rejected_with_a_message() {
     for (text, part) in [
         ("", "invalid JSON"),
         ("[]", "not an object"),

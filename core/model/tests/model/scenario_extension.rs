@@ -131,7 +131,7 @@ fn forms_sliders_and_links_include_a_setting() {
     scenario::apply(&mut changed, "delay", "6s").unwrap();
     runner::plan(&changed).unwrap();
     let fields = scenario::parameters(&changed, &original, "nodes.app");
-    let field = fields.iter().find(|one| one.name == DELAY).unwrap();
+    let field = fields.iter().find(|field| field.name == DELAY).unwrap();
     for state in [field, &scenario::controls(&changed, &original)[0]] {
         assert_eq!((&*state.text, &*state.original), ("6s", "500ms"));
         assert!(matches!(state.editor, scenario::Editor::Slider { .. }));

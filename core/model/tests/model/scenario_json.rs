@@ -4,7 +4,7 @@ use netsplit_model::scenario::read_json;
 use serde_json::Value;
 
 #[test]
-fn keys_that_stand_twice_are_refused_at_any_depth() {
+fn duplicate_keys_are_rejected_at_any_depth() {
     let paths = |text: &str| {
         let issues = read_json(text.as_bytes()).unwrap_err();
         let paths = issues.0.into_iter().map(|issue| issue.path);
@@ -18,22 +18,22 @@ fn keys_that_stand_twice_are_refused_at_any_depth() {
 }
 
 #[test]
-fn all_else_is_read_as_ever() {
+fn other_input_parses_as_in_serde_json() {
     for preset in netsplit_model::presets::all() {
         let plain: Value = serde_json::from_str(preset.text).unwrap();
         assert_eq!(read_json(preset.text.as_bytes()).unwrap(), plain);
     }
     let text = r#"[0, -0, -1, 18446744073709551615, 1e400, 0.1, "\u00e9", null, true, {}, []]"#;
     let plain = serde_json::from_str::<Value>(text).map_err(|error| error.to_string());
-    let ours = read_json(text.as_bytes()).map_err(|issues| issues.to_string());
-    assert_eq!(ours.is_err(), plain.is_err());
+    let actual = read_json(text.as_bytes()).map_err(|issues| issues.to_string());
+    assert_eq!(actual.is_err(), plain.is_err());
     let text = r#"[0, -0, -1, 18446744073709551615, 0.1, "\u00e9", null, true, {}, []]"#;
     assert_eq!(
         read_json(text.as_bytes()).unwrap(),
         serde_json::from_str::<Value>(text).unwrap()
     );
     for text in ["", "{", "[1,]", "{} x", "\u{feff}{}"] {
-        let said = read_json(text.as_bytes()).unwrap_err().to_string();
-        assert!(said.contains("invalid JSON"), "{text}: {said}");
+        let error = read_json(text.as_bytes()).unwrap_err().to_string();
+        assert!(error.contains("invalid JSON"), "{text}: {error}");
     }
 }

@@ -17,7 +17,7 @@ const TEXT: &str = r#"{
 }"#;
 
 #[test]
-fn parts_have_lines() {
+fn paths_map_to_source_lines() {
     for (path, line) in [
         ("", 1),
         ("v", 2),

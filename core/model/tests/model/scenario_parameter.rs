@@ -1,4 +1,4 @@
-//! Parameters: what is listed, and what a text that is typed for one does.
+//! Tests of listing parameters and setting them from text.
 
 use netsplit_base::params::Field;
 use netsplit_model::scenario::*;
@@ -27,7 +27,7 @@ fn set(name: &str, text: &str) -> Result<Document, String> {
 }
 
 #[test]
-fn another_variant_drops_what_it_does_not_have() {
+fn switching_variants_drops_unsupported_keys() {
     let mut document = document();
     apply(&mut document, "nodes.s.replication.durability", "memory").unwrap();
     apply(&mut document, "nodes.s.replication.mode", "raft").unwrap();
@@ -57,7 +57,7 @@ fn parameters_of_a_node_come_from_its_declaration() {
 }
 
 #[test]
-fn what_is_left_out_on_the_way_to_a_path_is_added() {
+fn setting_a_path_creates_missing_parents() {
     for (path, text, group) in [
         (
             "calls.a->s.retry.budget.ratio",
@@ -82,7 +82,7 @@ fn what_is_left_out_on_the_way_to_a_path_is_added() {
         assert!(
             state
                 .iter()
-                .any(|one| one.name == group && one.is_changed())
+                .any(|parameter| parameter.name == group && parameter.is_changed())
                 || group.contains("links")
         );
         if !group.contains("links") {
@@ -111,7 +111,7 @@ fn groups_are_added_with_their_defaults_or_as_json() {
 }
 
 #[test]
-fn what_is_refused_says_what_is_allowed_and_changes_nothing() {
+fn a_rejected_value_lists_the_allowed_values_and_changes_nothing() {
     for (name, text, part) in [
         ("nodes.s.concurrency", "0", "expected 1 to 100000"),
         ("nodes.s.kind", "robot", "\"robot\"; expected client"),
@@ -143,7 +143,7 @@ fn what_is_refused_says_what_is_allowed_and_changes_nothing() {
 }
 
 #[test]
-fn differences_are_settings_that_make_the_other() {
+fn applying_a_diff_reproduces_the_changed_document() {
     let mut to = document();
     for (path, text) in [
         ("calls.a->s.limit", "default"),

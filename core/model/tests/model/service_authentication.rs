@@ -21,7 +21,7 @@ fn a_consumer_gets_a_notice_unless_the_publisher_authenticates() {
         }));
         let plan = runner::plan(&document.unwrap()).unwrap();
         let notices = plan.notices.iter();
-        let found = notices.filter(|own| own.path == "nodes.bank.authenticate");
-        assert_eq!(found.count(), expected);
+        let matching = notices.filter(|notice| notice.path == "nodes.bank.authenticate");
+        assert_eq!(matching.count(), expected);
     }
 }

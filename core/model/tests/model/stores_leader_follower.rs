@@ -1,4 +1,4 @@
-//! Leaders and followers in whole systems: what a failover costs, and what each way to acknowledge loses.
+//! End-to-end leader-follower tests: failover time, and data loss under each acknowledgement mode.
 
 use serde_json::{Value, json};
 
@@ -31,16 +31,19 @@ fn crash() -> Value {
 }
 
 #[test]
-fn waiting_for_followers_costs_their_distance() {
+fn synchronous_replication_adds_the_latency_to_followers() {
     let p50 = |acknowledge: &str| {
         let run = store(&json!({ "acknowledge": acknowledge }), &json!([]));
         assert!(holds(&run, "linearizable") && holds(&run, "nothing-lost"));
         assert_eq!(value(&run, "availability"), 1.0);
         value(&run, "p99")
     };
-    let [alone, one, all] = ["async", "semi-sync", "sync"].map(p50);
-    assert!(alone < 0.01, "{alone}");
-    assert!(one > 0.04 && all > 0.04 && all < 0.06, "{one} {all}");
+    let [asynchronous, semi_sync, synchronous] = ["async", "semi-sync", "sync"].map(p50);
+    assert!(asynchronous < 0.01, "{asynchronous}");
+    assert!(
+        semi_sync > 0.04 && synchronous > 0.04 && synchronous < 0.06,
+        "{semi_sync} {synchronous}"
+    );
 }
 
 #[test]
@@ -52,7 +55,7 @@ fn a_failover_takes_as_long_as_the_monitor_waits() {
 }
 
 #[test]
-fn what_was_on_its_way_is_lost_unless_somebody_waited_for_it() {
+fn a_failover_loses_writes_only_with_asynchronous_replication() {
     let lost = |acknowledge: &str| {
         let mode = json!({ "acknowledge": acknowledge, "lag": "100ms" });
         let run = store(&mode, &crash());
@@ -62,16 +65,16 @@ fn what_was_on_its_way_is_lost_unless_somebody_waited_for_it() {
         );
         value(&run, "writes_lost")
     };
-    let [alone, one, all] = ["async", "semi-sync", "sync"].map(lost);
+    let [asynchronous, semi_sync, synchronous] = ["async", "semi-sync", "sync"].map(lost);
     assert!(
-        (4.0..=17.0).contains(&alone),
-        "100 writes a second for 100 ms: {alone}"
+        (4.0..=17.0).contains(&asynchronous),
+        "100 writes a second for 100 ms: {asynchronous}"
     );
-    assert_eq!((one, all), (0.0, 0.0));
+    assert_eq!((semi_sync, synchronous), (0.0, 0.0));
 }
 
 #[test]
-fn followers_answer_with_what_they_have_so_far() {
+fn follower_reads_can_be_stale() {
     let stale = |reads: &str| {
         value(
             &store(&json!({ "reads": reads }), &json!([])),
@@ -85,7 +88,7 @@ fn followers_answer_with_what_they_have_so_far() {
     assert!((0.02..0.03).contains(&lag), "{lag}");
 }
 
-/// Users who come back and read at any replica, where entries take 100 ms longer to the followers.
+/// Returning users read from any replica, and replication is delayed by 100 ms.
 fn sessions(reads: &Value, faults: &Value) -> Run {
     let mut mode =
         json!({ "mode": "leader-follower", "lag": "100ms", "heartbeat": "100ms", "timeout": "1s" });
@@ -112,30 +115,33 @@ fn sessions(reads: &Value, faults: &Value) -> Run {
 }
 
 #[test]
-fn each_kind_of_read_keeps_what_it_promises_and_costs_what_it_waits_for() {
+fn each_read_mode_has_its_guarantees_and_latency() {
     let kept = |reads: &Value| {
         let run = sessions(reads, &json!([]));
         let verdicts = ["read-your-writes", "monotonic-reads", "causal-reads"];
         (verdicts.map(|id| holds(&run, id)), run)
     };
-    let (promises, any) = kept(&json!({ "reads": "any" }));
-    assert_eq!(promises, [false; 3]);
-    let (promises, own) = kept(&json!({ "reads": "own-writes" }));
-    assert_eq!(promises, [true, false, false]);
-    let (promises, causal) = kept(&json!({ "reads": "causal" }));
-    assert_eq!(promises, [true; 3]);
-    let (promises, leader) = kept(&json!({ "reads": "leader" }));
-    assert_eq!(promises, [true; 3]);
+    let (guarantees, any) = kept(&json!({ "reads": "any" }));
+    assert_eq!(guarantees, [false; 3]);
+    let (guarantees, own_writes) = kept(&json!({ "reads": "own-writes" }));
+    assert_eq!(guarantees, [true, false, false]);
+    let (guarantees, causal) = kept(&json!({ "reads": "causal" }));
+    assert_eq!(guarantees, [true; 3]);
+    let (guarantees, leader) = kept(&json!({ "reads": "leader" }));
+    assert_eq!(guarantees, [true; 3]);
     let (_, waiting) = kept(&json!({ "reads": "causal", "wait": "200ms" }));
     assert!(holds(&waiting, "causal-reads"));
-    let stale = [&any, &own, &causal, &leader].map(|run| value(run, "stale_reads"));
-    assert!(stale.is_sorted_by(|one, next| one > next), "{stale:?}");
+    let stale = [&any, &own_writes, &causal, &leader].map(|run| value(run, "stale_reads"));
+    assert!(
+        stale.is_sorted_by(|previous, next| previous > next),
+        "{stale:?}"
+    );
     assert_eq!(stale[3], 0.0);
     assert!(value(&waiting, "p99") > 0.05 && value(&causal, "p99") < 0.02);
 }
 
 #[test]
-fn bounded_reads_are_behind_by_the_bound_at_most_even_if_the_leader_is_out_of_reach() {
+fn bounded_staleness_holds_while_the_leader_is_unreachable() {
     let cut =
         json!([{ "fault": "cut", "at": "8s", "lasts": "4s", "from": ["db/1"], "to": ["db/3"] }]);
     let outdated = |bound: &str| {
@@ -151,8 +157,8 @@ fn bounded_reads_are_behind_by_the_bound_at_most_even_if_the_leader_is_out_of_re
 }
 
 #[test]
-fn an_old_leader_that_nobody_fences_splits_the_brain() {
-    // The others lose sight of it, and clients do not.
+fn an_unfenced_old_leader_causes_split_brain() {
+    // The leader is partitioned from its peers, but clients still reach it.
     let cut =
         json!([{ "fault": "cut", "at": "5s", "lasts": "8s", "from": ["leader:db"], "to": ["db"] }]);
     let lost = |fencing: bool| {
@@ -173,10 +179,10 @@ fn a_timeout_below_two_heartbeats_is_refused() {
         "workload": { "users": { "loop": "open", "to": "db", "rate": "1/s" } }
     });
     let refused = runner::run(&Document::from_value(value).unwrap(), 1).unwrap_err();
-    let says = refused.to_string();
+    let message = refused.to_string();
     assert!(
-        says.contains("twice the heartbeat interval of 200ms"),
-        "{says}"
+        message.contains("twice the heartbeat interval of 200ms"),
+        "{message}"
     );
 }
 
@@ -199,8 +205,13 @@ fn waiting_for_a_follower_without_one_gets_a_notice() {
             }));
             let plan = runner::plan(&document.unwrap()).unwrap();
             let notices = plan.notices.iter();
-            let found = notices.filter(|own| own.path == "nodes.db.replication.acknowledge");
-            assert_eq!(found.count(), expected, "{kind} {replicas} {acknowledge}");
+            let matching =
+                notices.filter(|notice| notice.path == "nodes.db.replication.acknowledge");
+            assert_eq!(
+                matching.count(),
+                expected,
+                "{kind} {replicas} {acknowledge}"
+            );
         }
     }
 }

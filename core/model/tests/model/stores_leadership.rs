@@ -8,8 +8,8 @@ use netsplit_model::runner::{Run, run};
 use netsplit_model::scenario::Document;
 use netsplit_model::stores::leadership::{ReplicaLog, ReplicaLogs};
 
-/// Five replicas; two crash, others are cut off, and all comes back.
-fn troubled(seed: u32) -> Run {
+/// Five replicas: two crash, others are partitioned, and all recover.
+fn run_with_faults(seed: u32) -> Run {
     let value = serde_json::json!({
         "v": 1, "duration": "6s",
         "nodes": {
@@ -37,8 +37,8 @@ fn logs_at(run: &Run, at: Instant) -> Vec<ReplicaLog> {
     logs.all().to_vec()
 }
 
-/// Compares a row with the log: text, and the tones as the replica itself knows them.
-fn agrees(indices: &StateTableRow, row: &StateTableRow, log: &ReplicaLog) {
+/// Asserts that a row's text and tones match the replica's log.
+fn assert_matches_log(indices: &StateTableRow, row: &StateTableRow, log: &ReplicaLog) {
     for (index, cell) in indices.cells.iter().zip(&row.cells) {
         let index = index.text.parse().unwrap();
         let text = log
@@ -59,7 +59,7 @@ fn agrees(indices: &StateTableRow, row: &StateTableRow, log: &ReplicaLog) {
 
 #[test]
 fn state_tables_show_the_logs_of_the_moment() {
-    let run = troubled(3);
+    let run = run_with_faults(3);
     let replay = Replay::new(run.plan.clone(), run.recording.clone());
     for step in 0..120 {
         let at = Instant::ZERO + Span::from_millis(step * 50);
@@ -68,7 +68,7 @@ fn state_tables_show_the_logs_of_the_moment() {
             panic!("one store, one state_table: {state_tables:?}");
         };
         for (row, log) in state_table.rows[1..].iter().zip(&logs_at(&run, at)) {
-            agrees(&state_table.rows[0], row, log);
+            assert_matches_log(&state_table.rows[0], row, log);
         }
     }
     assert!(
@@ -78,9 +78,9 @@ fn state_tables_show_the_logs_of_the_moment() {
 }
 
 #[test]
-fn what_conflicts_with_a_committed_entry_is_shown_as_such() {
+fn entries_that_conflict_with_committed_entries_are_marked() {
     let tones = |seed: u32| {
-        let run = troubled(seed);
+        let run = run_with_faults(seed);
         let replay = Replay::new(run.plan.clone(), run.recording.clone());
         let state_tables = replay.state_tables(Instant::ZERO + Span::from_millis(2990), 0);
         let rows = state_tables

@@ -29,7 +29,7 @@ const fn applied(index: u32) -> Observed {
 }
 
 /// A group of three whose first process is 10.
-fn watch(observed: &[(u32, Observed)]) -> InvariantChecker {
+fn check_history(observed: &[(u32, Observed)]) -> InvariantChecker {
     let observation = |(place, (replica, what)): (usize, &(u32, Observed))| Observation {
         at: Instant(place as u64),
         process: 10 + replica,
@@ -39,8 +39,8 @@ fn watch(observed: &[(u32, Observed)]) -> InvariantChecker {
     InvariantChecker::of(10, 3, &observations)
 }
 
-/// The broken promises: election safety, log matching, leader completeness, state machine safety.
-fn broken(checker: &InvariantChecker) -> [bool; 4] {
+/// Which invariants are violated: election safety, log matching, leader completeness, state machine safety.
+fn violations(checker: &InvariantChecker) -> [bool; 4] {
     [
         checker.election_safety(),
         checker.log_matching(),
@@ -64,20 +64,20 @@ fn two_committed() -> Vec<(u32, Observed)> {
 }
 
 fn after_two_committed(more: &[(u32, Observed)]) -> [bool; 4] {
-    broken(&watch(&[two_committed(), more.to_vec()].concat()))
+    violations(&check_history(&[two_committed(), more.to_vec()].concat()))
 }
 
 #[test]
-fn a_good_course_breaks_nothing() {
+fn a_legal_history_violates_no_invariant() {
     let handed_over = [(1, leads(2)), (1, appended(3, 2, 0)), (1, applied(2))];
     assert_eq!(after_two_committed(&handed_over), [false; 4]);
 }
 
 #[test]
 fn two_leaders_of_one_term_break_election_safety() {
-    let course = [(0, leads(3)), (1, leads(4)), (2, leads(3))];
-    let checker = watch(&course);
-    assert_eq!(broken(&checker), [true, false, false, false]);
+    let history = [(0, leads(3)), (1, leads(4)), (2, leads(3))];
+    let checker = check_history(&history);
+    assert_eq!(violations(&checker), [true, false, false, false]);
     let breach = checker.election_safety().broken.unwrap();
     assert_eq!((breach.at, breach.processes), (Instant(2), vec![10, 12]));
     assert_eq!(breach.how, How::TwoLeaders { term: 3 });
@@ -86,7 +86,7 @@ fn two_leaders_of_one_term_break_election_safety() {
         (0, became(ReplicaRole::Follower, 3)),
         (0, leads(3)),
     ];
-    assert_eq!(broken(&watch(&again)), [false; 4]);
+    assert_eq!(violations(&check_history(&again)), [false; 4]);
 }
 
 #[test]
@@ -98,25 +98,25 @@ fn another_entry_of_the_same_term_breaks_log_matching() {
 }
 
 #[test]
-fn another_entry_before_breaks_log_matching() {
-    let course = [
+fn a_different_prefix_breaks_log_matching() {
+    let history = [
         (0, appended(1, 1, 7)),
         (0, appended(2, 3, 8)),
         (1, appended(1, 2, 7)),
         (1, appended(2, 3, 8)),
     ];
-    let checker = watch(&course);
-    assert_eq!(broken(&checker), [false, true, false, false]);
+    let checker = check_history(&history);
+    assert_eq!(violations(&checker), [false, true, false, false]);
     let breach = checker.log_matching().broken.unwrap();
     assert_eq!(breach.how, How::Mismatch { index: 2, term: 3 });
     assert_eq!(breach.processes, [10, 11]);
 }
 
 #[test]
-fn a_leader_without_what_is_committed_breaks_leader_completeness() {
+fn a_leader_without_a_committed_entry_breaks_leader_completeness() {
     let elected = [(2, appended(1, 1, 7)), (2, leads(2))];
-    let checker = watch(&[two_committed(), elected.to_vec()].concat());
-    assert_eq!(broken(&checker), [false, false, true, false]);
+    let checker = check_history(&[two_committed(), elected.to_vec()].concat());
+    assert_eq!(violations(&checker), [false, false, true, false]);
     let missing = LogEntry {
         term: 1,
         key: 1,
@@ -134,7 +134,7 @@ fn a_leader_without_what_is_committed_breaks_leader_completeness() {
 }
 
 #[test]
-fn what_a_crash_or_a_truncation_took_is_missing() {
+fn entries_lost_to_a_crash_or_truncation_count_as_missing() {
     let crashed = [(1, Observed::Crashed { after: 1 }), (1, leads(2))];
     assert!(after_two_committed(&crashed)[2]);
     let truncated = [
@@ -146,45 +146,55 @@ fn what_a_crash_or_a_truncation_took_is_missing() {
 }
 
 #[test]
-fn a_leader_of_an_earlier_term_need_not_have_it() {
-    let mut course = vec![(2, leads(4)), (2, appended(1, 4, 7)), (2, applied(1))];
-    course.push((1, leads(3)));
-    assert_eq!(broken(&watch(&course)), [false; 4]);
-    course.push((0, leads(4)));
+fn a_leader_of_an_earlier_term_may_lack_a_committed_entry() {
+    let mut history = vec![(2, leads(4)), (2, appended(1, 4, 7)), (2, applied(1))];
+    history.push((1, leads(3)));
+    assert_eq!(violations(&check_history(&history)), [false; 4]);
+    history.push((0, leads(4)));
     let same_term = [true, false, false, false];
-    assert_eq!(broken(&watch(&course)), same_term, "nor one of the same");
+    assert_eq!(
+        violations(&check_history(&history)),
+        same_term,
+        "nor one of the same"
+    );
 }
 
 #[test]
-fn another_entry_carried_out_breaks_state_machine_safety() {
-    let other = [(2, appended(1, 2, 9)), (2, applied(1))];
-    assert_eq!(after_two_committed(&other), [false, false, false, true]);
+fn applying_a_different_entry_breaks_state_machine_safety() {
+    let conflicting = [(2, appended(1, 2, 9)), (2, applied(1))];
+    assert_eq!(
+        after_two_committed(&conflicting),
+        [false, false, false, true]
+    );
     let missing = [(2, applied(1))];
     assert_eq!(after_two_committed(&missing), [false, false, false, true]);
 }
 
 /// The evidence names the replica that applied the entry first, and the one that applied a different entry.
 #[test]
-fn a_breach_points_at_the_processes_that_show_it() {
-    let other = [(2, appended(1, 2, 9)), (2, applied(1))];
-    let checker = watch(&[two_committed(), other.to_vec()].concat());
+fn a_violation_cites_the_replicas_involved() {
+    let conflicting = [(2, appended(1, 2, 9)), (2, applied(1))];
+    let checker = check_history(&[two_committed(), conflicting.to_vec()].concat());
     let breach = checker.state_machine_safety().broken.expect("it is broken");
     assert_eq!(breach.processes, [10, 12]);
 }
 
 #[test]
-fn what_is_carried_out_again_after_a_crash_is_compared_again() {
+fn entries_reapplied_after_a_crash_are_checked_again() {
     let crash = (1, Observed::Crashed { after: 1 });
     let same = [crash, (1, appended(2, 1, 8)), (1, applied(2))];
     assert_eq!(after_two_committed(&same), [false; 4]);
-    let other = [crash, (1, appended(2, 2, 9)), (1, applied(2))];
-    assert_eq!(after_two_committed(&other), [false, false, false, true]);
+    let conflicting = [crash, (1, appended(2, 2, 9)), (1, applied(2))];
+    assert_eq!(
+        after_two_committed(&conflicting),
+        [false, false, false, true]
+    );
 }
 
 #[test]
-fn what_was_looked_at_is_counted() {
-    let checker = watch(&two_committed());
-    let says = [
+fn checked_cases_are_counted() {
+    let checker = check_history(&two_committed());
+    let message = [
         checker.election_safety(),
         checker.log_matching(),
         checker.leader_completeness(),
@@ -192,7 +202,7 @@ fn what_was_looked_at_is_counted() {
     ]
     .map(|finding| finding.says);
     assert_eq!(
-        says,
+        message,
         [
             "1 term had a leader, and no term had two.",
             "2 entries are identical in all logs, including all preceding entries.",
@@ -203,19 +213,19 @@ fn what_was_looked_at_is_counted() {
 }
 
 #[test]
-fn what_others_do_is_no_part_of_the_group() {
+fn processes_outside_the_group_are_ignored() {
     let lead = |process| Observation {
         at: Instant(0),
         process,
         what: leads(1),
     };
-    let two = |one, other| InvariantChecker::of(10, 3, &[lead(one), lead(other)]);
-    assert!(broken(&two(10, 12))[0]);
-    assert!(!broken(&two(10, 13))[0] && !broken(&two(9, 12))[0]);
+    let two = |first, second| InvariantChecker::of(10, 3, &[lead(first), lead(second)]);
+    assert!(violations(&two(10, 12))[0]);
+    assert!(!violations(&two(10, 13))[0] && !violations(&two(9, 12))[0]);
 }
 
 #[test]
-fn a_breach_is_told_in_the_names_of_its_processes() {
+fn a_violation_message_names_its_processes() {
     let first = LogEntry {
         term: 1,
         key: 1,
@@ -249,7 +259,7 @@ fn a_breach_is_told_in_the_names_of_its_processes() {
         (differs(None), ["y applies no entry at index 2", "where x"]),
         (differs(Some(first)), ["y applies", "of term 1 at index 2"]),
     ] {
-        let says = how.says(&["x", "y"]);
-        assert!(parts.iter().all(|part| says.contains(part)), "{says}");
+        let message = how.says(&["x", "y"]);
+        assert!(parts.iter().all(|part| message.contains(part)), "{message}");
     }
 }

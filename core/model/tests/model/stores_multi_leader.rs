@@ -34,14 +34,14 @@ fn store(replication: &Value, faults: &Value) -> Run {
 }
 
 /// Replicas 1 and 2 cannot talk to the third, and users reach all.
-fn cut() -> Value {
+fn partition() -> Value {
     json!([{ "fault": "cut", "at": "5s", "lasts": "5s", "from": ["db/3"], "to": ["db/1", "db/2"] }])
 }
 
 #[test]
-fn writers_wait_for_nobody_and_replicas_find_together_after_a_partition() {
+fn writes_stay_local_and_replicas_converge_after_a_partition() {
     for conflicts in ["last-write-wins", "siblings", "union"] {
-        let run = store(&json!({ "conflicts": conflicts }), &cut());
+        let run = store(&json!({ "conflicts": conflicts }), &partition());
         assert_eq!(value(&run, "availability"), 1.0);
         assert!(value(&run, "p99") < 0.01);
         let converges = verdict(&run, "converges");
@@ -58,10 +58,13 @@ fn writers_wait_for_nobody_and_replicas_find_together_after_a_partition() {
 }
 
 #[test]
-fn only_the_last_write_wins_loses_what_was_confirmed() {
-    // Without causal order more are replaced by a writer who had seen them before they met the other one.
+fn only_last_write_wins_loses_acknowledged_writes() {
+    // Without causal delivery, more writes are overwritten by a successor before they meet a concurrent write.
     let lost = |conflicts: &str| {
-        let run = store(&json!({ "conflicts": conflicts, "causal": true }), &cut());
+        let run = store(
+            &json!({ "conflicts": conflicts, "causal": true }),
+            &partition(),
+        );
         let lost = value(&run, "writes_lost");
         assert_eq!(holds(&run, "nothing-lost"), lost == 0.0);
         assert!(value(&run, "conflicts") > 0.2);
@@ -83,26 +86,29 @@ fn a_replica_that_was_down_catches_up() {
     let caught_up = value(&run, "convergence");
     assert!((0.02..0.5).contains(&caught_up), "{caught_up}");
     let away = store(&json!({ "exchange": "1h" }), &crash);
-    let says = &verdict(&away, "converges").says;
-    assert!(says.contains("db/3 still lacks the write"), "{says}");
+    let message = &verdict(&away, "converges").says;
+    assert!(message.contains("db/3 still lacks the write"), "{message}");
 }
 
 #[test]
 fn effects_come_before_their_causes_unless_order_is_causal() {
     let early = store(&json!({}), &json!([]));
-    let says = &verdict(&early, "causal").says;
+    let message = &verdict(&early, "causal").says;
     assert!(
-        !holds(&early, "causal") && says.contains("before the write of"),
-        "{says}"
+        !holds(&early, "causal") && message.contains("before the write of"),
+        "{message}"
     );
     for conflicts in ["last-write-wins", "siblings", "union"] {
-        let run = store(&json!({ "causal": true, "conflicts": conflicts }), &cut());
+        let run = store(
+            &json!({ "causal": true, "conflicts": conflicts }),
+            &partition(),
+        );
         assert!(holds(&run, "causal") && holds(&run, "converges"));
     }
 }
 
 #[test]
-fn a_clock_that_is_ahead_takes_more_from_the_others_unless_it_is_hybrid() {
+fn a_fast_clock_wins_more_conflicts_unless_clocks_are_hybrid() {
     let ahead = json!([{ "fault": "clock", "at": "0s", "target": "db/3", "offset": "2s" }]);
     let lost = |hybrid: bool| {
         let run = store(&json!({ "hybrid_clock": hybrid }), &ahead);
@@ -124,10 +130,10 @@ fn a_compare_and_set_is_refused() {
         "workload": { "users": { "loop": "open", "to": "app", "rate": "1/s" } }
     });
     let refused = runner::run(&Document::from_value(value).unwrap(), 1).unwrap_err();
-    let says = refused.to_string();
+    let message = refused.to_string();
     assert!(
-        says.contains("multi-leader stores do not support compare-and-set"),
-        "{says}"
+        message.contains("multi-leader stores do not support compare-and-set"),
+        "{message}"
     );
 }
 
@@ -148,10 +154,10 @@ fn merges_undo_updates_unless_they_are_those_of_a_crdt() {
     ] {
         let run = store(
             &json!({ "data": data, "conflicts": conflicts, "causal": true }),
-            &cut(),
+            &partition(),
         );
-        let found = &verdict(&run, "updates-kept").says;
-        assert!(found.contains(says), "{data}, {conflicts}: {found}");
+        let message = &verdict(&run, "updates-kept").says;
+        assert!(message.contains(says), "{data}, {conflicts}: {message}");
         assert_eq!(
             value(&run, "updates_lost") > 0.0,
             loses,
@@ -171,7 +177,7 @@ fn one_replica_has_nothing_to_merge() {
 }
 
 #[test]
-fn two_replicas_that_are_cut_apart_have_no_link_left() {
+fn two_partitioned_replicas_have_no_working_link() {
     let cut = json!([{ "fault": "cut", "at": "5s", "from": ["db/1"], "to": ["db/2"] }]);
     let run = store(&json!({ "replicas": 2 }), &cut);
     let frame = Replay::new(run.plan, run.recording).frame(Instant::from_secs(6.0));

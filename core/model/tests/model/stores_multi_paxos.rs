@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use netsplit_model::runner::{self, Run};
 use netsplit_model::scenario::Document;
 
-const PROMISES: [&str; 4] = [
+const INVARIANTS: [&str; 4] = [
     "election-safety",
     "leader-completeness",
     "state-machine-safety",
@@ -33,7 +33,7 @@ fn run(replication: &Value, faults: &Value, seed: u32) -> Run {
 }
 
 #[test]
-fn promises_are_kept_through_crashes_and_cuts() {
+fn invariants_hold_under_crashes_and_partitions() {
     let faults = json!([
         { "fault": "crash", "at": "2s", "lasts": "1s", "target": "leader:db" },
         { "fault": "cut", "at": "4s", "lasts": "1s", "from": ["leader:db"] },
@@ -44,7 +44,7 @@ fn promises_are_kept_through_crashes_and_cuts() {
         let replication = json!({ "mode": "multi-paxos", "replicas": 5, "commit_quorum": quorum });
         for seed in 1..=8 {
             let summary = run(&replication, &faults, seed).summary;
-            for id in PROMISES {
+            for id in INVARIANTS {
                 let mut verdicts = summary.verdicts.iter();
                 let verdict = verdicts.find(|verdict| verdict.id == id).unwrap();
                 assert_eq!(
@@ -61,7 +61,7 @@ fn promises_are_kept_through_crashes_and_cuts() {
 }
 
 #[test]
-fn quorums_that_do_not_meet_are_refused_with_what_is_allowed() {
+fn non_intersecting_quorums_are_rejected_with_the_allowed_sizes() {
     for (quorums, path, words) in [
         (
             json!({ "commit_quorum": 2, "election_quorum": 3 }),

@@ -31,13 +31,13 @@ fn store(replication: &Value, faults: &Value) -> Document {
     Document::from_value(value).unwrap()
 }
 
-fn one_value(summary: &Summary) -> &Verdict {
+fn agreement_verdict(summary: &Summary) -> &Verdict {
     let mut verdicts = summary.verdicts.iter();
     verdicts.find(|verdict| verdict.id == "one-value").unwrap()
 }
 
-/// One of three acceptors hears of nothing; one of the others crashes, and perhaps comes back with an empty disk.
-fn one_crashes(seed: u64, lost: bool) -> Summary {
+/// One of three acceptors is isolated. Another crashes and, if `lost`, restarts with an empty disk.
+fn crash_acceptor(seed: u64, lost: bool) -> Summary {
     let replication = json!({ "mode": "paxos", "proposers": 2 });
     let faults = json!([
         { "fault": "cut", "at": "2s", "lasts": "1.2s", "from": ["db/1"] },
@@ -58,12 +58,17 @@ fn one_crashes(seed: u64, lost: bool) -> Summary {
 }
 
 #[test]
-fn acceptors_that_forget_choose_another_value() {
+fn acceptors_that_lose_their_disk_choose_a_second_value() {
     for seed in 1..=5 {
-        let kept = one_crashes(seed, false);
-        assert_eq!(one_value(&kept).holds, Holds::Yes, "{:?}", one_value(&kept));
-        let lost = one_crashes(seed, true);
-        let verdict = one_value(&lost);
+        let kept = crash_acceptor(seed, false);
+        assert_eq!(
+            agreement_verdict(&kept).holds,
+            Holds::Yes,
+            "{:?}",
+            agreement_verdict(&kept)
+        );
+        let lost = crash_acceptor(seed, true);
+        let verdict = agreement_verdict(&lost);
         assert_eq!(verdict.holds, Holds::No, "{}", verdict.says);
         let evidence = verdict.evidence.as_ref().unwrap();
         assert!(

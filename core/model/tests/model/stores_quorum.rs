@@ -39,7 +39,7 @@ fn local_quorums_are_fresh_and_wait_for_no_other_region() {
 }
 
 #[test]
-fn regions_miss_what_others_have_just_confirmed() {
+fn local_quorums_miss_recent_writes_from_other_regions() {
     let local = run(&json!({ "local": true }), &["eu", "us"]).unwrap();
     assert!(metric(&local, "stale_reads") > 0.05);
 }
@@ -51,8 +51,8 @@ fn a_region_with_too_few_replicas_is_refused() {
         &["eu"],
     )
     .unwrap_err();
-    let said = "nodes.db.replication.write: expected a local quorum of 1 to 2 (the number of replicas in us), found 3";
-    assert_eq!(issues.to_string(), said);
+    let expected = "nodes.db.replication.write: expected a local quorum of 1 to 2 (the number of replicas in us), found 3";
+    assert_eq!(issues.to_string(), expected);
 }
 
 /// Each replica spends 10 ms of its only thread on every read.
@@ -71,7 +71,7 @@ fn a_store_without_faults_has_model_limits_only_near_its_capacity() {
         let utilisation = run.summary.nodes[0].utilisation.unwrap();
         assert!((100.0 * utilisation - f64::from(rate)).abs() < 1.0);
         let notices = run.summary.notices.iter();
-        let found = notices.filter(|notice| notice.starts_with("Model limit"));
-        assert_eq!(found.count(), limits);
+        let model_limits = notices.filter(|notice| notice.starts_with("Model limit"));
+        assert_eq!(model_limits.count(), limits);
     }
 }

@@ -19,7 +19,7 @@ use netsplit_model::runner::{self, Run};
 use netsplit_model::scenario::Document;
 use netsplit_model::stores::leadership::ReplicaLogs;
 
-const PROMISES: [&str; 4] = [
+const INVARIANTS: [&str; 4] = [
     "election-safety",
     "log-matching",
     "leader-completeness",
@@ -49,10 +49,10 @@ fn lab(reads: &str) -> Document {
     document
 }
 
-fn broken(summary: &Summary) -> Vec<&str> {
+fn violations(summary: &Summary) -> Vec<&str> {
     let verdicts = summary.verdicts.iter();
     verdicts
-        .filter(|verdict| PROMISES.contains(&verdict.id.as_str()) && verdict.holds == Holds::No)
+        .filter(|verdict| INVARIANTS.contains(&verdict.id.as_str()) && verdict.holds == Holds::No)
         .map(|verdict| verdict.id.as_str())
         .collect()
 }
@@ -83,16 +83,16 @@ fn two_of_three_crash(seed: u64, lost: bool) -> Summary {
 }
 
 #[test]
-fn replicas_that_forget_break_every_promise() {
+fn disk_loss_violates_every_safety_invariant() {
     let mut seen = std::collections::BTreeSet::new();
     for seed in 1..=10 {
-        assert_eq!(broken(&two_of_three_crash(seed, false)), [""; 0]);
+        assert_eq!(violations(&two_of_three_crash(seed, false)), [""; 0]);
         let outcome = two_of_three_crash(seed, true);
         assert!(
-            broken(&outcome).contains(&"state-machine-safety"),
+            violations(&outcome).contains(&"state-machine-safety"),
             "seed {seed}"
         );
-        seen.extend(broken(&outcome).into_iter().map(str::to_owned));
+        seen.extend(violations(&outcome).into_iter().map(str::to_owned));
         for verdict in outcome
             .verdicts
             .iter()
@@ -102,11 +102,11 @@ fn replicas_that_forget_break_every_promise() {
             assert!(evidence.at >= 4.0, "{}", evidence.says);
         }
     }
-    assert_eq!(seen, PROMISES.map(str::to_owned).into_iter().collect());
+    assert_eq!(seen, INVARIANTS.map(str::to_owned).into_iter().collect());
 }
 
 #[test]
-fn logs_are_the_same_some_time_after_a_split() {
+fn logs_converge_after_a_partition_heals() {
     for seed in 1..=10 {
         let run = runner::run(&lab("leader-local"), seed).unwrap();
         let mut logs = ReplicaLogs::new(0, 5);
@@ -114,17 +114,17 @@ fn logs_are_the_same_some_time_after_a_split() {
             logs.take(observation);
         }
         let logs = logs.all();
-        // The last entries may be on their way.
+        // The last entries may still be in flight.
         let settled = logs.iter().map(|log| log.applied).min().unwrap();
         assert!(settled > 40, "seed {seed}: {settled}");
         for log in logs {
-            let (own, first) = (&log.entries, &logs[0].entries);
-            assert_eq!(own[..settled as usize], first[..settled as usize]);
+            let (entries, first) = (&log.entries, &logs[0].entries);
+            assert_eq!(entries[..settled as usize], first[..settled as usize]);
         }
     }
 }
 
-fn leads(run: &Run) -> Vec<Vec<StateTimelineSpan>> {
+fn leader_spans(run: &Run) -> Vec<Vec<StateTimelineSpan>> {
     let state_timelines = run
         .summary
         .state_timelines
@@ -144,7 +144,7 @@ fn leads(run: &Run) -> Vec<Vec<StateTimelineSpan>> {
 
 fn leaders_at(run: &Run, at: f64) -> Vec<u32> {
     let within = |span: &StateTimelineSpan| span.from <= at && at < span.to;
-    let rows = leads(run).into_iter().enumerate();
+    let rows = leader_spans(run).into_iter().enumerate();
     rows.filter(|(_, spans)| spans.iter().any(within))
         .map(|(replica, _)| replica as u32)
         .collect()
@@ -178,7 +178,7 @@ fn the_old_leader_is_in_the_minority_on_every_seed() {
 }
 
 #[test]
-fn where_nobody_leads_nothing_is_hit_and_that_is_said() {
+fn a_leader_fault_without_a_leader_has_no_effect_and_is_reported() {
     let faults = json!([{ "fault": "crash", "at": "0s", "lasts": "1s", "target": "leader:db" }]);
     let run = runner::run(&store(3, &faults), 1).unwrap();
     let notice = "faults.0: there was no leader at 0s, so the fault on leader:db had no effect";
@@ -187,7 +187,7 @@ fn where_nobody_leads_nothing_is_hit_and_that_is_said() {
 }
 
 #[test]
-fn a_leader_is_sought_where_there_can_be_one() {
+fn a_leader_target_requires_a_node_that_has_leaders() {
     for target in [
         "leader:users",
         "leader:nobody",
@@ -205,15 +205,15 @@ fn a_leader_is_sought_where_there_can_be_one() {
 }
 
 #[test]
-fn time_without_a_leader_is_what_the_state_timelines_leave_open() {
+fn leaderless_time_matches_the_gaps_in_the_state_timelines() {
     let faults = json!([
         { "fault": "crash", "at": "3s", "lasts": "2s", "target": "leader:db" },
         { "fault": "crash", "at": "6s", "lasts": "2s", "target": "leader:db" }
     ]);
     for seed in 1..=5 {
         let run = runner::run(&store(3, &faults), seed).unwrap();
-        let mut spans = leads(&run).concat();
-        spans.sort_by(|one, other| one.from.total_cmp(&other.from));
+        let mut spans = leader_spans(&run).concat();
+        spans.sort_by(|left, right| left.from.total_cmp(&right.from));
         let (mut open, mut led_until) = (0.0, 1.0);
         for span in spans {
             open += (span.from - f64::max(led_until, 1.0)).max(0.0);
@@ -235,7 +235,10 @@ fn the_first_leader_of_the_window_comes_after_the_election() {
         let mut document = store(3, &faults);
         document.set("warm_up", json!(warm_up)).unwrap();
         let run = runner::run(&document, 1).unwrap();
-        let next = leads(&run).concat().into_iter().map(|span| span.from);
+        let next = leader_spans(&run)
+            .concat()
+            .into_iter()
+            .map(|span| span.from);
         let next = next.filter(|from| *from > 3.0).fold(f64::MAX, f64::min);
         (
             run.summary.metric("first_leader").unwrap().value.unwrap(),
@@ -249,7 +252,7 @@ fn the_first_leader_of_the_window_comes_after_the_election() {
 }
 
 #[test]
-fn a_leader_that_reaches_no_majority_is_none() {
+fn a_leader_without_a_majority_does_not_count_as_leader() {
     let apart = json!([{ "fault": "cut", "at": "4s", "lasts": "2s", "from": ["db/1", "users"], "to": ["db/2", "db/3"] },
         { "fault": "cut", "at": "4s", "lasts": "2s", "from": ["db/2"], "to": ["db/3"] }]);
     let leaderless = |faults: &Value| {
@@ -261,15 +264,15 @@ fn a_leader_that_reaches_no_majority_is_none() {
 }
 
 #[test]
-fn the_log_tells_who_is_elected_and_who_steps_down() {
+fn the_log_reports_elections_and_step_downs() {
     let run = runner::run(&lab("read-index"), 1).unwrap();
     let replay = Replay::new(run.plan.clone(), run.recording.clone());
-    let told = |at: f64| {
+    let log_at = |at: f64| {
         let lines = replay.log(seconds(at), 200);
-        assert!(lines.is_sorted_by(|one, next| one.at <= next.at));
+        assert!(lines.is_sorted_by(|line, next| line.at <= next.at));
         lines.into_iter().map(|line| line.says).collect::<Vec<_>>()
     };
-    let split = told(4.2);
+    let split = log_at(4.2);
     let has = |lines: &[String], words: &str| lines.iter().any(|line| line.contains(words));
     for words in [
         "(leader), Database ",
@@ -279,7 +282,7 @@ fn the_log_tells_who_is_elected_and_who_steps_down() {
     ] {
         assert!(has(&split, words), "{words}: {split:?}");
     }
-    let healed = told(8.0 + Span::from_millis(30).as_secs());
+    let healed = log_at(8.0 + Span::from_millis(30).as_secs());
     assert!(
         has(&healed, "steps down to follower in term 2"),
         "{healed:?}"

@@ -1,4 +1,4 @@
-//! Tables in whole systems: what two writes to two systems leave behind, and what an outbox does about it.
+//! End-to-end table tests: dual writes and the transactional outbox.
 
 use serde_json::{Value, json};
 
@@ -6,7 +6,7 @@ use crate::measured::{holds, value};
 use netsplit_model::runner::{self, Run};
 use netsplit_model::scenario::Document;
 
-/// Orders are written to a table, and an event tells of them; `handler` and `outbox` say how.
+/// Each order is written to a table and published as an event, as `handler` and `outbox` specify.
 fn system(handler: &Value, outbox: &Value, faults: &Value) -> Run {
     let value = json!({
         "v": 1, "duration": "20s", "warm_up": "1s", "cool_down": "2s",
@@ -33,7 +33,7 @@ fn publish() -> Value {
 }
 
 #[test]
-fn two_writes_to_two_systems_are_torn_apart_by_a_crash() {
+fn a_crash_makes_a_dual_write_inconsistent() {
     let (row_first, event_first) = (
         json!([{ "call": "db" }, publish()]),
         json!([publish(), { "call": "db" }]),
@@ -51,7 +51,7 @@ fn two_writes_to_two_systems_are_torn_apart_by_a_crash() {
 }
 
 #[test]
-fn an_outbox_tells_of_each_row_whatever_crashes() {
+fn an_outbox_publishes_every_row_despite_crashes() {
     for target in ["events", "db", "shop"] {
         let run = system(&json!([{ "call": "db" }]), &publish(), &crash(target));
         assert!(holds(&run, "rows-and-events"), "{target}");
@@ -72,12 +72,15 @@ fn an_outbox_without_a_topic_is_refused() {
         "workload": { "users": { "loop": "open", "to": "shop", "rate": "1/s" } }
     });
     let refused = runner::run(&Document::from_value(value).unwrap(), 1);
-    let says = refused.unwrap_err().to_string();
-    assert!(says.contains("the broker that hosts this topic"), "{says}");
+    let message = refused.unwrap_err().to_string();
+    assert!(
+        message.contains("the broker that hosts this topic"),
+        "{message}"
+    );
 }
 
 #[test]
-fn a_relay_that_follows_the_log_repeats_what_came_after_its_checkpoint() {
+fn a_cdc_relay_republishes_rows_after_its_checkpoint() {
     let mut outbox = publish();
     outbox["capture"] = json!({ "checkpoint": 500 });
     // About 800 rows come before the crash.

@@ -1,6 +1,6 @@
-//! Commit protocols in whole runs: every moment of a crash, and what is locked when the coordinator is gone.
+//! End-to-end 2PC and 3PC tests: crashes at every instant, and blocking while the coordinator is down.
 
-mod behind;
+mod backends;
 
 use netsplit_engine::vocabulary::Outcome;
 use serde_json::{Value, json};
@@ -36,22 +36,22 @@ fn transfers(rate: &str, changes: &[(&str, Value)]) -> Result<Run, String> {
 }
 
 #[test]
-fn a_transfer_takes_two_round_trips_and_four_messages_for_each() {
+fn a_transfer_takes_two_round_trips_and_four_messages_per_participant() {
     let run = transfers("2/s", &[]).unwrap();
     check(&run, "quiet");
     assert_eq!(value(&run, "transaction_messages"), 8.0);
     assert_eq!(value(&run, "transaction_round_trips"), 2.0);
     assert_eq!(value(&run, "availability"), 1.0);
-    // To the coordinator and back; prepare, work, disk and promise; the coordinator's disk.
+    // The client's round trip; prepare, work, fsync and vote; the coordinator's fsync.
     let expected = 0.001 * f64::from(2 + 1 + (1 + 3 + 2 + 1) + 2);
     assert!((value(&run, "p50") - expected).abs() < 1e-6);
-    // From the promise on disk: promise, disk, commit, disk.
+    // A participant is in doubt during its vote, the coordinator's fsync, the commit message and its own fsync.
     assert!((value(&run, "in_doubt") - 0.006).abs() < 1e-6);
     assert_eq!(value(&run, "left_in_doubt"), 0.0);
 }
 
 #[test]
-fn it_is_whole_whenever_anybody_crashes() {
+fn atomicity_holds_for_a_crash_of_any_node_at_any_time() {
     let ways = ["two-phase", "cooperative"].map(|protocol| [(protocol, "0%"), (protocol, "100%")]);
     for (protocol, refuse) in ways.concat() {
         for target in ["transfer", "a", "b"] {
@@ -74,7 +74,7 @@ fn it_is_whole_whenever_anybody_crashes() {
 }
 
 #[test]
-fn who_asks_again_gets_the_same_transaction() {
+fn a_retried_request_joins_the_same_transaction() {
     let retry = json!({ "timeout": "40ms", "retry": { "attempts": 20, "backoff": "exponential", "base": "20ms", "cap": "200ms" } });
     let crash = json!([{ "fault": "crash", "at": "1.003s", "lasts": "1s", "target": "transfer" }]);
     let changes = [
@@ -93,7 +93,7 @@ fn who_asks_again_gets_the_same_transaction() {
 fn locks_stay_while_the_coordinator_is_gone() {
     let gone = json!([{ "fault": "crash", "at": "2s", "lasts": "3s", "target": "transfer" }]);
     let many = ("nodes.a.accounts", json!(1));
-    // Undecided for longer than it takes until the next one comes.
+    // Each transaction stays undecided until after the next one arrives.
     let far = ("network.latency", json!("5ms"));
     let changes = [("faults", gone), many.clone(), far.clone()];
     let run = transfers("100/s", &changes).unwrap();
@@ -107,12 +107,14 @@ fn locks_stay_while_the_coordinator_is_gone() {
 }
 
 #[test]
-fn a_refusal_undoes_nothing_because_nothing_was_done() {
+fn a_no_vote_aborts_without_compensation() {
     let run = transfers("10/s", &[("nodes.a.balance", json!(200))]).unwrap();
     check(&run, "no cover");
     let outcomes = |wanted| {
-        let all = run.recording.operations.iter();
-        all.filter(|one| one.outcome == Some(wanted)).count()
+        let requests = run.recording.operations.iter();
+        requests
+            .filter(|request| request.outcome == Some(wanted))
+            .count()
     };
     assert_eq!(
         outcomes(Outcome::Success),
@@ -126,8 +128,8 @@ fn a_refusal_undoes_nothing_because_nothing_was_done() {
 fn a_participant_speaks_one_protocol() {
     let saga = json!({ "kind": "orchestrator", "steps": [{ "debit": "a" }, { "credit": "b" }] });
     let refused = transfers("1/s", &[("nodes.other", saga)]).unwrap_err();
-    let says = "the orchestrator other, because both use the participant a; found two-phase";
-    assert!(refused.contains(says), "{refused}");
+    let message = "the orchestrator other, because both use the participant a; found two-phase";
+    assert!(refused.contains(message), "{refused}");
 }
 
 fn three_phases() -> (&'static str, Value) {
@@ -135,45 +137,48 @@ fn three_phases() -> (&'static str, Value) {
 }
 
 #[test]
-fn a_third_phase_costs_a_round_trip_and_two_disks() {
+fn a_third_phase_costs_a_round_trip_and_two_fsyncs() {
     let run = transfers("2/s", &[three_phases()]).unwrap();
     check(&run, "quiet");
     assert_eq!(value(&run, "transaction_messages"), 12.0);
-    // To the coordinator and back; its disk; prepare, work, disk and promise; ready on disk; its disk again.
+    // The client's round trip; a coordinator fsync; prepare, work, fsync and vote; the pre-commit round; another coordinator fsync.
     let expected = 0.001 * f64::from(2 + 1 + 2 + (1 + 3 + 2 + 1) + (1 + 2 + 1) + 2);
     assert!((value(&run, "p50") - expected).abs() < 1e-6);
 }
 
 #[test]
-fn participants_settle_what_their_coordinator_has_left() {
-    // Both have promised from 1.011 s on.
+fn participants_terminate_the_transactions_of_a_crashed_coordinator() {
+    // Both participants are prepared from 1.011 s on.
     for at in 1011..1032 {
         let crash = json!([{ "fault": "crash", "at": format!("{at}.3ms"), "target": "transfer" }]);
         let run = transfers("1/s", &[three_phases(), ("faults", crash)]).unwrap();
         check(&run, &format!("gone at {at} ms"));
         assert!(holds(&run, "nobody-in-doubt"), "gone at {at} ms");
-        // As long as a coordinator may wait for votes, half a timeout for the way, and up to one more; then the others are asked.
+        // A participant waits for the vote timeout, half a timeout for transit and up to one more, and then queries its peers.
         assert!(value(&run, "in_doubt") < 0.17, "gone at {at} ms");
     }
 }
 
 #[test]
-fn who_crashes_with_the_coordinator_hears_the_outcome_from_it_or_from_others() {
+fn a_participant_that_crashes_with_the_coordinator_learns_the_outcome() {
     for at in 1003..1030 {
-        for other in ["a", "b"] {
+        for participant in ["a", "b"] {
             let crashes = json!([
                 { "fault": "crash", "at": format!("{at}.3ms"), "lasts": "400ms", "target": "transfer" },
-                { "fault": "crash", "at": format!("{}.8ms", at + 3), "lasts": "300ms", "target": other }
+                { "fault": "crash", "at": format!("{}.8ms", at + 3), "lasts": "300ms", "target": participant }
             ]);
             let run = transfers("1/s", &[three_phases(), ("faults", crashes)]).unwrap();
-            check(&run, &format!("{other} crashes after {at} ms"));
-            assert!(holds(&run, "nobody-in-doubt"), "{other} after {at} ms");
+            check(&run, &format!("{participant} crashes after {at} ms"));
+            assert!(
+                holds(&run, "nobody-in-doubt"),
+                "{participant} after {at} ms"
+            );
         }
     }
 }
 
 #[test]
-fn three_phases_take_a_cut_for_a_crash_and_both_sides_decide() {
+fn three_phase_commit_decides_on_both_sides_of_a_partition() {
     let cut = json!([{ "fault": "cut", "at": "2s", "lasts": "1s", "from": ["b"] }]);
     let many = ("nodes.a.accounts", json!(100));
     let changes = [
@@ -201,7 +206,7 @@ fn participants_have_no_policies_between_them() {
 }
 
 /// A coordinator with three replicas, whose leader crashes permanently at time `at`.
-fn replaced(at: &str, rate: &str) -> Run {
+fn with_leader_crash(at: &str, rate: &str) -> Run {
     let crash = json!([{ "fault": "crash", "at": at, "target": "leader:transfer" }]);
     let retry = json!({ "timeout": "1s", "retry": { "attempts": 20, "backoff": "exponential", "base": "50ms", "cap": "200ms" } });
     let changes = [
@@ -216,21 +221,21 @@ fn replaced(at: &str, rate: &str) -> Run {
 }
 
 #[test]
-fn a_coordinator_of_several_processes_is_replaced_and_everybody_hears_what_was_decided() {
-    let run = replaced("2s", "100/s");
+fn a_replicated_coordinator_fails_over_and_delivers_its_decisions() {
+    let run = with_leader_crash("2s", "100/s");
     check(&run, "replaced");
     assert!(holds(&run, "nobody-in-doubt"));
     let doubt = value(&run, "in_doubt");
-    // An election, and as long as a participant may wait before it asks again.
+    // The bound is one election plus a participant's retry interval.
     assert!(doubt < 1.5, "{doubt}");
     assert!(value(&run, "availability") > 0.99);
 }
 
 #[test]
-fn it_is_whole_whenever_the_leader_of_its_coordinator_crashes() {
+fn atomicity_holds_whenever_the_coordinator_leader_crashes() {
     // A transfer begins at 3 s and takes about 25 ms.
     for at in 2998..3028 {
-        let run = replaced(&format!("{at}.3ms"), "1/s");
+        let run = with_leader_crash(&format!("{at}.3ms"), "1/s");
         check(&run, &format!("the leader crashes at {at} ms"));
     }
 }
@@ -246,7 +251,7 @@ fn three_phase_commit_has_no_replicas() {
 }
 
 #[test]
-fn transfers_between_shards_are_whole_through_deadlocks_and_crashes() {
+fn cross_shard_transfers_stay_atomic_under_deadlocks_and_crashes() {
     for target in ["transfer", "a", "b"] {
         let crash =
             json!([{ "fault": "crash", "at": "1003ms", "lasts": "120ms", "target": target }]);
@@ -264,13 +269,13 @@ fn transfers_between_shards_are_whole_through_deadlocks_and_crashes() {
 }
 
 #[test]
-fn asking_each_other_helps_only_if_somebody_has_heard_the_decision() {
+fn cooperative_termination_needs_a_peer_that_knows_the_decision() {
     for (protocol, cut_off, is_settled) in [
         ("two-phase", json!(["b"]), false),
         ("cooperative", json!(["b"]), true),
         ("cooperative", json!(["a", "b"]), false),
     ] {
-        // Both promises have arrived, and the decision is on its way to the disk.
+        // Both votes have arrived, and the decision is being written to disk.
         let cut = json!([{ "fault": "cut", "at": "1010ms", "from": ["transfer"], "to": cut_off }]);
         let changes = [
             ("nodes.transfer.protocol", json!(protocol)),

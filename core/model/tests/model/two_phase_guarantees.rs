@@ -27,7 +27,7 @@ fn transaction(decision: Option<Decision>, parts: [Part; 2]) -> Transaction {
 }
 
 #[test]
-fn what_one_has_carried_out_the_other_must_have_promised_at_least() {
+fn a_commit_requires_every_other_participant_to_be_prepared() {
     use Turn::{Aborted, Committed};
     let (yes, no) = (Some(Decision::Committed), Some(Decision::Aborted));
     let [done, forgotten] = [Committed, Aborted].map(|turn| part(true, Some(turn)));
@@ -43,7 +43,7 @@ fn what_one_has_carried_out_the_other_must_have_promised_at_least() {
         (no, [done, promised], true),
         (None, [promised, promised], false),
     ] {
-        let one = transaction(decision, parts);
-        assert_eq!(is_torn(&one), torn, "{one:?}");
+        let record = transaction(decision, parts);
+        assert_eq!(is_torn(&record), torn, "{record:?}");
     }
 }

@@ -24,7 +24,7 @@ fn grouped(group: &Value, faults: &Value) -> Document {
 }
 
 #[test]
-fn members_without_a_partition_are_told_of() {
+fn consumers_without_a_partition_are_reported() {
     let mut document = grouped(&json!({}), &json!([]));
     assert_eq!(runner::plan(&document).unwrap().notices, []);
     document
@@ -41,8 +41,8 @@ fn members_without_a_partition_are_told_of() {
     );
 }
 
-fn second_worker(fault: &str, lasts: &str) -> Value {
-    json!([{ "fault": fault, "at": "6s", "lasts": lasts, "target": "worker/2" }])
+fn second_worker(fault: &str, duration: &str) -> Value {
+    json!([{ "fault": fault, "at": "6s", "lasts": duration, "target": "worker/2" }])
 }
 
 /// Processes that handled events of each partition.
@@ -54,17 +54,17 @@ fn owners(run: &Run) -> [Vec<u32>; 8] {
             change: netsplit_machines::events::EventChange::Handled,
         } = seen.what
         {
-            let published = run
-                .recording
-                .observations
-                .iter()
-                .find_map(|other| match other.what {
-                    Observed::Event {
-                        event: same,
-                        change: netsplit_machines::events::EventChange::Published { request },
-                    } if same == event => Some(request),
-                    _ => None,
-                });
+            let published =
+                run.recording
+                    .observations
+                    .iter()
+                    .find_map(|observation| match observation.what {
+                        Observed::Event {
+                            event: same,
+                            change: netsplit_machines::events::EventChange::Published { request },
+                        } if same == event => Some(request),
+                        _ => None,
+                    });
             let request = published.expect("it was published") as usize;
             let partition = run.recording.operations[request].key as usize % 8;
             if !owners[partition].contains(&seen.process) {
@@ -84,17 +84,20 @@ fn each_partition_has_one_owner_and_keeps_its_order() {
     assert_eq!(value(&run, "rebalances"), 0.0);
     assert_eq!(value(&run, "ownerless"), 0.0);
     let owners = owners(&run);
-    assert!(owners.iter().all(|own| own.len() == 1), "{owners:?}");
+    assert!(
+        owners.iter().all(|consumers| consumers.len() == 1),
+        "{owners:?}"
+    );
 }
 
 #[test]
-fn a_crashed_owner_is_missed_for_its_session() {
+fn a_crashed_consumer_stalls_its_partitions_until_the_session_timeout() {
     let crashed = |rebalance: &str| {
         let group = json!({ "session": "3s", "rebalance": rebalance });
         run(&grouped(&group, &second_worker("crash", "8s")))
     };
-    let (all, moved) = (crashed("all"), crashed("moved"));
-    for run in [&all, &moved] {
+    let (eager, moved) = (crashed("all"), crashed("moved"));
+    for run in [&eager, &moved] {
         assert!(holds(run, "no-event-lost"));
         assert!(holds(run, "events-in-order"));
         assert_eq!(
@@ -102,7 +105,7 @@ fn a_crashed_owner_is_missed_for_its_session() {
             2.0,
             "when it fails, and when it is back"
         );
-        // The session less up to a heartbeat, and up to a heartbeat until the others have joined.
+        // The session timeout minus at most one heartbeat, plus at most one heartbeat for the other consumers to rejoin.
         let ownerless = value(run, "ownerless");
         assert!((2.5..3.6).contains(&ownerless), "{ownerless}");
         // 25 events a second to each partition.
@@ -123,7 +126,7 @@ fn a_crashed_owner_is_missed_for_its_session() {
         seen.count()
     };
     assert!(
-        given_up(&all) > given_up(&moved),
+        given_up(&eager) > given_up(&moved),
         "all stop, or only those that move"
     );
 }
@@ -138,7 +141,7 @@ fn a_static_member_that_restarts_within_its_session_keeps_its_partitions() {
 }
 
 #[test]
-fn who_stands_still_for_too_long_ends_what_others_have_done() {
+fn a_long_paused_consumer_finishes_events_that_were_reassigned() {
     let group = json!({ "session": "2s", "rebalance": "moved" });
     let run = run(&grouped(&group, &second_worker("pause", "5s")));
     assert_eq!(value(&run, "rebalances"), 2.0);
@@ -151,16 +154,16 @@ fn who_stands_still_for_too_long_ends_what_others_have_done() {
 }
 
 #[test]
-fn who_asks_now_and_then_waits_half_the_time_between() {
+fn polling_adds_half_the_poll_interval() {
     let run = run(&grouped(&json!({ "sends": "when asked" }), &json!([])));
     assert!(holds(&run, "no-event-lost"));
     let mean = value(&run, "event_mean");
-    // Half of 500 ms, and the work of 10 ms for those of the same partition before it.
+    // Half the 500 ms poll interval, plus 10 ms of work for each earlier event of the partition.
     assert!((0.25..0.36).contains(&mean), "{mean}");
 }
 
 #[test]
-fn a_broker_that_is_back_remembers_its_groups() {
+fn consumer_groups_survive_a_broker_restart() {
     let faults = json!([
         { "fault": "crash", "at": "5s", "lasts": "12s", "target": "worker/2" },
         { "fault": "crash", "at": "10s", "lasts": "1s", "target": "events" }
@@ -171,8 +174,8 @@ fn a_broker_that_is_back_remembers_its_groups() {
 }
 
 #[test]
-fn groups_that_cannot_be_are_refused() {
-    for (path, value, says) in [
+fn invalid_consumer_groups_are_rejected() {
+    for (path, value, message) in [
         (
             "nodes.events.topics.jobs.delivery",
             json!("queue"),
@@ -196,7 +199,7 @@ fn groups_that_cannot_be_are_refused() {
     ] {
         let mut document = grouped(&json!({}), &json!([]));
         document.set(path, value).unwrap();
-        let found = runner::run(&document, 1).unwrap_err().to_string();
-        assert!(found.contains(says), "{path}: {found}");
+        let error = runner::run(&document, 1).unwrap_err().to_string();
+        assert!(error.contains(message), "{path}: {error}");
     }
 }

@@ -9,14 +9,14 @@ use netsplit_model::scenario::Document;
 
 /// The system of the other tests with three replicas. The shop retries after a leader failure.
 fn replicated(replicated: &Value, faults: &Value) -> Document {
-    let mut own = json!({ "lag": "2s", "heartbeat": "100ms", "timeout": "500ms" });
+    let mut settings = json!({ "lag": "2s", "heartbeat": "100ms", "timeout": "500ms" });
     for (name, value) in replicated.as_object().into_iter().flatten() {
-        own[name] = value.clone();
+        settings[name] = value.clone();
     }
     let mut document = system(&json!({}), "disk", faults);
     let retry = json!({ "timeout": "1s", "retry": { "attempts": 20, "base": "100ms", "backoff": "exponential", "cap": "500ms" } });
     for (path, value) in [
-        ("nodes.events.replicated", own),
+        ("nodes.events.replicated", settings),
         ("calls.shop->events", retry),
     ] {
         document.set(path, value).unwrap();
@@ -41,7 +41,7 @@ fn leaders_crash() -> Value {
 }
 
 #[test]
-fn every_copy_has_each_event_and_deliveries_go_on() {
+fn every_replica_stores_each_event_and_delivery_continues() {
     let run = run(&replicated(&json!({}), &json!([])), 1);
     for verdict in ["no-event-lost", "no-event-twice", "events-in-order"] {
         assert!(holds(&run, verdict), "{verdict}");
@@ -53,7 +53,7 @@ fn every_copy_has_each_event_and_deliveries_go_on() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn no_crash_of_a_leader_loses_what_all_in_sync_have() {
+fn events_on_all_in_sync_replicas_survive_leader_crashes() {
     for seed in 1..=10 {
         let run = run(&replicated(&json!({}), &leaders_crash()), seed);
         assert!(holds(&run, "no-event-lost"), "seed {seed}");
@@ -63,8 +63,8 @@ fn no_crash_of_a_leader_loses_what_all_in_sync_have() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn what_only_the_leader_had_is_lost_with_it() {
-    // For a second nobody hears of the leader but the controller and the shop. Then it is gone.
+fn unreplicated_events_are_lost_with_the_leader() {
+    // For one second the leader reaches only the controller and the shop. Then it crashes.
     let faults = json!([
         { "fault": "cut", "at": "5s", "lasts": "2s", "from": ["events/1"], "to": ["events/2", "events/3"] },
         { "fault": "crash", "at": "6s", "lasts": "3s", "target": "events/1" }
@@ -84,7 +84,7 @@ fn what_only_the_leader_had_is_lost_with_it() {
 }
 
 #[test]
-fn an_unclean_election_loses_what_is_committed() {
+fn an_unclean_election_loses_committed_events() {
     // Two replicas are long gone when the last one crashes, and come back before it.
     let faults = json!([
         { "fault": "crash", "at": "3s", "lasts": "9s", "target": "events/2" },
@@ -101,7 +101,7 @@ fn an_unclean_election_loses_what_is_committed() {
 }
 
 #[test]
-fn too_few_in_sync_take_no_events() {
+fn publishes_fail_below_min_in_sync_replicas() {
     let faults = json!([
         { "fault": "crash", "at": "3s", "target": "events/2" },
         { "fault": "crash", "at": "3s", "target": "events/3" }
@@ -115,17 +115,17 @@ fn too_few_in_sync_take_no_events() {
 }
 
 #[test]
-fn copies_that_cannot_be_are_refused() {
-    for (settings, says) in [
+fn invalid_replication_settings_are_rejected() {
+    for (settings, message) in [
         (json!({ "minimum": 4 }), "in-sync replicas of at most 3"),
         (json!({ "timeout": "150ms" }), "twice the heartbeat"),
     ] {
         let document = replicated(&settings, &json!([]));
-        let found = runner::run(&document, 1).unwrap_err().to_string();
-        assert!(found.contains(says), "{found}");
+        let error = runner::run(&document, 1).unwrap_err().to_string();
+        assert!(error.contains(message), "{error}");
     }
     let mut document = replicated(&json!({}), &json!([]));
     document.set("nodes.events.keeps", json!("memory")).unwrap();
-    let found = runner::run(&document, 1).unwrap_err().to_string();
-    assert!(found.contains("expected `keeps: disk`"), "{found}");
+    let error = runner::run(&document, 1).unwrap_err().to_string();
+    assert!(error.contains("expected `keeps: disk`"), "{error}");
 }

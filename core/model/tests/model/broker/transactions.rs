@@ -1,4 +1,4 @@
-//! Chains of events from read to write: what a crash in the middle leaves, with a transaction and without.
+//! Consume-transform-produce pipelines under crashes, with and without transactions.
 
 use serde_json::{Value, json};
 
@@ -7,7 +7,7 @@ use crate::measured::{holds, value};
 use netsplit_model::runner::{self, Run};
 use netsplit_model::scenario::Document;
 
-/// Orders come from a shop; payment handles each, publishes that it is paid, and has a little to do after that.
+/// A shop publishes orders. The payment service consumes each, publishes a `paid` event, and then does more work.
 fn system(transactional: bool, acknowledge: &str, faults: &Value) -> Document {
     let publish = json!({ "publish": "paid", "to": "events", "transactional": transactional });
     let value = json!({
@@ -35,18 +35,18 @@ fn crashes(target: &str) -> Value {
     json!([{ "fault": "outages", "at": "2s", "lasts": "6s", "target": target, "mttf": "300ms", "mttr": "50ms" }])
 }
 
-fn ran(transactional: bool, acknowledge: &str, target: &str) -> Run {
+fn run_with_crashes(transactional: bool, acknowledge: &str, target: &str) -> Run {
     run(&system(transactional, acknowledge, &crashes(target)))
 }
 
 /// True if each order produced one event. Shipping may still have processed that event twice.
 fn has_one_output_each(run: &Run) -> bool {
-    let says = &run.summary.verdict("exactly-once").unwrap().says;
-    says.contains("duplicate output: 0; with missing output: 0")
+    let message = &run.summary.verdict("exactly-once").unwrap().says;
+    message.contains("duplicate output: 0; with missing output: 0")
 }
 
 #[test]
-fn without_faults_each_event_leads_to_one() {
+fn without_faults_each_input_produces_one_output() {
     for transactional in [true, false] {
         let run = run(&system(transactional, "after", &json!([])));
         assert!(holds(&run, "exactly-once") && holds(&run, "no-event-lost"));
@@ -55,23 +55,26 @@ fn without_faults_each_event_leads_to_one() {
 }
 
 #[test]
-fn a_crash_in_the_middle_tears_it_unless_it_is_a_transaction() {
+fn a_consumer_crash_breaks_exactly_once_without_a_transaction() {
     assert!(
-        !holds(&ran(false, "after", "payment"), "exactly-once"),
+        !holds(&run_with_crashes(false, "after", "payment"), "exactly-once"),
         "more than one"
     );
     assert!(
-        !holds(&ran(false, "before", "payment"), "exactly-once"),
+        !holds(
+            &run_with_crashes(false, "before", "payment"),
+            "exactly-once"
+        ),
         "none"
     );
-    let whole = ran(true, "after", "payment");
+    let whole = run_with_crashes(true, "after", "payment");
     assert!(holds(&whole, "exactly-once"));
     assert!(value(&whole, "redelivered") > 0.0, "some crashes hit");
 }
 
 #[test]
-fn a_crash_of_the_broker_keeps_both_or_neither() {
-    let run = ran(true, "after", "events");
+fn acknowledgement_and_output_are_atomic_across_a_broker_crash() {
+    let run = run_with_crashes(true, "after", "events");
     assert!(has_one_output_each(&run));
     assert!(
         !holds(&run, "no-event-twice"),
@@ -81,7 +84,7 @@ fn a_crash_of_the_broker_keeps_both_or_neither() {
 
 /// The acknowledgement and the events that come with it are one entry of the log, so that no leader has one without the others.
 #[test]
-fn a_leader_that_crashes_takes_both_or_neither_with_it() {
+fn acknowledgement_and_output_are_atomic_across_a_leader_crash() {
     for (transactional, kept) in [(true, true), (false, false)] {
         let faults = json!([
             { "fault": "crash", "at": "3s", "lasts": "500ms", "target": "leader:events" },
@@ -111,7 +114,7 @@ fn a_leader_that_crashes_takes_both_or_neither_with_it() {
 
 /// An acknowledgement that arrives after a redelivery is ignored, and so are the events in it.
 #[test]
-fn who_is_too_slow_publishes_nothing() {
+fn a_timed_out_consumer_publishes_nothing() {
     let slow =
         json!([{ "fault": "slow", "at": "3s", "lasts": "1s", "target": "payment", "factor": 200 }]);
     let run = run(&system(true, "after", &slow));
@@ -120,7 +123,7 @@ fn who_is_too_slow_publishes_nothing() {
 }
 
 #[test]
-fn transactions_that_cannot_be_are_refused() {
+fn invalid_transaction_settings_are_rejected() {
     let refused = |path: &str, value: Value| {
         let mut document = system(true, "after", &json!([]));
         document.set(path, value).unwrap();
@@ -128,7 +131,7 @@ fn transactions_that_cannot_be_are_refused() {
     };
     let publish = json!({ "publish": "paid", "to": "events", "transactional": true });
     let many = Value::from(vec![publish.clone(); 5]);
-    for (path, value, says) in [
+    for (path, value, message) in [
         (
             "nodes.shop.handlers.any",
             json!([publish]),
@@ -141,6 +144,6 @@ fn transactions_that_cannot_be_are_refused() {
         ),
     ] {
         let refused = refused(path, value);
-        assert!(refused.contains(says), "{refused}");
+        assert!(refused.contains(message), "{refused}");
     }
 }

@@ -16,7 +16,7 @@ fn lab(controls: &[(&str, &str)]) -> Document {
 }
 
 /// A server's view of the membership at the end.
-fn known_at_the_end(summary: &Summary, server: usize) -> &str {
+fn final_membership(summary: &Summary, server: usize) -> &str {
     let mut timelines = summary.state_timelines.iter();
     let members = timelines.find(|timeline| timeline.id == "members-db");
     &members.unwrap().rows[server - 1].spans.last().unwrap().says
@@ -27,13 +27,13 @@ fn holds(summary: &Summary, id: &str) -> bool {
     verdicts.any(|verdict| verdict.id == id && verdict.holds == Holds::Yes)
 }
 
-/// Runs the lab with these controls, and checks that the members that are up agree on who they are, and never were two groups.
+/// Runs the lab with these controls, and checks that the live members agree on the membership and never formed two majorities.
 fn changes(controls: &[(&str, &str)], seed: u32, members: &str) {
     let document = lab(controls);
     let summary = runner::run(&document, seed).unwrap().summary;
     let dead = controls.contains(&("trouble", "server 3 is dead"));
     for server in members.split(' ').map(|number| number.parse().unwrap()) {
-        let known = known_at_the_end(&summary, server);
+        let known = final_membership(&summary, server);
         let is_up = !(dead && server == 3);
         assert!(
             !is_up || known == members,
@@ -49,7 +49,7 @@ fn changes(controls: &[(&str, &str)], seed: u32, members: &str) {
 }
 
 #[test]
-fn every_change_comes_to_its_end_in_any_trouble() {
+fn every_membership_change_completes_under_faults() {
     let changed = [
         ("add two", "1 2 3 4 5"),
         ("add one", "1 2 3 4"),
@@ -77,7 +77,7 @@ fn every_change_comes_to_its_end_in_any_trouble() {
     }
 }
 
-/// The learners have the log about 0.4 s after the change was wanted, and two decisions later it is over.
+/// The learners catch up about 0.4 s after the change is requested, and it completes two commits later.
 #[test]
 fn a_leader_may_crash_at_any_moment_of_a_change() {
     for millisecond in 0..60 {
@@ -92,7 +92,7 @@ fn a_leader_may_crash_at_any_moment_of_a_change() {
 }
 
 #[test]
-fn members_are_named_once_and_are_there() {
+fn members_must_be_unique_and_exist() {
     let mut document = lab(&[]);
     for (members, problem) in [
         (

@@ -12,8 +12,12 @@ fn compacting(faults: &Value) -> Document {
 }
 
 fn assert_safe(summary: &Summary) {
-    for id in PROMISES.into_iter().chain(["linearizable"]) {
-        let verdict = summary.verdicts.iter().find(|one| one.id == id).unwrap();
+    for id in INVARIANTS.into_iter().chain(["linearizable"]) {
+        let verdict = summary
+            .verdicts
+            .iter()
+            .find(|verdict| verdict.id == id)
+            .unwrap();
         assert_eq!(verdict.holds, Holds::Yes, "{id}: {}", verdict.says);
     }
 }

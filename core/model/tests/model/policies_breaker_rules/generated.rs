@@ -1,4 +1,4 @@
-//! Histories that the machine itself makes, with random calls: each is legal, and is no longer if anything in it is changed.
+//! Histories that the real breaker generates from random calls. Each is legal, and any mutation makes it illegal.
 
 use netsplit_base::luck::{Draw, DrawKey, Entity, Luck, Purpose, Seed};
 use netsplit_machines::resilience::{CircuitBreaker, State};
@@ -50,32 +50,33 @@ impl History {
 }
 
 /// History of a breaker whose calls begin and end at random.
-fn played(plan: &Plan, seed: u64) -> History {
+fn random_history(plan: &Plan, seed: u64) -> History {
     let settings = *plan.settings[0].routes[0]
         .gate_as()
         .expect("there is a breaker");
     let mut breaker = CircuitBreaker::new(settings, at(0));
     let mut history = History::default();
-    let mut under_way = Vec::new();
+    let mut in_flight = Vec::new();
     let mut now = 0;
     for step in 0..STEPS {
-        let (luck, other) = (draw(seed, 2 * step), draw(seed, 2 * step + 1));
-        now += u64::from(luck.below(3));
-        if under_way.is_empty() || luck.second() < 0.5 {
+        let (first_draw, second_draw) = (draw(seed, 2 * step), draw(seed, 2 * step + 1));
+        now += u64::from(first_draw.below(3));
+        if in_flight.is_empty() || first_draw.second() < 0.5 {
             let permit = breaker.allow(at(now));
             history.changes(&mut breaker);
-            let call = history.ask(now, permit.is_ok());
-            under_way.extend(permit.ok().map(|permit| (call, permit)));
+            let call = history.begin_call(now, permit.is_ok());
+            in_flight.extend(permit.ok().map(|permit| (call, permit)));
             continue;
         }
-        let (call, permit) = under_way.swap_remove(other.below(under_way.len() as u32) as usize);
-        let success = other.second() < 0.5;
+        let (call, permit) =
+            in_flight.swap_remove(second_draw.below(in_flight.len() as u32) as usize);
+        let success = second_draw.second() < 0.5;
         if success {
             breaker.success(at(now), permit);
         } else {
             breaker.failure(at(now), permit);
         }
-        history.tell(now, call, success);
+        history.end_call(now, call, success);
         history.changes(&mut breaker);
     }
     history
@@ -84,7 +85,7 @@ fn played(plan: &Plan, seed: u64) -> History {
 fn every_history() -> impl Iterator<Item = (Plan, History)> {
     let seeded = |plan: Plan| {
         (0..SEEDS).map(move |seed| {
-            let history = played(&plan, seed);
+            let history = random_history(&plan, seed);
             (plan.clone(), history)
         })
     };
@@ -96,7 +97,7 @@ fn holds(plan: &Plan, history: &History) -> Holds {
 }
 
 #[test]
-fn what_the_machine_does_is_legal() {
+fn generated_histories_are_legal() {
     let mut changes = 0;
     for (plan, history) in every_history() {
         let verdict = judge(&plan, &history.recording);
@@ -107,22 +108,22 @@ fn what_the_machine_does_is_legal() {
 }
 
 #[test]
-fn one_answer_that_is_another_is_found() {
+fn a_flipped_admission_is_detected() {
     for (plan, mut history) in every_history() {
         for call in 0..history.recording.guarded.len() {
-            let other = |history: &mut History| {
+            let flip_admission = |history: &mut History| {
                 let asked = &mut history.recording.guarded[call].asked;
                 asked.passed = !asked.passed;
             };
-            other(&mut history);
+            flip_admission(&mut history);
             assert_eq!(holds(&plan, &history), Holds::No, "call {call}");
-            other(&mut history);
+            flip_admission(&mut history);
         }
     }
 }
 
 #[test]
-fn one_change_that_is_missing_or_comes_twice_is_found() {
+fn a_missing_or_duplicate_transition_is_detected() {
     for (plan, mut history) in every_history() {
         let last = history.recording.guarded.last().map_or(0, |call| call.turn);
         for index in 0..history.recording.observations.len() {
@@ -130,7 +131,7 @@ fn one_change_that_is_missing_or_comes_twice_is_found() {
             let Observed::Breaker { turn, .. } = change.what else {
                 panic!("only breakers are observed here");
             };
-            // After the last call nobody misses that it would be half open.
+            // A missing transition to half-open cannot be detected after the last call.
             if turn < last {
                 assert_eq!(holds(&plan, &history), Holds::No, "without change {index}");
             }
