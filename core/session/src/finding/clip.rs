@@ -1,4 +1,4 @@
-//! The loop of a screen: its time range, its speed and the occurrence that the figure follows.
+//! The playback loop of a screen: its time range, its speed, and the request or event (the witness) that the figure follows.
 
 use netsplit_base::time::Instant;
 use netsplit_model::internal::{Episode, Focus, Query};
@@ -11,27 +11,27 @@ use crate::session::{Design, Outline, SpeedProfile};
 const MARGINS: (f64, f64) = (1.5, 3.0);
 
 /// A fault or a stated time belongs to a witness within this many seconds of playback.
-const REACH: f64 = 6.0;
+const MAX_WITNESS_DISTANCE: f64 = 6.0;
 
 /// Seconds of playback from the start of a step to an operation that a figure shows by itself.
 const LEAD_IN: f64 = 0.5;
 
-/// Seconds of playback of a loop at least, and of a wait within an operation at most.
+/// The minimum length of a loop, and the maximum length of a wait within an operation, in seconds of playback.
 const MIN_LOOP: f64 = 2.5;
 const MAX_WAIT: f64 = 2.5;
 
 /// The part of a run that plays in a loop. Times are simulated seconds.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Clip {
-    /// The start and the end.
+    /// The start and end of the loop.
     pub range: (f64, f64),
     /// The instant that is shown without motion, and during a drag.
     pub still: f64,
-    /// The occurrence that the figure follows.
+    /// The request or event that the figure follows.
     pub focus: Option<Focus>,
-    /// The time range in which the figure shows it.
+    /// The time range in which the figure shows `focus`.
     focus_range: (f64, f64),
-    /// Instants with their seconds of playback.
+    /// The playback schedule, as `(simulated time, playback time)` pairs.
     pace: Vec<(f64, f64)>,
 }
 
@@ -41,7 +41,7 @@ impl Clip {
         Timing::of(design, brief).without_witness()
     }
 
-    /// True if a part of it plays in slow motion.
+    /// True if part of the clip plays in slow motion.
     pub fn has_slow_motion(&self) -> bool {
         !self.pace.is_empty()
     }
@@ -56,7 +56,7 @@ impl Clip {
         profile.paced(&self.pace, duration)
     }
 
-    /// The request for a figure at an instant. Outside the loop, the figure follows whatever happens at the cursor.
+    /// The figure query for an instant. Outside the loop, the figure follows the operation at the cursor.
     pub fn query(&self, id: &str, at: f64, is_playing: bool) -> String {
         let from = if is_playing {
             self.range.0
@@ -78,15 +78,15 @@ impl Clip {
 /// The times that the author or the reader has set for a screen, in seconds.
 pub(super) struct Timing<'a> {
     design: &'a Design,
-    /// The witness is the occurrence nearest to this.
+    /// The target time. The occurrence nearest to it becomes the witness.
     pub moment: f64,
-    /// True if `moment` is no default.
+    /// True if `moment` was set explicitly.
     is_stated: bool,
     /// The start of the loop, if it is fixed.
     pub start: Option<f64>,
-    /// The loop ends by then.
+    /// The latest end of the loop.
     limit: f64,
-    /// True if it also lasts until then.
+    /// True if the loop must last until `limit`.
     is_fixed: bool,
 }
 
@@ -119,7 +119,7 @@ impl<'a> Timing<'a> {
             timing.limit = timing.limit.min(event - (event - start) / 1e3);
         }
         if let Some((at, drawn)) = brief.fault {
-            let start = (at - timing.beat() / 2.0).max(0.0);
+            let start = (at - timing.playback_second() / 2.0).max(0.0);
             (timing.moment, timing.is_stated) = (at, true);
             timing.start = Some(drawn.map_or(start, |focus| focus.at.as_secs().max(start).min(at)));
         }
@@ -132,7 +132,7 @@ impl<'a> Timing<'a> {
     }
 
     /// The simulated time that plays in one second at the default speed.
-    fn beat(&self) -> f64 {
+    fn playback_second(&self) -> f64 {
         SpeedProfile::default_speed(self.design.outline.duration)
     }
 
@@ -148,15 +148,17 @@ impl<'a> Timing<'a> {
         self.start.is_none_or(|start| {
             start <= to
                 && from < self.limit
-                && (self.is_fixed || from < start + REACH * self.beat())
+                && (self.is_fixed || from < start + MAX_WITNESS_DISTANCE * self.playback_second())
         })
     }
 
     /// The distance of an occurrence from the ideal, in nanoseconds. After a fixed start, it should be seen from its beginning.
     pub(super) fn distance(&self, (from, to): (f64, f64)) -> u64 {
         let seconds = match self.start {
-            Some(start) if from < start => start - from + REACH * self.beat(),
-            Some(start) => (from - start - self.beat() / 2.0).abs(),
+            Some(start) if from < start => {
+                start - from + MAX_WITNESS_DISTANCE * self.playback_second()
+            }
+            Some(start) => (from - start - self.playback_second() / 2.0).abs(),
             None => (from - self.moment).max(self.moment - to),
         };
         Instant::from_secs(seconds).0
@@ -184,7 +186,7 @@ impl<'a> Timing<'a> {
                 .collect(),
         };
         if episode.is_excerpt {
-            self.dwell(&mut clip);
+            self.slow_down_waits(&mut clip);
         } else {
             self.widen(&mut clip, observed.as_secs());
         }
@@ -201,19 +203,21 @@ impl<'a> Timing<'a> {
             .min(to);
         (clip.range, clip.still) = ((from, to), clip.still.clamp(from, to));
         if !self.is_fixed
-            && clip.speed(&self.design.outline).distance(from, to) < MIN_LOOP * self.beat()
+            && clip.speed(&self.design.outline).distance(from, to)
+                < MIN_LOOP * self.playback_second()
         {
             clip.pace = vec![(from, 0.0), (to, MIN_LOOP)];
         }
         clip
     }
 
-    /// Gives the long waits of a single operation time to be seen, and hurries from a fixed start to its beginning.
-    fn dwell(&self, clip: &mut Clip) {
+    /// Slows down the long waits of a single operation, and fast-forwards from a fixed start to the operation.
+    fn slow_down_waits(&self, clip: &mut Clip) {
         let mut added = 0.0;
         for index in 1..clip.pace.len() {
             let ((from, start), (to, end)) = (clip.pace[index - 1], clip.pace[index]);
-            let missing = ((to - from) / self.beat()).min(MAX_WAIT) - (end + added - start);
+            let missing =
+                ((to - from) / self.playback_second()).min(MAX_WAIT) - (end + added - start);
             if missing > 0.0 && self.is_stated && (from..to).contains(&self.moment) {
                 clip.still = self.moment;
             }
@@ -230,14 +234,15 @@ impl<'a> Timing<'a> {
 
     /// Adds the fault before a witness and its consequence, for a figure that shows the whole run.
     fn widen(&self, clip: &mut Clip, observed: f64) {
-        let (beat, (start, end)) = (self.beat(), clip.range);
-        let near = start - REACH * beat..=start + REACH * beat;
+        let (playback_second, (start, end)) = (self.playback_second(), clip.range);
+        let near = start - MAX_WITNESS_DISTANCE * playback_second
+            ..=start + MAX_WITNESS_DISTANCE * playback_second;
         let end = if near.contains(&observed) {
             observed
         } else {
             start
         }
-        .max(end.min(start + MARGINS.1 * beat));
+        .max(end.min(start + MARGINS.1 * playback_second));
         let is_current =
             near.contains(&self.moment) || (start..=clip.range.1).contains(&self.moment);
         clip.still = if self.is_stated && is_current {
@@ -247,22 +252,23 @@ impl<'a> Timing<'a> {
         };
         let first = start.min(clip.still);
         let cause = self
-            .last_fault(first - REACH * beat, first)
+            .last_fault(first - MAX_WITNESS_DISTANCE * playback_second, first)
             .unwrap_or(first);
-        // Slow motion has used most of the reader's attention.
+        // Slow motion already makes the loop long, so it gets shorter margins.
         let scale = if clip.pace.is_empty() {
-            beat
+            playback_second
         } else {
-            beat / 3.0
+            playback_second / 3.0
         };
         let (from, to) = (
-            (cause - beat / 2.0).min(first - MARGINS.0 * scale),
+            (cause - playback_second / 2.0).min(first - MARGINS.0 * scale),
             end.max(clip.still) + MARGINS.1 * scale,
         );
         if let Some(&(last, seconds)) = clip.pace.last() {
-            clip.pace.insert(0, (from, (from - start) / beat));
             clip.pace
-                .extend((last < to).then(|| (to, seconds + (to - last) / beat)));
+                .insert(0, (from, (from - start) / playback_second));
+            clip.pace
+                .extend((last < to).then(|| (to, seconds + (to - last) / playback_second)));
         }
         (clip.range, clip.focus_range) = ((from, to), (0.0, self.limit));
     }

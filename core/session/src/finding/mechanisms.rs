@@ -6,20 +6,20 @@ use netsplit_model::figures::FigureName;
 use netsplit_model::internal::cause::{Cause, Delay, Harm, Mechanism, Place, Vacancy};
 use netsplit_model::scenario::{Document, parameters};
 
-use crate::session::calm::is_slider;
+use crate::session::simple_view::is_slider;
 
-const STORES: &[&str] = &["consensus", "replicas"];
-const PROTOCOLS: &[&str] = &["transaction", "consensus", "replicas", "log", "request"];
+const STORE_FIGURES: &[&str] = &["consensus", "replicas"];
+const PROTOCOL_FIGURES: &[&str] = &["transaction", "consensus", "replicas", "log", "request"];
 
-/// A cause with the names of its place, which are valid in both runs of a comparison.
-pub(super) struct Site<'a> {
+/// A cause with the names of its node and call, which are valid in both runs of a comparison.
+pub(super) struct CauseLocation<'a> {
     mechanism: Mechanism,
     node: &'a str,
-    /// The call, or else a call to the node.
+    /// The call at which the cause arises, or else a call to its node.
     call: &'a str,
 }
 
-impl<'a> Site<'a> {
+impl<'a> CauseLocation<'a> {
     pub(super) fn of(cause: Cause, plan: &'a Plan) -> Self {
         let topology = &plan.shape.topology;
         let (node, route) = match cause.place {
@@ -45,7 +45,7 @@ impl<'a> Site<'a> {
         }
     }
 
-    /// The path of the first slider there that bears on the mechanism.
+    /// The path of the first setting at this node or call that affects the mechanism.
     pub(super) fn setting(&self, document: &Document) -> Option<String> {
         let owners = [
             format!("nodes.{}", self.node),
@@ -105,7 +105,7 @@ fn keys(mechanism: Mechanism) -> &'static [&'static str] {
     }
 }
 
-/// The families that show a harm, the best first.
+/// The figure families that can show a harm, the best first.
 fn families_of_harm(harm: Harm) -> Option<&'static [&'static str]> {
     use Harm as H;
     Some(match harm {
@@ -131,12 +131,12 @@ fn families_of_harm(harm: Harm) -> Option<&'static [&'static str]> {
         | H::SplitMajorities
         | H::Conflicts
         | H::LostUpdates
-        | H::ResurrectedItems => STORES,
+        | H::ResurrectedItems => STORE_FIGURES,
         _ => return None,
     })
 }
 
-/// The same for a mechanism. No family does better than the system figure for queues, calls and crashes.
+/// The figure families that can show a mechanism. The system figure is best for queues, calls and crashes.
 fn families_of_mechanism(mechanism: Mechanism) -> Option<&'static [&'static str]> {
     use Mechanism as M;
     Some(match mechanism {
@@ -152,7 +152,7 @@ fn families_of_mechanism(mechanism: Mechanism) -> Option<&'static [&'static str]
         | M::ReplicaDown
         | M::DisjointQuorums
         | M::LaggingReplica
-        | M::Failed(Outcome::Unavailable) => STORES,
+        | M::Failed(Outcome::Unavailable) => STORE_FIGURES,
         _ => match mechanism.delay()? {
             Delay::Throttled | Delay::HedgeDelay => &["request"],
             Delay::Leaderless(_)
@@ -160,7 +160,7 @@ fn families_of_mechanism(mechanism: Mechanism) -> Option<&'static [&'static str]
             | Delay::Replication
             | Delay::Replica
             | Delay::Preempted
-            | Delay::FollowerLag => STORES,
+            | Delay::FollowerLag => STORE_FIGURES,
             _ => return None,
         },
     })
@@ -170,15 +170,15 @@ fn families_of_mechanism(mechanism: Mechanism) -> Option<&'static [&'static str]
 pub(super) fn figure(
     names: &[FigureName],
     (subject, is_verdict): (&str, bool),
-    site: Option<&Site<'_>>,
+    location: Option<&CauseLocation<'_>>,
 ) -> Option<String> {
     let families = Harm::of(subject)
         .and_then(families_of_harm)
-        .or_else(|| families_of_mechanism(site?.mechanism))
-        .or(is_verdict.then_some(PROTOCOLS))?;
+        .or_else(|| families_of_mechanism(location?.mechanism))
+        .or(is_verdict.then_some(PROTOCOL_FIGURES))?;
     let local = families
         .iter()
-        .filter_map(|family| Some(format!("{family}:{}", site?.node)));
+        .filter_map(|family| Some(format!("{family}:{}", location?.node)));
     let mut ids = local.chain(families.iter().map(|family| (*family).to_owned()));
     ids.find_map(|id| Some(names.iter().find(|name| name.matches(&id))?.id.clone()))
 }

@@ -29,7 +29,7 @@ use netsplit_model::scenario::{Document, changed};
 use serde::{Deserialize, Serialize};
 
 use crate::session::Design;
-use crate::session::calm::default_metrics;
+use crate::session::simple_view::default_metrics;
 use clip::Clip;
 use search::Search;
 
@@ -67,12 +67,12 @@ impl Brief {
     }
 }
 
-/// What a screen is about.
+/// The main result that a screen presents: its metrics, explanation, figure and playback loop.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Finding {
     /// The ids of the metrics to show, the headline first.
     pub metrics: Vec<String>,
-    /// The sentence; empty if a single run has nothing to explain.
+    /// The explanation in one sentence; empty if a single run has nothing to explain.
     pub says: String,
     /// Whether the run is better than the one that it is compared with.
     pub is_better: Option<bool>,
@@ -84,7 +84,7 @@ pub struct Finding {
     pub figure: String,
     /// The path of the setting at the place of the cause.
     pub setting: Option<String>,
-    /// The loop.
+    /// The playback loop.
     pub clip: Clip,
 }
 
@@ -111,7 +111,7 @@ pub struct Finder {
     study: ChangeStudy,
 }
 
-/// The question that a [`Finder`] works on.
+/// The inputs of the finding that a [`Finder`] is computing.
 pub(crate) struct Question {
     document: Document,
     design: Arc<Design>,
@@ -149,7 +149,7 @@ impl Finder {
         }
     }
 
-    /// Starts on a design and its seed.
+    /// Starts computing the finding for a design and a seed.
     pub(crate) fn ask(
         &mut self,
         run: (&Document, u32),

@@ -1,4 +1,4 @@
-//! Selects the cause that a screen shows, among those of its sentence and its subjects.
+//! Selects the cause that a screen shows, among the causes of the change and of the screen's metrics.
 
 use netsplit_analysis::internal::{Attribution, Change, Profile};
 use netsplit_base::params::capital;
@@ -7,16 +7,16 @@ use netsplit_base::summary::{Better, Holds, Summary};
 use netsplit_base::time::Instant;
 use netsplit_model::figures::DIAGRAM;
 use netsplit_model::internal::cause::{Delay, Harm, Mechanism, Witness};
-use netsplit_model::internal::drawing::Ink;
+use netsplit_model::internal::drawing::Style;
 use netsplit_model::internal::{Focus, Lesson};
 use netsplit_model::replay::Replay;
 
 use super::clip::{Clip, Timing};
-use super::mechanisms::{self, Site};
-use super::witness::{Stage, focus_of};
+use super::mechanisms::{self, CauseLocation};
+use super::witness::{WitnessPicker, focus_of};
 use super::{Finding, Question, subjects};
 
-/// A cause, with its sentence unless that of the change names it.
+/// A cause and its explanation, which is `None` if the explanation of the change already names the cause.
 type Candidate = (Attribution, Option<String>);
 
 pub(super) struct Search<'a> {
@@ -40,7 +40,7 @@ impl<'a> Search<'a> {
         let mut subjects = subjects::of_step(outline, brief.step);
         if let Some(summary) = shown.map(Profile::summary).filter(|_| subjects.is_empty()) {
             subjects.extend(headline.cloned());
-            // A verdict has no number, so it can be the subject beside any.
+            // A verdict has no numeric value, so it can be a subject alongside any metric.
             let slos = subjects::slos(summary);
             let has_failing_headline = slos.iter().any(|slo| {
                 slo.holds == Holds::No && headline.is_some_and(|id| id == slo.subject())
@@ -74,24 +74,26 @@ impl<'a> Search<'a> {
         let Question {
             document, brief, ..
         } = self.question;
-        let (site, timing) = (self.site(), Timing::of(&self.question.design, brief));
-        let figure = self.figure(site.as_ref());
-        let stage = Stage {
+        let (location, timing) = (self.location(), Timing::of(&self.question.design, brief));
+        let figure = self.figure(location.as_ref());
+        let picker = WitnessPicker {
             replay: self.replay,
             figure: &figure,
             timing: &timing,
         };
         let candidates = self.candidates(&change.causes);
-        let (found, clip) = candidates
+        let (selected, clip) = candidates
             .iter()
-            .find_map(|candidate| Some((candidate, self.show(&stage, &candidate.0)?)))
+            .find_map(|candidate| Some((candidate, self.clip_for_cause(&picker, &candidate.0)?)))
             .unzip();
-        if let Some((cause, _)) = found.filter(|found| self.subjects.contains(&found.0.subject)) {
+        if let Some((cause, _)) =
+            selected.filter(|(attribution, _)| self.subjects.contains(&attribution.subject))
+        {
             sort::by_key(&mut metrics, |id| *id != cause.subject);
         }
-        let told = found.or(candidates.first().filter(|_| timing.start.is_none()));
-        let says = match told.and_then(|told| told.1.as_ref()) {
-            Some(reason) if self.question.is_comparison && found.is_some() => {
+        let explained = selected.or(candidates.first().filter(|_| timing.start.is_none()));
+        let says = match explained.and_then(|(_, reason)| reason.as_ref()) {
+            Some(reason) if self.question.is_comparison && selected.is_some() => {
                 format!("{} In this run, {reason}.", change.says)
             }
             _ if self.question.is_comparison => change.says,
@@ -100,40 +102,40 @@ impl<'a> Search<'a> {
         };
         let followed = brief
             .fault
-            .and_then(|(_, drawn)| stage.episode(drawn?))
+            .and_then(|(_, drawn)| picker.episode(drawn?))
             .filter(|episode| episode.is_excerpt);
         let followed = followed.map(|episode| timing.clip(&episode, episode.still));
         let clip = followed
             .or(clip)
-            .or_else(|| self.violation(&stage))
-            .unwrap_or_else(|| stage.ordinary());
+            .or_else(|| self.violation(&picker))
+            .unwrap_or_else(|| picker.default_clip());
         Finding {
             metrics,
             says,
             is_better: change.is_better,
-            cause: found
-                .map(|found| found.0.cause.mechanism)
+            cause: selected
+                .map(|(attribution, _)| attribution.cause.mechanism)
                 .filter(|mechanism| mechanism.delay() != Some(Delay::Unknown))
                 .map(Mechanism::name),
-            is_cure: found.is_some_and(|found| found.0.is_before),
-            setting: site.and_then(|site| site.setting(document)),
+            is_cure: selected.is_some_and(|(attribution, _)| attribution.is_before),
+            setting: location.and_then(|location| location.setting(document)),
             figure,
             clip,
         }
     }
 
-    /// True unless it is a lab, whose story says what to look at.
+    /// True unless the design is a lab, whose story chooses what to show.
     fn is_unscripted(&self) -> bool {
         self.question.design.outline.tries.is_empty()
             || self.question.document.get("family").is_none()
     }
 
     /// Where the harm of the first subject arises, or arose before the change.
-    fn site(&self) -> Option<Site<'a>> {
+    fn location(&self) -> Option<CauseLocation<'a>> {
         let subject = self.subjects.first().filter(|_| self.is_unscripted())?;
         let mut profiles = [self.before, self.shown].into_iter().flatten();
         profiles.find_map(|profile| {
-            Some(Site::of(
+            Some(CauseLocation::of(
                 profile.attribution(subject)?.0.cause,
                 profile.plan(),
             ))
@@ -141,7 +143,7 @@ impl<'a> Search<'a> {
     }
 
     /// If a setting has replaced the mechanism of a chosen figure, the most specific figure stands in.
-    fn figure(&self, site: Option<&Site<'_>>) -> String {
+    fn figure(&self, location: Option<&CauseLocation<'_>>) -> String {
         let Question {
             document,
             design,
@@ -162,7 +164,7 @@ impl<'a> Search<'a> {
             mechanisms::figure(
                 &names,
                 (subject, self.summary()?.verdict(subject).is_some()),
-                site,
+                location,
             )
         };
         let chosen = brief
@@ -194,9 +196,14 @@ impl<'a> Search<'a> {
         let is_open = brief.step.is_none() || taught.is_some() || self.is_unscripted();
         let changed: Vec<_> = changed
             .iter()
-            .flat_map(|cause| self.remainder(cause).into_iter().chain([cause.clone()]))
+            .flat_map(|cause| {
+                self.remaining_occurrences(cause)
+                    .into_iter()
+                    .chain([cause.clone()])
+            })
             .collect();
-        let mut all: Vec<Candidate> = changed.iter().map(|cause| (cause.clone(), None)).collect();
+        let mut candidates: Vec<Candidate> =
+            changed.iter().map(|cause| (cause.clone(), None)).collect();
         let ids = self
             .subjects
             .iter()
@@ -207,24 +214,24 @@ impl<'a> Search<'a> {
                 .iter()
                 .all(|other| other.cause.mechanism != cause.cause.mechanism);
             if is_subject(&cause) || is_taught(&cause) {
-                all.push((cause, is_new.then_some(reason)));
+                candidates.push((cause, is_new.then_some(reason)));
             }
         }
-        all.retain(|(cause, _)| {
+        candidates.retain(|(cause, _)| {
             !(cause.is_before && self.has_worsened()) || is_subject(cause) || is_taught(cause)
         });
-        sort::by_key(&mut all, |(cause, _)| {
+        sort::by_key(&mut candidates, |(cause, _)| {
             (
                 !is_taught(cause),
                 !changed.contains(cause),
                 !is_subject(cause) && brief.step.is_some(),
             )
         });
-        all
+        candidates
     }
 
     /// The occurrences of a reduced cause that still fails its SLO, and so is not cured.
-    fn remainder(&self, reduced: &Attribution) -> Option<Attribution> {
+    fn remaining_occurrences(&self, reduced: &Attribution) -> Option<Attribution> {
         let slos = subjects::slos(self.summary().filter(|_| reduced.is_before)?);
         slos.iter()
             .find(|slo| slo.subject() == reduced.subject && slo.holds == Holds::No)?;
@@ -232,7 +239,7 @@ impl<'a> Search<'a> {
         (rest.cause.mechanism == reduced.cause.mechanism).then_some(rest)
     }
 
-    /// True if the first subject is worse than before. The cure of another harm would contradict its number.
+    /// True if the first subject is worse than before. Showing another problem being fixed would then contradict the headline metric.
     fn has_worsened(&self) -> bool {
         let [before, after] = [self.before, self.shown]
             .map(|profile| profile?.summary().metric(self.subjects.first()?));
@@ -245,12 +252,12 @@ impl<'a> Search<'a> {
             })
     }
 
-    /// The loop for a cause. A cure shows a request that suffered from it before and no longer does.
-    fn show(&self, stage: &Stage<'_>, cause: &Attribution) -> Option<Clip> {
+    /// The loop for a cause. If the cause was fixed, it shows a request that was affected before and no longer is.
+    fn clip_for_cause(&self, picker: &WitnessPicker<'_>, cause: &Attribution) -> Option<Clip> {
         let recording = self.replay.recording();
         let occurrence =
             |witness: &Witness| (focus_of(recording, *witness, cause.is_before), witness.at);
-        let mut all: Vec<_> = cause
+        let mut occurrences: Vec<_> = cause
             .witnesses
             .iter()
             .filter(|witness| witness.at <= recording.end)
@@ -258,7 +265,7 @@ impl<'a> Search<'a> {
             .collect();
         if !cause.is_before {
             let is_delay = matches!(cause.cause.mechanism, Mechanism::Spent(_));
-            return stage.best(all, (!is_delay).then_some(Ink::Good));
+            return picker.best(occurrences, (!is_delay).then_some(Style::Good));
         }
         let parts = self
             .shown
@@ -267,21 +274,21 @@ impl<'a> Search<'a> {
             .flat_map(|(profile, harm)| profile.parts(harm));
         let mut harmed: Vec<_> = parts.filter_map(|part| part.witness.request).collect();
         sort::ascending(&mut harmed);
-        // The cure for a former lock holder is that its request fails.
+        // With fencing, the correct outcome for a former lock holder is that its request fails.
         let is_fenced = cause.cause.mechanism == Mechanism::StaleHolder;
         let is_cured = |id: u32| {
             (is_fenced || recording.operations[id as usize].is_success())
                 && harmed.binary_search(&id).is_err()
         };
-        all.retain(|(focus, _)| focus.request.is_none_or(is_cured));
-        stage.best(all, Some(Ink::Bad))
+        occurrences.retain(|(focus, _)| focus.request.is_none_or(is_cured));
+        picker.best(occurrences, Some(Style::Bad))
     }
 
     /// The loop for the counterexample of a verdict without a measured cause, in this run or else in the other.
-    fn violation(&self, stage: &Stage<'_>) -> Option<Clip> {
+    fn violation(&self, picker: &WitnessPicker<'_>) -> Option<Clip> {
         [(self.shown, false), (self.before, true)]
             .into_iter()
-            .find_map(|(profile, is_foreign)| {
+            .find_map(|(profile, is_from_other_run)| {
                 let verdicts = self
                     .subjects
                     .iter()
@@ -294,12 +301,12 @@ impl<'a> Search<'a> {
                     request: evidence.requests.last().copied(),
                 };
                 let choices = [
-                    focus_of(self.replay.recording(), witness, is_foreign),
+                    focus_of(self.replay.recording(), witness, is_from_other_run),
                     Focus::instant(witness.at),
                 ];
                 choices
                     .into_iter()
-                    .find_map(|focus| stage.best(vec![(focus, witness.at)], None))
+                    .find_map(|focus| picker.best(vec![(focus, witness.at)], None))
             })
     }
 

@@ -22,10 +22,10 @@ pub(super) fn of_step(outline: &Outline, step: Option<u32>) -> Vec<String> {
 
 /// The SLOs, the failing ones first.
 pub(super) fn slos(summary: &Summary) -> Vec<Check<'_>> {
-    let mut all = checks(summary);
-    all.retain(|check| check.is_slo);
-    sort::by_key(&mut all, |check| check.holds != Holds::No);
-    all
+    let mut slos = checks(summary);
+    slos.retain(|check| check.is_slo);
+    sort::by_key(&mut slos, |check| check.holds != Holds::No);
+    slos
 }
 
 /// The ids of the numbers that a screen prefers: the step's, then the story's, then those of the SLOs. A run may lack some.

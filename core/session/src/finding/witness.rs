@@ -5,25 +5,25 @@ use netsplit_base::time::Instant;
 use netsplit_engine::recording::Recording;
 use netsplit_model::figures::DIAGRAM;
 use netsplit_model::internal::cause::Witness;
-use netsplit_model::internal::drawing::{self, Ink};
+use netsplit_model::internal::drawing::{self, Style};
 use netsplit_model::internal::{Episode, Focus, Query, episode};
 use netsplit_model::replay::Replay;
 
 use super::clip::{Clip, Timing, extent};
 
-/// The most occurrences that are tried, and the most that are drawn in vain. The request figure simulates again for each.
+/// The maximum number of occurrences to try, and of misleading ones to draw. The request figure reruns the simulation for each.
 const MAX_TRIED: usize = 60;
 const MAX_MISLEADING: usize = 6;
 
 /// A figure of the run on screen, with the times that its loop must respect.
-pub(super) struct Stage<'a> {
+pub(super) struct WitnessPicker<'a> {
     pub replay: &'a Replay,
     pub figure: &'a str,
     pub timing: &'a Timing<'a>,
 }
 
 /// The request of a witness in this run. The witness may come from a run with other arrivals, and then only its time counts.
-pub(super) fn focus_of(recording: &Recording, witness: Witness, is_foreign: bool) -> Focus {
+pub(super) fn focus_of(recording: &Recording, witness: Witness, is_from_other_run: bool) -> Focus {
     let same = witness
         .request
         .and_then(|request| Focus::request(recording, request));
@@ -33,11 +33,11 @@ pub(super) fn focus_of(recording: &Recording, witness: Witness, is_foreign: bool
         at: witness.at,
         request: witness.request,
     };
-    same.filter(|focus| !is_foreign || is_near(focus))
+    same.filter(|focus| !is_from_other_run || is_near(focus))
         .unwrap_or_else(|| by_time.within(recording))
 }
 
-impl Stage<'_> {
+impl WitnessPicker<'_> {
     pub(super) fn episode(&self, focus: Focus) -> Option<Episode> {
         if self.figure == DIAGRAM {
             return Some(Episode::at(focus, focus.at));
@@ -50,7 +50,7 @@ impl Stage<'_> {
     pub(super) fn best(
         &self,
         mut occurrences: Vec<(Focus, Instant)>,
-        wrong: Option<Ink>,
+        wrong: Option<Style>,
     ) -> Option<Clip> {
         let requests = &self.replay.recording().operations;
         let range = |&(focus, observed): &(Focus, Instant)| {
@@ -65,7 +65,7 @@ impl Stage<'_> {
                 self.timing.distance(range(occurrence)),
             )
         });
-        let (mut found, mut misses) = (Vec::new(), 0);
+        let (mut ranked, mut misses) = (Vec::new(), 0);
         for occurrence @ &(focus, observed) in occurrences.iter().take(MAX_TRIED) {
             // A transaction may stay open long after its request has ended.
             let is_admitted = self.timing.admits(range(occurrence));
@@ -83,7 +83,7 @@ impl Stage<'_> {
                 let rank = (misleads, is_cut, episode.clutter);
                 // A figure that grades its clutter finely is cheap to draw, and worth a longer search.
                 misses += usize::from(is_admitted && episode.clutter <= 1);
-                found.push((rank, episode, observed));
+                ranked.push((rank, episode, observed));
                 if rank == (false, false, 0) {
                     break;
                 }
@@ -92,22 +92,22 @@ impl Stage<'_> {
                 break;
             }
         }
-        let (_, episode, observed) = found.iter().min_by_key(|found| found.0)?;
+        let (_, episode, observed) = ranked.iter().min_by_key(|&&(rank, _, _)| rank)?;
         Some(self.timing.clip(episode, *observed))
     }
 
-    fn callout(&self, episode: &Episode) -> Option<Ink> {
+    fn callout(&self, episode: &Episode) -> Option<Style> {
         let query = Query {
             id: self.figure,
             is_playing: false,
             focus: Some(episode.focus),
         };
         let figure = self.replay.figure(&query.to_string(), episode.still)?;
-        Some(drawing::of(&figure).callout.ink)
+        Some(drawing::of(&figure).callout.style)
     }
 
     /// The loop for a screen without a cause: whatever the figure shows at the stated time.
-    pub(super) fn ordinary(&self) -> Clip {
+    pub(super) fn default_clip(&self) -> Clip {
         let (at, recording) = (
             Instant::from_secs(self.timing.moment),
             self.replay.recording(),
@@ -118,8 +118,8 @@ impl Stage<'_> {
         let requests = (first..)
             .take(MAX_TRIED)
             .filter_map(|request| Focus::request(recording, request));
-        let mut all = [Focus::instant(at)].into_iter().chain(requests);
-        let episode = all
+        let mut candidates = [Focus::instant(at)].into_iter().chain(requests);
+        let episode = candidates
             .find_map(|focus| self.episode(focus))
             .filter(|episode| !episode.pace.is_empty());
         episode.map_or_else(
