@@ -4,7 +4,7 @@ use crate::geometry::Point;
 use crate::number::append;
 
 /// Number of line segments that approximate one cubic segment.
-const PIECES: usize = 20;
+const SAMPLES_PER_SEGMENT: usize = 20;
 
 /// A cubic Bézier spline.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -12,36 +12,37 @@ pub(crate) struct Curve {
     /// Start, two controls and end of each piece; a piece starts where the one before it ends.
     pieces: Vec<[Point; 4]>,
     /// Points along the curve, each with its distance from the start.
-    marks: Vec<(f64, Point)>,
+    samples: Vec<(f64, Point)>,
 }
 
 impl Curve {
-    /// The curve of these pieces.
+    /// Builds a spline from cubic segments.
     pub(crate) fn new(pieces: Vec<[Point; 4]>) -> Self {
-        let mut marks: Vec<(f64, Point)> = Vec::with_capacity(pieces.len() * (PIECES + 1));
+        let mut samples: Vec<(f64, Point)> =
+            Vec::with_capacity(pieces.len() * (SAMPLES_PER_SEGMENT + 1));
         for piece in &pieces {
-            for step in 0..=PIECES {
-                let point = bezier(piece, step as f64 / PIECES as f64);
-                let before = marks.last().copied().unwrap_or((0.0, point));
-                marks.push((before.0 + before.1.distance(point), point));
+            for step in 0..=SAMPLES_PER_SEGMENT {
+                let point = bezier(piece, step as f64 / SAMPLES_PER_SEGMENT as f64);
+                let before = samples.last().copied().unwrap_or((0.0, point));
+                samples.push((before.0 + before.1.distance(point), point));
             }
         }
-        Self { pieces, marks }
+        Self { pieces, samples }
     }
 
-    /// Its whole length.
+    /// The total arc length.
     pub(crate) fn length(&self) -> f64 {
-        self.marks.last().map_or(0.0, |mark| mark.0)
+        self.samples.last().map_or(0.0, |mark| mark.0)
     }
 
     /// The point at a fraction of the arc length.
-    pub(crate) fn at(&self, share: f64) -> Point {
-        let target = share.clamp(0.0, 1.0) * self.length();
-        let after = self.marks.partition_point(|mark| mark.0 < target);
-        let Some(end) = self.marks.get(after) else {
-            return self.marks.last().map_or(Point::default(), |mark| mark.1);
+    pub(crate) fn at(&self, fraction: f64) -> Point {
+        let target = fraction.clamp(0.0, 1.0) * self.length();
+        let after = self.samples.partition_point(|mark| mark.0 < target);
+        let Some(end) = self.samples.get(after) else {
+            return self.samples.last().map_or(Point::default(), |mark| mark.1);
         };
-        let start = self.marks[after.saturating_sub(1)];
+        let start = self.samples[after.saturating_sub(1)];
         let span = end.0 - start.0;
         let within = if span > 0.0 {
             (target - start.0) / span
@@ -52,14 +53,18 @@ impl Curve {
     }
 
     /// The unit tangent at a fraction of the arc length.
-    pub(crate) fn direction(&self, share: f64) -> Point {
+    pub(crate) fn direction(&self, fraction: f64) -> Point {
         let (from, to) = match (self.pieces.first(), self.pieces.last()) {
-            (Some(first), _) if share <= 0.0 => (first[0], apart(first, [1, 2, 3], first[0])),
-            (_, Some(last)) if share >= 1.0 => (apart(last, [2, 1, 0], last[3]), last[3]),
+            (Some(first), _) if fraction <= 0.0 => {
+                (first[0], first_distinct(first, [1, 2, 3], first[0]))
+            }
+            (_, Some(last)) if fraction >= 1.0 => {
+                (first_distinct(last, [2, 1, 0], last[3]), last[3])
+            }
             _ => {
-                // Two pixels to either side: a share of a long curve would reach around a bend.
+                // Sample two pixels to either side, because a fixed fraction of a long curve could span a bend.
                 let near = 2.0 / self.length().max(4.0);
-                (self.at(share - near), self.at(share + near))
+                (self.at(fraction - near), self.at(fraction + near))
             }
         };
         let length = from.distance(to);
@@ -71,18 +76,18 @@ impl Curve {
     }
 
     /// The point at a fraction of the arc length, offset to the right by `distance`.
-    pub(crate) fn beside(&self, share: f64, distance: f64) -> Point {
-        let direction = self.direction(share);
-        self.at(share)
+    pub(crate) fn beside(&self, fraction: f64, distance: f64) -> Point {
+        let direction = self.direction(fraction);
+        self.at(fraction)
             .shifted(-direction.y * distance, direction.x * distance)
     }
 
     /// Sample points for collision tests.
     pub(crate) fn points(&self) -> impl Iterator<Item = Point> + '_ {
-        self.marks.iter().map(|mark| mark.1)
+        self.samples.iter().map(|mark| mark.1)
     }
 
-    /// Its path data.
+    /// The curve as SVG path data.
     pub(crate) fn data(&self) -> String {
         let mut data = String::new();
         let mut push = |before: char, point: &Point| {
@@ -106,7 +111,7 @@ impl Curve {
         data
     }
 
-    /// This curve, moved.
+    /// Returns this curve translated by `(dx, dy)`.
     #[must_use]
     pub(crate) fn shifted(&self, dx: f64, dy: f64) -> Self {
         let pieces = self.pieces.iter();
@@ -119,16 +124,19 @@ impl Curve {
 }
 
 /// The first of these points of a piece that differs from `from`.
-fn apart(piece: &[Point; 4], order: [usize; 3], from: Point) -> Point {
-    let other = order.into_iter().find(|index| piece[*index] != from);
-    other.map_or(from, |index| piece[index])
+fn first_distinct(piece: &[Point; 4], order: [usize; 3], from: Point) -> Point {
+    let distinct = order.into_iter().find(|index| piece[*index] != from);
+    distinct.map_or(from, |index| piece[index])
 }
 
 /// The point of a cubic piece at a parameter from 0 to 1.
-pub(crate) fn bezier(piece: &[Point; 4], share: f64) -> Point {
-    let [first, second, third] = [0, 1, 2].map(|i| piece[i].towards(piece[i + 1], share));
-    let (left, right) = (first.towards(second, share), second.towards(third, share));
-    left.towards(right, share)
+pub(crate) fn bezier(piece: &[Point; 4], fraction: f64) -> Point {
+    let [first, second, third] = [0, 1, 2].map(|i| piece[i].towards(piece[i + 1], fraction));
+    let (left, right) = (
+        first.towards(second, fraction),
+        second.towards(third, fraction),
+    );
+    left.towards(right, fraction)
 }
 
 #[cfg(test)]
@@ -141,7 +149,7 @@ mod tests {
     }
 
     #[test]
-    fn shares_are_shares_of_the_length() {
+    fn positions_are_fractions_of_the_arc_length() {
         let curve = Curve::new(vec![straight(0.0), straight(10.0)]);
         assert!((curve.length() - 20.0).abs() < 1e-9);
         assert!((curve.at(0.75).x - 15.0).abs() < 0.2);

@@ -17,7 +17,7 @@ use crate::operations::{end, outline, triangle};
 use crate::scene::{Anchor, Element, Group, Scene};
 
 /// Height of a line of text.
-const LINE: f64 = 16.0;
+const LINE_HEIGHT: f64 = 16.0;
 /// Padding around a bar's label.
 const PAD: f64 = 8.0;
 /// Space between lanes, without and with arrows.
@@ -25,11 +25,11 @@ const GAP: (f64, f64) = (12.0, 34.0);
 /// Minimum distance between consecutive events.
 const STEP: f64 = 13.0;
 /// Space for the marker of the violating operation.
-const MARK: f64 = 15.0;
+const MARKER_WIDTH: f64 = 15.0;
 /// Maximum number of characters per line in a bar.
-const LETTERS: usize = 34;
+const MAX_LINE_CHARS: usize = 34;
 /// Maximum width of the process names.
-const NAMES: f64 = 110.0;
+const MAX_NAME_WIDTH: f64 = 110.0;
 
 /// Draws an excerpt of an operation history. The scene is wider than `width` pixels if its labels need more space.
 pub fn draw(excerpt: &Excerpt, width: f64) -> Scene {
@@ -37,19 +37,24 @@ pub fn draw(excerpt: &Excerpt, width: f64) -> Scene {
         .lanes
         .iter()
         .map(|lane| Face::Small.width(&lane.node));
-    let left = names.fold(0.0, f64::max).min(NAMES) + 14.0;
-    let moments = moments(excerpt, left, width);
-    let sketch = Sketch { excerpt, moments };
-    let tops = sketch.tops();
+    let left = names.fold(0.0, f64::max).min(MAX_NAME_WIDTH) + 14.0;
+    let event_positions = event_positions(excerpt, left, width);
+    let painter = Painter {
+        excerpt,
+        event_positions,
+    };
+    let tops = painter.tops();
     let bottom = tops.last().copied().unwrap_or_default();
-    let right = sketch.moments.last().copied().unwrap_or(left);
+    let right = painter.event_positions.last().copied().unwrap_or(left);
     let mut scene = Scene::new("p-operations", right + 6.0, bottom + 24.0);
     scene.label = label(excerpt);
     for (lane, top) in excerpt.lanes.iter().zip(&tops) {
-        scene.elements.extend(sketch.lane(lane, *top, left));
+        scene.elements.extend(painter.lane(lane, *top, left));
     }
-    for (number, because) in (1..).zip(&excerpt.circle) {
-        scene.elements.extend(sketch.arrow(because, number, &tops));
+    for (number, dependency) in (1..).zip(&excerpt.circle) {
+        scene
+            .elements
+            .extend(painter.arrow(dependency, number, &tops));
     }
     let at = Point::new(right, bottom + 18.0);
     let words = "time \u{2192}";
@@ -69,33 +74,37 @@ fn label(excerpt: &Excerpt) -> String {
 
 /// The x coordinate of each event, then of the right edge, filling at least `width`. If not all labels fit, only those of the evidence get
 /// space.
-fn moments(excerpt: &Excerpt, left: f64, width: f64) -> Vec<f64> {
+fn event_positions(excerpt: &Excerpt, left: f64, width: f64) -> Vec<f64> {
     let wanted = width - 6.0 - left;
-    let all = apart(excerpt, |_| true);
-    let fits = all.last().is_some_and(|end| *end <= wanted);
-    let moments = if fits || excerpt.proof.is_empty() {
-        all
+    let with_all_labels = min_positions(excerpt, |_| true);
+    let fits = with_all_labels.last().is_some_and(|end| *end <= wanted);
+    let event_positions = if fits || excerpt.proof.is_empty() {
+        with_all_labels
     } else {
-        apart(excerpt, |bar| excerpt.proof.contains(&bar.request))
+        min_positions(excerpt, |bar| excerpt.proof.contains(&bar.request))
     };
-    let end = moments.last().copied().unwrap_or_default().max(1.0);
+    let end = event_positions.last().copied().unwrap_or_default().max(1.0);
     let stretch = (wanted / end).max(1.0);
-    moments.into_iter().map(|x| left + x * stretch).collect()
+    event_positions
+        .into_iter()
+        .map(|x| left + x * stretch)
+        .collect()
 }
 
 /// The tightest event positions that fit the labels of the bars that `is_read` selects.
-fn apart(excerpt: &Excerpt, is_read: impl Fn(&Bar) -> bool) -> Vec<f64> {
+fn min_positions(excerpt: &Excerpt, is_read: impl Fn(&Bar) -> bool) -> Vec<f64> {
     let places = excerpt.places as usize;
     let bars: Vec<&Bar> = excerpt.lanes.iter().flat_map(|lane| &lane.bars).collect();
-    let mut moments = vec![0.0];
+    let mut event_positions = vec![0.0];
     for place in 1..=places {
         let ending = bars.iter().filter(|bar| end_of(bar, places) == place);
         let ending = ending.filter(|bar| is_read(bar));
-        let needed = ending.map(|bar| moments[bar.from as usize] + room(bar, excerpt));
-        let next = needed.fold(moments[place - 1] + STEP, f64::max);
-        moments.push(next);
+        let needed =
+            ending.map(|bar| event_positions[bar.from as usize] + label_width(bar, excerpt));
+        let next = needed.fold(event_positions[place - 1] + STEP, f64::max);
+        event_positions.push(next);
     }
-    moments
+    event_positions
 }
 
 /// The event index at which a bar ends. An incomplete operation extends to the right edge.
@@ -104,9 +113,9 @@ fn end_of(bar: &Bar, places: usize) -> usize {
 }
 
 /// The width that a bar's label needs.
-fn room(bar: &Bar, excerpt: &Excerpt) -> f64 {
+fn label_width(bar: &Bar, excerpt: &Excerpt) -> f64 {
     let mark = if excerpt.last == Some(bar.request) {
-        MARK
+        MARKER_WIDTH
     } else {
         0.0
     };
@@ -115,20 +124,20 @@ fn room(bar: &Bar, excerpt: &Excerpt) -> f64 {
 }
 
 fn lines(bar: &Bar) -> impl Iterator<Item = String> + '_ {
-    bar.label.lines().map(|line| shown(line, LETTERS))
+    bar.label.lines().map(|line| shown(line, MAX_LINE_CHARS))
 }
 
 fn height(lane: &Lane) -> f64 {
     let lines = lane.bars.iter().map(|bar| bar.label.lines().count());
-    lines.max().unwrap_or(1) as f64 * LINE + PAD
+    lines.max().unwrap_or(1) as f64 * LINE_HEIGHT + PAD
 }
 
-struct Sketch<'a> {
+struct Painter<'a> {
     excerpt: &'a Excerpt,
-    moments: Vec<f64>,
+    event_positions: Vec<f64>,
 }
 
-impl Sketch<'_> {
+impl Painter<'_> {
     /// The top of each lane, and the end of the last.
     fn tops(&self) -> Vec<f64> {
         let (mut tops, mut end) = (Vec::new(), 0.0);
@@ -146,44 +155,46 @@ impl Sketch<'_> {
         let has = |request: u32| lane.bars.iter().any(|bar| bar.request == request);
         let mut circle = self.excerpt.circle.iter();
         let has_arrows = if is_first {
-            circle.any(|because| has(because.from) && has(because.to))
+            circle.any(|dependency| has(dependency.from) && has(dependency.to))
         } else {
-            circle.any(|because| has(because.from) || has(because.to))
+            circle.any(|dependency| has(dependency.from) || has(dependency.to))
         };
         if has_arrows { GAP.1 } else { GAP.0 }
     }
 
     fn lane(&self, lane: &Lane, top: f64, left: f64) -> Vec<Element> {
         let middle = top + height(lane) / 2.0;
-        let right = self.moments.last().copied().unwrap_or(left);
+        let right = self.event_positions.last().copied().unwrap_or(left);
         let (from, to) = (Point::new(left, middle), Point::new(right, middle));
-        let name = Face::Small.fit(&lane.node, NAMES).into_owned();
+        let name = Face::Small.fit(&lane.node, MAX_NAME_WIDTH).into_owned();
         let at = Point::new(left - 8.0, middle + 4.0);
-        let mut all = vec![
+        let mut elements = vec![
             Element::line("p-axis", from, to),
             Element::words("p-live", Face::Small, at, Anchor::End, name),
         ];
         for (index, bar) in lane.bars.iter().enumerate() {
             let next = lane.bars.get(index + 1);
-            all.push(self.bar(bar, self.rect(bar, next, top, height(lane))));
+            elements.push(self.bar(bar, self.rect(bar, next, top, height(lane))));
         }
-        all
+        elements
     }
 
     /// The bounds of a bar. An incomplete operation extends to its process's next operation.
     fn rect(&self, bar: &Bar, next: Option<&Bar>, top: f64, height: f64) -> Rect {
-        let x = self.moments[bar.from as usize];
-        let end = self.moments[end_of(bar, self.excerpt.places as usize)];
-        let end = next.map_or(end, |next| end.min(self.moments[next.from as usize] - 3.0));
+        let x = self.event_positions[bar.from as usize];
+        let end = self.event_positions[end_of(bar, self.excerpt.places as usize)];
+        let end = next.map_or(end, |next| {
+            end.min(self.event_positions[next.from as usize] - 3.0)
+        });
         Rect::new(x, top, (end - x).max(4.0), height)
     }
 
     fn bar(&self, bar: &Bar, rect: Rect) -> Element {
-        let is_proof = self.excerpt.proof.contains(&bar.request);
+        let is_evidence = self.excerpt.proof.contains(&bar.request);
         let is_last = self.excerpt.last == Some(bar.request);
         let mut children = vec![Element::rect("p-ground", rect, 3.0), outline(bar, rect)];
         children.extend(end(bar, rect));
-        let mark = if is_last { MARK } else { 0.0 };
+        let mark = if is_last { MARKER_WIDTH } else { 0.0 };
         if is_last {
             let at = Point::new(rect.x + PAD + 5.0, rect.center().y);
             children.push(triangle(at));
@@ -191,7 +202,7 @@ impl Sketch<'_> {
         for (line, words) in (0..).zip(lines(bar)) {
             let fitted = Face::Detail.fit(&words, rect.width - mark - 1.5 * PAD);
             if fitted == words {
-                let base = rect.y + f64::from(line) * LINE + LINE;
+                let base = rect.y + f64::from(line) * LINE_HEIGHT + LINE_HEIGHT;
                 let at = Point::new(rect.x + PAD + mark, base);
                 children.push(Element::words(
                     "p-live",
@@ -202,18 +213,18 @@ impl Sketch<'_> {
                 ));
             }
         }
-        let element = Element::group(self.class(bar, is_proof), Group::of(children));
+        let element = Element::group(self.class(bar, is_evidence), Group::of(children));
         element.titled(shown(&bar.says, 240))
     }
 
-    fn class(&self, bar: &Bar, is_proof: bool) -> String {
+    fn class(&self, bar: &Bar, is_evidence: bool) -> String {
         let look = match bar.tone {
             Tone::Plain | Tone::Good if bar.label.starts_with("read") => "is-read",
             Tone::Plain | Tone::Good => "is-write",
             Tone::Busy => "is-busy",
             Tone::Bad => "is-bad",
         };
-        let weight = match is_proof {
+        let weight = match is_evidence {
             true => " is-proof",
             false if self.excerpt.proof.is_empty() => "",
             false => " is-aside",
@@ -224,25 +235,28 @@ impl Sketch<'_> {
     /// The bounds and lane index of an operation.
     fn find(&self, request: u32, tops: &[f64]) -> Option<(usize, Rect)> {
         let lanes = self.excerpt.lanes.iter().zip(tops).enumerate();
-        let mut found = lanes.flat_map(|(number, (lane, top))| {
+        let mut matching = lanes.flat_map(|(number, (lane, top))| {
             let bars = lane.bars.iter().enumerate();
             bars.map(move |(index, bar)| (number, lane, *top, index, bar))
         });
-        let (number, lane, top, index, bar) = found.find(|(.., bar)| bar.request == request)?;
+        let (number, lane, top, index, bar) = matching.find(|(.., bar)| bar.request == request)?;
         let rect = self.rect(bar, lane.bars.get(index + 1), top, height(lane));
         Some((number, rect))
     }
 
     /// A numbered dependency arrow. Downward arrows attach on the left and upward arrows on the right, so that opposite arrows do not
     /// overlap.
-    fn arrow(&self, because: &Because, number: u32, tops: &[f64]) -> Vec<Element> {
-        let found = (self.find(because.from, tops), self.find(because.to, tops));
-        let (Some((one, from)), Some((other, to))) = found else {
+    fn arrow(&self, dependency: &Because, number: u32, tops: &[f64]) -> Vec<Element> {
+        let endpoints = (
+            self.find(dependency.from, tops),
+            self.find(dependency.to, tops),
+        );
+        let (Some((from_lane, from)), Some((to_lane, to))) = endpoints else {
             return Vec::new();
         };
         let left = |rect: Rect| rect.x + (rect.width * 0.3).min(60.0);
         let right = |rect: Rect| rect.right() - (rect.width * 0.3).min(60.0);
-        let (start, end, bow) = match one.cmp(&other) {
+        let (start, end, bow) = match from_lane.cmp(&to_lane) {
             std::cmp::Ordering::Less => (
                 Point::new(left(from), from.bottom()),
                 Point::new(left(to), to.y),
@@ -264,11 +278,11 @@ impl Sketch<'_> {
 }
 
 /// Length of the head of an arrow.
-const HEAD: f64 = 8.0;
+const ARROWHEAD_LENGTH: f64 = 8.0;
 
 /// An arrow with vertical tangents. `bow` gives the vertical direction of the control point at each end.
 fn arrow(start: Point, end: Point, bow: (f64, f64), number: u32) -> Vec<Element> {
-    let neck = end.shifted(0.0, HEAD * bow.1);
+    let neck = end.shifted(0.0, ARROWHEAD_LENGTH * bow.1);
     let reach = ((neck.y - start.y).abs() * 0.5).max(14.0);
     let bends = [
         start.shifted(0.0, reach * bow.0),
@@ -282,13 +296,16 @@ fn arrow(start: Point, end: Point, bow: (f64, f64), number: u32) -> Vec<Element>
         pair(bends[1]),
         pair(neck)
     );
-    let (wide, long) = (print(HEAD * 0.5), print(-HEAD * bow.1));
+    let (wide, long) = (
+        print(ARROWHEAD_LENGTH * 0.5),
+        print(-ARROWHEAD_LENGTH * bow.1),
+    );
     let tip = format!(
         "M{}l-{wide} 0l{wide} {long}l{wide} {}Z",
         pair(neck),
-        print(HEAD * bow.1)
+        print(ARROWHEAD_LENGTH * bow.1)
     );
-    // The middle of a curve of this kind.
+    // The midpoint of a cubic Bézier curve.
     let middle = |a: f64, b: f64, c: f64, d: f64| (a + 3.0 * b + 3.0 * c + d) / 8.0;
     let at = Point::new(
         middle(start.x, bends[0].x, bends[1].x, neck.x),
@@ -337,7 +354,7 @@ mod tests {
     ];
 
     #[test]
-    fn words_of_the_evidence_fit_whatever_the_width() {
+    fn evidence_labels_fit_at_any_width() {
         for width in [100.0, 360.0, 1200.0] {
             let scene = drawn(&STALE, width);
             let text = to_text(&scene);
@@ -353,7 +370,7 @@ mod tests {
     }
 
     #[test]
-    fn a_circle_has_an_arrow_for_each_dependency() {
+    fn a_cycle_has_an_arrow_for_each_dependency() {
         let skew = [
             (0, "invoke", "txn", "[[:r x nil] [:append y 1]]"),
             (1, "invoke", "txn", "[[:r y nil] [:append x 2]]"),

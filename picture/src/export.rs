@@ -121,7 +121,8 @@ fn natural_layout(
     let [across, down] = [Direction::Across, Direction::Down]
         .map(|direction| Layout::with_positions(topology, direction, positions));
     // Text stays readable down to this scale, so a slightly narrow box keeps the horizontal layout.
-    let scale = |own: &Layout| scale_to_fit((own.width, own.height), width, height).min(0.75);
+    let scale =
+        |layout: &Layout| scale_to_fit((layout.width, layout.height), width, height).min(0.75);
     if scale(&down) > scale(&across) {
         down
     } else {

@@ -48,8 +48,8 @@ impl Face {
         }
     }
 
-    /// Its width relative to that of the regular weight.
-    fn stretch(self) -> f64 {
+    /// The width of this face relative to the regular weight.
+    fn width_factor(self) -> f64 {
         match self {
             Self::Title | Self::Name | Self::Notice | Self::Digit => 1.12,
             Self::Detail | Self::Small => 1.0,
@@ -59,7 +59,7 @@ impl Face {
     /// The estimated width of a text in this style, in pixels.
     pub fn width(self, text: &str) -> f64 {
         let units: u32 = text.chars().map(advance).sum();
-        f64::from(units) * self.size() * self.stretch() / 1000.0
+        f64::from(units) * self.size() * self.width_factor() / 1000.0
     }
 
     /// Returns `text`, truncated with an ellipsis if it is wider than `width` pixels in this style.
@@ -69,7 +69,7 @@ impl Face {
         }
         let mut kept: Vec<char> = text.chars().collect();
         while kept.pop().is_some() {
-            let shorter = ended(&kept);
+            let shorter = with_ellipsis(&kept);
             if self.width(&shorter) <= width {
                 return Cow::Owned(shorter);
             }
@@ -78,7 +78,7 @@ impl Face {
     }
 }
 
-fn ended(kept: &[char]) -> String {
+fn with_ellipsis(kept: &[char]) -> String {
     let text: String = kept.iter().collect();
     format!("{}\u{2026}", text.trim_end())
 }
@@ -93,11 +93,15 @@ pub fn shown(text: &str, limit: usize) -> String {
     if text.len() <= limit && text.bytes().all(|byte| byte.is_ascii_graphic()) {
         return text.to_owned();
     }
-    // A hostile text may be long: what lies beyond any limit is never looked at.
+    // Untrusted text may be very long, so the scan is bounded.
     let mut kept: Vec<char> = Vec::new();
     let mut marks = 0;
     for letter in text.chars().take(limit * 8).filter_map(visible) {
-        marks = if is_mark(letter) { marks + 1 } else { 0 };
+        marks = if is_combining_mark(letter) {
+            marks + 1
+        } else {
+            0
+        };
         let doubled = letter == ' ' && kept.last().is_none_or(|last| *last == ' ');
         if marks <= 2 && !doubled {
             kept.push(letter);
@@ -109,7 +113,7 @@ pub fn shown(text: &str, limit: usize) -> String {
 fn cut(kept: &[char], whole: &str, limit: usize) -> String {
     let more = kept.len() > limit || whole.chars().nth(limit * 8).is_some();
     if more {
-        ended(&kept[..kept.len().min(limit.saturating_sub(1))])
+        with_ellipsis(&kept[..kept.len().min(limit.saturating_sub(1))])
     } else {
         kept.iter().collect::<String>().trim_end().to_owned()
     }
@@ -119,20 +123,20 @@ fn cut(kept: &[char], whole: &str, limit: usize) -> String {
 fn visible(letter: char) -> Option<char> {
     match letter {
         '\t' | '\n' | '\r' | '\u{85}' | '\u{2028}' | '\u{2029}' => Some(' '),
-        c if c.is_control() || turns(c) => None,
+        c if c.is_control() || is_invisible(c) => None,
         c => Some(c),
     }
 }
 
 /// True for zero-width characters, bidirectional controls and noncharacters.
-fn turns(letter: char) -> bool {
+fn is_invisible(letter: char) -> bool {
     matches!(letter, '\u{ad}' | '\u{61c}' | '\u{180e}' | '\u{feff}' | '\u{fffe}' | '\u{ffff}'
         | '\u{200b}'..='\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2060}'..='\u{206f}'
         | '\u{fff0}'..='\u{fffb}' | '\u{e0000}'..='\u{e0fff}')
 }
 
 /// True for a combining mark.
-fn is_mark(letter: char) -> bool {
+fn is_combining_mark(letter: char) -> bool {
     matches!(letter, '\u{300}'..='\u{36f}' | '\u{483}'..='\u{489}' | '\u{591}'..='\u{5bd}'
         | '\u{610}'..='\u{61a}' | '\u{64b}'..='\u{65f}' | '\u{1ab0}'..='\u{1aff}'
         | '\u{1dc0}'..='\u{1dff}' | '\u{20d0}'..='\u{20ff}' | '\u{fe00}'..='\u{fe0f}' | '\u{fe20}'..='\u{fe2f}')
@@ -151,13 +155,13 @@ fn advance(letter: char) -> u32 {
         'w' | 'D' | 'G' | 'H' | 'N' | 'O' | 'Q' | 'U' | '&' => 819,
         '+' | '<' | '=' | '>' | '#' | '^' | '~' | 'M' => 864,
         'm' | 'W' | '%' | '@' | '\u{2026}' => 1000,
-        mark if is_mark(mark) => 0,
-        other => foreign(other),
+        mark if is_combining_mark(mark) => 0,
+        other => non_ascii_advance(other),
     }
 }
 
 /// The width of a non-ASCII character, estimated as the widest common character of its script.
-fn foreign(letter: char) -> u32 {
+fn non_ascii_advance(letter: char) -> u32 {
     match u32::from(letter) {
         0xa0..=0x2af => 820,
         0x370..=0x58f => 900,
@@ -177,7 +181,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_long_is_cut_with_an_ellipsis() {
+    fn long_text_is_truncated_with_an_ellipsis() {
         assert_eq!(name("app"), "app");
         assert_eq!(name(&"a".repeat(40)).chars().count(), 40);
         let cut = name(&"a".repeat(4000));
@@ -186,14 +190,14 @@ mod tests {
     }
 
     #[test]
-    fn what_is_invisible_goes() {
+    fn invisible_characters_are_removed() {
         assert_eq!(name("a\u{202e}b\u{0}c\nd  e "), "abc d e");
         assert_eq!(name("e\u{301}\u{301}\u{301}\u{301}"), "e\u{301}\u{301}");
         assert_eq!(name("\u{200b}\u{200b}"), "");
     }
 
     #[test]
-    fn a_text_fits_or_is_cut_until_it_does() {
+    fn text_is_truncated_to_fit_its_width() {
         let cut = Face::Name.fit("a very long name of a node", 80.0);
         assert!(Face::Name.width(&cut) <= 80.0);
         assert!(cut.ends_with('\u{2026}'));

@@ -74,7 +74,7 @@ mod tests {
     }
 
     #[test]
-    fn coordinates_are_written_as_floats_are() {
+    fn coordinates_match_float_formatting() {
         for hundredths in -20_000..200_000 {
             let value = f64::from(hundredths) / 100.0;
             assert_eq!(print(value), value.to_string());
@@ -82,7 +82,7 @@ mod tests {
     }
 
     #[test]
-    fn only_exact_shares_are_nothing_or_everything() {
+    fn only_exact_ratios_print_as_0_or_100_percent() {
         assert_eq!(percent(0.0), "0 %");
         assert_eq!(percent(0.000_01), "<0.1 %");
         assert_eq!(percent(0.031), "3.1 %");
@@ -94,7 +94,7 @@ mod tests {
     }
 
     #[test]
-    fn zeros_that_say_nothing_go() {
+    fn trailing_zeros_are_trimmed() {
         assert_eq!(trimmed("2.50"), "2.5");
         assert_eq!(trimmed("100"), "100");
         assert_eq!(trimmed("1.00"), "1");

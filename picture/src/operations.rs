@@ -17,11 +17,11 @@ use crate::time_axis::TimeAxis;
 pub use crate::deprecated::operations::*;
 
 /// Height of a lane.
-const LANE: f64 = 24.0;
+const LANE_HEIGHT: f64 = 24.0;
 /// Height of a bar.
-const BAR: f64 = 17.0;
+const BAR_HEIGHT: f64 = 17.0;
 /// Narrowest bar.
-const THIN: f64 = 4.0;
+const MIN_BAR_WIDTH: f64 = 4.0;
 
 /// The operations to highlight.
 #[derive(Clone, Copy, Debug, Default)]
@@ -39,23 +39,23 @@ pub fn draw(
     options: &StretchOptions<'_>,
 ) -> Scene {
     let lanes = &operations.lanes;
-    let rows = lanes.len().max(1) as f64 * LANE;
+    let rows = lanes.len().max(1) as f64 * LANE_HEIGHT;
     let plot = options.plot(rows);
     let mut scene = Scene::new("p-operations", options.width, rows + HEAD + FOOT);
     scene.interactive = options.interactive;
     scene.label = label(operations, highlight);
-    scene.elements.extend(options.ground(plot));
+    scene.elements.extend(options.background(plot));
     scene.elements.extend(names(lanes, plot));
     scene.elements.extend(options.fault_names());
-    let sketch = Sketch {
+    let painter = Painter {
         axis: options.axis(),
         highlight,
         interactive: options.interactive,
         first: first(operations, highlight),
     };
     for (index, lane) in lanes.iter().enumerate() {
-        let top = plot.y + index as f64 * LANE + (LANE - BAR) / 2.0;
-        scene.elements.extend(sketch.lane(lane, top, options));
+        let top = plot.y + index as f64 * LANE_HEIGHT + (LANE_HEIGHT - BAR_HEIGHT) / 2.0;
+        scene.elements.extend(painter.lane(lane, top, options));
     }
     scene.elements.extend(options.cursor_line(plot));
     scene
@@ -65,12 +65,12 @@ fn label(operations: &Operations, highlight: Highlight<'_>) -> String {
     let bars: usize = operations.lanes.iter().map(|lane| lane.bars.len()).sum();
     let count = |bar: &&Bar| highlight.evidence.contains(&bar.request);
     let all = operations.lanes.iter().flat_map(|lane| &lane.bars);
-    let proof = match all.filter(count).count() {
+    let is_evidence = match all.filter(count).count() {
         0 => String::new(),
         marked => format!(", with {marked} marked as evidence"),
     };
     format!(
-        "{} from {:.3} s to {:.3} s{proof}",
+        "{} from {:.3} s to {:.3} s{is_evidence}",
         plural(bars, "operation"),
         operations.from,
         operations.to
@@ -80,10 +80,10 @@ fn label(operations: &Operations, highlight: Highlight<'_>) -> String {
 /// The request that is the tab stop: the selected one, else the first evidence, else the earliest.
 fn first(operations: &Operations, highlight: Highlight<'_>) -> Option<u32> {
     let bars = || operations.lanes.iter().flat_map(|lane| &lane.bars);
-    let there = |request: &u32| bars().any(|bar| bar.request == *request);
-    let marked = highlight.evidence.iter().copied().find(there);
-    let earliest = || bars().min_by(|one, other| one.from.total_cmp(&other.from));
-    let chosen = highlight.chosen.filter(there);
+    let exists = |request: &u32| bars().any(|bar| bar.request == *request);
+    let marked = highlight.evidence.iter().copied().find(exists);
+    let earliest = || bars().min_by(|left, right| left.from.total_cmp(&right.from));
+    let chosen = highlight.chosen.filter(exists);
     chosen
         .or(marked)
         .or_else(|| earliest().map(|bar| bar.request))
@@ -91,15 +91,15 @@ fn first(operations: &Operations, highlight: Highlight<'_>) -> Option<u32> {
 
 /// The names of lanes, and lines between nodes.
 fn names(lanes: &[Lane], plot: Rect) -> Vec<Element> {
-    let mut all = Vec::new();
+    let mut elements = Vec::new();
     let mut before: Option<&str> = None;
     for (index, lane) in lanes.iter().enumerate() {
-        let top = plot.y + index as f64 * LANE;
+        let top = plot.y + index as f64 * LANE_HEIGHT;
         let begins = before != Some(&lane.node);
         before = Some(&lane.node);
         if begins {
             let (from, to) = (Point::new(4.0, top), Point::new(plot.right(), top));
-            all.push(Element::line("p-axis", from, to));
+            elements.push(Element::line("p-axis", from, to));
         }
         let words = match lane.user {
             Some(user) => format!("{} {user}", name(&lane.node)),
@@ -107,8 +107,8 @@ fn names(lanes: &[Lane], plot: Rect) -> Vec<Element> {
             None => continue,
         };
         let words = Face::Small.fit(&words, plot.x - 14.0).into_owned();
-        let at = Point::new(plot.x - 8.0, top + LANE / 2.0 + 4.0);
-        all.push(Element::words(
+        let at = Point::new(plot.x - 8.0, top + LANE_HEIGHT / 2.0 + 4.0);
+        elements.push(Element::words(
             "p-live",
             Face::Small,
             at,
@@ -118,42 +118,42 @@ fn names(lanes: &[Lane], plot: Rect) -> Vec<Element> {
     }
     let end = plot.bottom();
     let (from, to) = (Point::new(plot.x, end), Point::new(plot.right(), end));
-    all.push(Element::line("p-axis", from, to));
-    all
+    elements.push(Element::line("p-axis", from, to));
+    elements
 }
 
-struct Sketch<'a> {
+struct Painter<'a> {
     axis: TimeAxis,
     highlight: Highlight<'a>,
     interactive: bool,
     first: Option<u32>,
 }
 
-impl Sketch<'_> {
+impl Painter<'_> {
     fn lane(&self, lane: &Lane, top: f64, options: &StretchOptions<'_>) -> Vec<Element> {
         let seen = |bar: &&Bar| options.shows(bar.from, bar.to.unwrap_or(f64::INFINITY));
         let bars: Vec<&Bar> = lane.bars.iter().filter(seen).collect();
-        let mut all = Vec::new();
+        let mut elements = Vec::new();
         for (index, bar) in bars.iter().enumerate() {
             let next = bars.get(index + 1);
             let room = next.map_or(self.axis.right, |next| self.axis.x(next.from) - 3.0);
-            all.push(self.bar(bar, top, room));
+            elements.push(self.bar(bar, top, room));
         }
-        all
+        elements
     }
 
     fn bar(&self, bar: &Bar, top: f64, room: f64) -> Element {
         let from = self.axis.x(bar.from);
         let to = bar.to.map_or(self.axis.right, |to| self.axis.x(to));
-        let rect = Rect::new(from, top, (to - from).max(THIN), BAR);
-        let proof = self.highlight.evidence.contains(&bar.request);
+        let rect = Rect::new(from, top, (to - from).max(MIN_BAR_WIDTH), BAR_HEIGHT);
+        let is_evidence = self.highlight.evidence.contains(&bar.request);
         let mut children = vec![
-            Element::rect("p-touch", touch(rect), 0.0),
+            Element::rect("p-touch", touch_target(rect), 0.0),
             outline(bar, rect),
         ];
         children.extend(end(bar, rect));
-        let mark = if proof { 13.0 } else { 0.0 };
-        if proof {
+        let mark = if is_evidence { 13.0 } else { 0.0 };
+        if is_evidence {
             children.push(triangle(Point::new(rect.x + 8.0, rect.center().y)));
         }
         children.extend(words(bar, rect, mark, room));
@@ -162,22 +162,22 @@ impl Sketch<'_> {
             data: Some(("data-request", bar.request.to_string())),
             role: self.interactive.then_some("button"),
             label: self.interactive.then(|| bar.says.clone()),
-            tabindex: self.interactive.then(|| self.turn(bar.request)),
+            tabindex: self.interactive.then(|| self.tabindex(bar.request)),
             pressed: self.interactive.then_some(chosen),
             hidden: false,
             children,
         };
-        let element = Element::group(self.class(bar, proof, chosen), group);
+        let element = Element::group(self.class(bar, is_evidence, chosen), group);
         element
             .keyed(format!("{}-{}", bar.request, bar.from))
             .titled(shown(&bar.says, 240))
     }
 
-    fn turn(&self, request: u32) -> i32 {
+    fn tabindex(&self, request: u32) -> i32 {
         if self.first == Some(request) { 0 } else { -1 }
     }
 
-    fn class(&self, bar: &Bar, proof: bool, chosen: bool) -> String {
+    fn class(&self, bar: &Bar, is_evidence: bool, chosen: bool) -> String {
         let mut class = String::from("p-press p-operation");
         let kind = if bar.label.starts_with('w') {
             " is-write"
@@ -189,7 +189,7 @@ impl Sketch<'_> {
             Tone::Busy => " is-busy",
             Tone::Bad => " is-bad",
         });
-        if proof {
+        if is_evidence {
             class.push_str(" is-proof");
         } else if !self.highlight.evidence.is_empty() && !chosen {
             class.push_str(" is-aside");
@@ -202,9 +202,9 @@ impl Sketch<'_> {
 }
 
 /// A bar's touch target, which is as high as its lane.
-fn touch(bar: Rect) -> Rect {
+fn touch_target(bar: Rect) -> Rect {
     let wide = bar.width.max(8.0);
-    Rect::around(bar.center(), wide, LANE)
+    Rect::around(bar.center(), wide, LANE_HEIGHT)
 }
 
 /// A bar's outline, open on the right if the outcome is unknown.

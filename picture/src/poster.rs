@@ -139,7 +139,7 @@ impl Poster {
             && self
                 .panels
                 .iter()
-                .any(|one| one.name.len() + one.number.len() > 0);
+                .any(|panel| panel.name.len() + panel.number.len() > 0);
         let top = if has_captions { CAPTION_HEIGHT } else { 0.0 };
         let rows = self.panels.len().div_ceil(columns);
         let (width, height) = (size.0 * columns as f64, (top + size.1) * rows as f64);
@@ -213,14 +213,19 @@ impl Panel {
             Some(ids) => ids.split(',').find_map(|id| summary.metric(id)),
             None => finding.metrics.iter().find_map(|id| summary.metric(id)),
         };
-        let number =
-            metric.and_then(|one| Some(format!("{} {}", one.name, one.unit.print(one.value?))));
+        let number = metric.and_then(|metric| {
+            Some(format!(
+                "{} {}",
+                metric.name,
+                metric.unit.print(metric.value?)
+            ))
+        });
         let subject = match link.shown("view") {
             Some("charts") => {
                 let first = summary.charts.first().map(|chart| chart.id.as_str());
                 Subject::Chart(link.shown("chart").or(first).unwrap_or_default().to_owned())
             }
-            _ => Subject::Figure(offered(&finding.figure, &run)),
+            _ => Subject::Figure(available_figure(&finding.figure, &run)),
         };
         Self {
             name: name.to_owned(),
@@ -279,12 +284,12 @@ impl Panel {
 }
 
 /// As on the page, the most specific figure stands in for one that the design lacks.
-fn offered(wanted: &str, run: &Run) -> String {
+fn available_figure(wanted: &str, run: &Run) -> String {
     let names = figures::names(&run.plan);
-    let found = names
+    let figure = names
         .iter()
         .find(|name| name.matches(wanted))
         .or(names.first());
-    let found = found.filter(|_| wanted != DIAGRAM);
-    found.map_or(DIAGRAM, |name| &name.id).to_owned()
+    let figure = figure.filter(|_| wanted != DIAGRAM);
+    figure.map_or(DIAGRAM, |name| &name.id).to_owned()
 }

@@ -269,15 +269,15 @@ impl Element {
 
     /// The element's SVG attributes as `(name, value)` pairs. They include `class`, but not the key or the tooltip.
     pub fn attributes(&self) -> Vec<(&'static str, String)> {
-        let mut all = vec![("class", self.classes())];
-        all.retain(|(_, value)| !value.is_empty());
-        all.append(&mut self.shape.attributes());
+        let mut attributes = vec![("class", self.classes())];
+        attributes.retain(|(_, value)| !value.is_empty());
+        attributes.append(&mut self.shape.attributes());
         if let Some((_, size)) = self.sized_class()
-            && let Some(own) = all.iter_mut().find(|(name, _)| *name == "font-size")
+            && let Some((_, value)) = attributes.iter_mut().find(|(name, _)| *name == "font-size")
         {
-            size.clone_into(&mut own.1);
+            size.clone_into(value);
         }
-        all
+        attributes
     }
 
     /// The classes of a text that has a size of its own, and that size.
@@ -307,8 +307,10 @@ impl Element {
         match &self.shape {
             Shape::Text { face, .. } if self.class.is_empty() => face.class().to_owned(),
             Shape::Text { face, .. } => {
-                let own = self.sized_class().map_or(&*self.class, |own| own.0);
-                [face.class(), " ", own].concat()
+                let classes = self
+                    .sized_class()
+                    .map_or(&*self.class, |(classes, _)| classes);
+                [face.class(), " ", classes].concat()
             }
             _ => self.class.clone().into_owned(),
         }
@@ -340,36 +342,36 @@ impl Shape {
 }
 
 fn rect_attributes(rect: &Rect, radius: f64) -> Vec<(&'static str, String)> {
-    let mut all = vec![
+    let mut attributes = vec![
         ("x", print(rect.x)),
         ("y", print(rect.y)),
         ("width", print(rect.width.max(0.0))),
         ("height", print(rect.height.max(0.0))),
     ];
     if radius > 0.0 {
-        all.push(("rx", print(radius)));
+        attributes.push(("rx", print(radius)));
     }
-    all
+    attributes
 }
 
 fn path_attributes(data: &str, stroke: Option<f64>) -> Vec<(&'static str, String)> {
-    let mut all = vec![("d", data.to_owned())];
-    all.extend(stroke.map(|width| ("stroke-width", print(width))));
-    all
+    let mut attributes = vec![("d", data.to_owned())];
+    attributes.extend(stroke.map(|width| ("stroke-width", print(width))));
+    attributes
 }
 
 fn text_attributes(at: Point, anchor: Anchor, face: Face) -> Vec<(&'static str, String)> {
-    let mut all = vec![
+    let mut attributes = vec![
         ("x", print(at.x)),
         ("y", print(at.y)),
         ("font-size", print(face.size())),
     ];
     match anchor {
         Anchor::Start => {}
-        Anchor::Middle => all.push(("text-anchor", "middle".to_owned())),
-        Anchor::End => all.push(("text-anchor", "end".to_owned())),
+        Anchor::Middle => attributes.push(("text-anchor", "middle".to_owned())),
+        Anchor::End => attributes.push(("text-anchor", "end".to_owned())),
     }
-    all
+    attributes
 }
 
 impl Group {
@@ -382,13 +384,13 @@ impl Group {
     }
 
     fn attributes(&self) -> Vec<(&'static str, String)> {
-        let mut all = Vec::new();
-        all.extend(self.data.clone());
-        all.extend(self.role.map(|role| ("role", role.to_owned())));
-        all.extend(self.label.clone().map(|label| ("aria-label", label)));
-        all.extend(self.tabindex.map(|index| ("tabindex", index.to_string())));
-        all.extend(self.pressed.map(|on| ("aria-pressed", on.to_string())));
-        all.extend(self.hidden.then(|| ("aria-hidden", "true".to_owned())));
-        all
+        let mut attributes = Vec::new();
+        attributes.extend(self.data.clone());
+        attributes.extend(self.role.map(|role| ("role", role.to_owned())));
+        attributes.extend(self.label.clone().map(|label| ("aria-label", label)));
+        attributes.extend(self.tabindex.map(|index| ("tabindex", index.to_string())));
+        attributes.extend(self.pressed.map(|on| ("aria-pressed", on.to_string())));
+        attributes.extend(self.hidden.then(|| ("aria-hidden", "true".to_owned())));
+        attributes
     }
 }

@@ -11,23 +11,23 @@ use crate::scene::{Anchor, Element, Group};
 use crate::time_axis::TimeAxis;
 
 /// The minimum width of a span, which keeps short faults visible.
-const THIN: f64 = 1.5;
+const MIN_WIDTH: f64 = 1.5;
 /// The maximum number of overlapping shades, which keeps a chart with many faults legible.
-const LAYERS: usize = 3;
+const MAX_LAYERS: usize = 3;
 
 /// The shaded parts of the spans, each with its span's index.
 pub(crate) fn layers(spans: &[(f64, f64)]) -> Vec<(usize, f64, f64)> {
     let mut order: Vec<usize> = (0..spans.len()).collect();
-    sort::by(&mut order, |one, other| {
-        let (one, other) = (spans[*one], spans[*other]);
-        one.0.total_cmp(&other.0).then(other.1.total_cmp(&one.1))
+    sort::by(&mut order, |left, right| {
+        let (left, right) = (spans[*left], spans[*right]);
+        left.0.total_cmp(&right.0).then(right.1.total_cmp(&left.1))
     });
-    // The latest ends so far, the latest first: up to them all is shaded once, twice, and so on.
-    let mut ends = [f64::NEG_INFINITY; LAYERS];
+    // The latest span ends so far, in descending order. Time before the nth end is already shaded n times.
+    let mut ends = [f64::NEG_INFINITY; MAX_LAYERS];
     let mut shaded = Vec::new();
     for place in order {
         let (from, to) = spans[place];
-        let full = ends[LAYERS - 1];
+        let full = ends[MAX_LAYERS - 1];
         if to > full {
             shaded.push((place, from.max(full), to));
         }
@@ -53,7 +53,7 @@ pub(crate) fn shades(
     let spans: Vec<_> = active.iter().map(|fault| (fault.from, fault.to)).collect();
     let shade = |(place, from, to): (usize, f64, f64)| {
         let (from, to) = (axis.x(from), axis.x(to));
-        let rect = Rect::new(from, top, (to - from).max(THIN), bottom - top);
+        let rect = Rect::new(from, top, (to - from).max(MIN_WIDTH), bottom - top);
         Element::rect(class, rect, 0.0).titled(sentence(active[place]))
     };
     layers(&spans).into_iter().map(shade).collect()
@@ -76,8 +76,8 @@ fn is_permanent(axis: &TimeAxis, fault: &FaultSpan) -> bool {
 }
 
 fn ends(axis: &TimeAxis, fault: &FaultSpan) -> (f64, f64) {
-    let (one, other) = (axis.x(fault.from), axis.x(fault.to));
-    (one.min(other), one.max(other))
+    let (start, end) = (axis.x(fault.from), axis.x(fault.to));
+    (start.min(end), start.max(end))
 }
 
 /// Places labels in rows without overlaps.
@@ -174,7 +174,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn no_moment_has_too_many_layers_and_none_loses_its_last() {
+    fn overlapping_shades_are_capped_without_leaving_gaps() {
         let spans = [
             (0.0, 9.0),
             (0.0, 9.0),
@@ -186,8 +186,8 @@ mod tests {
         ];
         let shaded = layers(&spans);
         for moment in (0..210).map(|tenths| f64::from(tenths) / 10.0 + 0.05) {
-            let count = |all: &[(f64, f64)]| {
-                let over = all
+            let count = |ranges: &[(f64, f64)]| {
+                let over = ranges
                     .iter()
                     .filter(|(from, to)| (*from..*to).contains(&moment));
                 over.count()
@@ -195,7 +195,7 @@ mod tests {
             let drawn: Vec<_> = shaded.iter().map(|(_, from, to)| (*from, *to)).collect();
             assert_eq!(
                 count(&drawn),
-                count(&spans).min(LAYERS),
+                count(&spans).min(MAX_LAYERS),
                 "{moment}: {shaded:?}"
             );
         }

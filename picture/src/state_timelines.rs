@@ -10,13 +10,13 @@ use crate::spans;
 use crate::time_axis::{LEFT, TimeAxis};
 
 /// Height of a row.
-const ROW: f64 = 20.0;
+const ROW_HEIGHT: f64 = 20.0;
 /// Height of a span.
-const SPAN: f64 = 14.0;
+const SPAN_HEIGHT: f64 = 14.0;
 /// Space beside a label.
-const ROOM: f64 = 10.0;
+const LABEL_PADDING: f64 = 10.0;
 /// Space below the rows for the axis labels.
-const FOOT: f64 = 18.0;
+const AXIS_HEIGHT: f64 = 18.0;
 
 /// Draws a state timeline: rows of coloured intervals that show states over time. The height depends on the number of rows.
 pub fn draw(
@@ -27,14 +27,14 @@ pub fn draw(
     cursor: Option<f64>,
 ) -> Scene {
     let axis = TimeAxis::between(width, left(state_timelines, width), 0.0, duration);
-    let low = state_timelines.rows.len() as f64 * ROW + 2.0;
-    let mut scene = Scene::new("p-states", width, low + FOOT);
+    let low = state_timelines.rows.len() as f64 * ROW_HEIGHT + 2.0;
+    let mut scene = Scene::new("p-states", width, low + AXIS_HEIGHT);
     scene.label = format!("{} over time", shown(&state_timelines.title, 80));
     scene
         .elements
         .extend(spans::shades("p-span", &axis, faults, 0.0, low));
     for (index, row) in state_timelines.rows.iter().enumerate() {
-        let top = index as f64 * ROW;
+        let top = index as f64 * ROW_HEIGHT;
         scene.elements.push(label(row, &axis, top));
         scene
             .elements
@@ -58,22 +58,27 @@ pub fn draw(
 /// The width of the label column. It is the same for all state timelines, unless that would truncate labels on a phone.
 fn left(state_timelines: &StateTimeline, width: f64) -> f64 {
     let labels = state_timelines.rows.iter().map(|row| &row.label);
-    let widest = labels.map(|label| Face::Small.width(&name(label)) + ROOM);
+    let widest = labels.map(|label| Face::Small.width(&name(label)) + LABEL_PADDING);
     let usual = (width * 0.16).clamp(LEFT, 132.0);
     widest.fold(usual, f64::max).min(usual.max(width * 0.3))
 }
 
 fn label(row: &StateTimelineRow, axis: &TimeAxis, top: f64) -> Element {
     let words = Face::Small
-        .fit(&name(&row.label), axis.left - ROOM)
+        .fit(&name(&row.label), axis.left - LABEL_PADDING)
         .into_owned();
-    let at = Point::new(axis.left - 7.0, top + ROW / 2.0 + 4.0);
+    let at = Point::new(axis.left - 7.0, top + ROW_HEIGHT / 2.0 + 4.0);
     Element::words("p-live", Face::Small, at, Anchor::End, words)
 }
 
 fn place(span: &StateTimelineSpan, axis: &TimeAxis, top: f64) -> Rect {
     let (from, to) = (axis.x(span.from), axis.x(span.to));
-    Rect::new(from, top + (ROW - SPAN) / 2.0, (to - from).max(1.5), SPAN)
+    Rect::new(
+        from,
+        top + (ROW_HEIGHT - SPAN_HEIGHT) / 2.0,
+        (to - from).max(1.5),
+        SPAN_HEIGHT,
+    )
 }
 
 fn state(span: &StateTimelineSpan, axis: &TimeAxis, top: f64) -> Element {

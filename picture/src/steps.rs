@@ -17,7 +17,7 @@ pub(crate) fn count(steps: usize) {
     let _ = steps;
 }
 
-/// The number of steps that something takes.
+/// The number of layout steps that a closure takes.
 #[cfg(test)]
 pub(crate) fn of(act: impl FnOnce()) -> usize {
     let before = TAKEN.get();

@@ -48,16 +48,17 @@ impl StretchOptions<'_> {
     }
 
     /// Background of the rows: faults and the grid of time.
-    pub(crate) fn ground(&self, plot: Rect) -> Vec<Element> {
+    pub(crate) fn background(&self, plot: Rect) -> Vec<Element> {
         let axis = self.axis();
-        let mut all = spans::shades("p-span", &axis, &self.shown_faults(), plot.y, plot.bottom());
+        let mut elements =
+            spans::shades("p-span", &axis, &self.shown_faults(), plot.y, plot.bottom());
         for (seconds, _) in axis.ticks() {
             let x = axis.x(seconds);
             let (top, low) = (Point::new(x, plot.y), Point::new(x, plot.bottom()));
-            all.push(Element::line("p-grid", top, low));
+            elements.push(Element::line("p-grid", top, low));
         }
-        all.extend(axis.words(plot.bottom() + 16.0));
-        all
+        elements.extend(axis.words(plot.bottom() + 16.0));
+        elements
     }
 
     /// The names of faults above the rows.

@@ -101,8 +101,8 @@ fn element(out: &mut String, shape: &Element) {
     out.push_str(">\n");
 }
 
-fn attributes(out: &mut String, all: &[(&'static str, String)]) {
-    for (name, value) in all {
+fn attributes(out: &mut String, pairs: &[(&'static str, String)]) {
+    for (name, value) in pairs {
         out.push(' ');
         out.push_str(name);
         out.push_str("=\"");
@@ -160,7 +160,7 @@ mod tests {
     }
 
     #[test]
-    fn a_file_of_its_own_needs_no_variables() {
+    fn a_standalone_file_has_no_css_variables() {
         for theme in [Theme::Light, Theme::Dark] {
             let text = standalone(&greeting(), theme);
             assert!(text.contains("<style>"));

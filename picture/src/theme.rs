@@ -63,13 +63,13 @@ mod tests {
         0.2126 * channel(1) + 0.7152 * channel(3) + 0.0722 * channel(5)
     }
 
-    fn contrast(theme: Theme, one: &str, other: &str) -> f64 {
+    fn contrast(theme: Theme, foreground: &str, background: &str) -> f64 {
         let value = |name: &str| {
-            let all = theme.variables();
-            let found = all.iter().find(|(key, _)| *key == name);
-            luminance(found.unwrap_or_else(|| panic!("{name} is missing")).1)
+            let variables = theme.variables();
+            let variable = variables.iter().find(|(key, _)| *key == name);
+            luminance(variable.unwrap_or_else(|| panic!("{name} is missing")).1)
         };
-        let (a, b) = (value(one), value(other));
+        let (a, b) = (value(foreground), value(background));
         (a.max(b) + 0.05) / (a.min(b) + 0.05)
     }
 
@@ -91,8 +91,8 @@ mod tests {
         }
         for theme in [Theme::Light, Theme::Dark] {
             for (text, ground) in &pairs {
-                let found = contrast(theme, text, ground);
-                assert!(found >= 4.5, "{theme:?}: {text} on {ground} is {found:.2}");
+                let ratio = contrast(theme, text, ground);
+                assert!(ratio >= 4.5, "{theme:?}: {text} on {ground} is {ratio:.2}");
             }
         }
     }
@@ -101,8 +101,8 @@ mod tests {
     fn lines_can_be_seen_in_both_themes() {
         for theme in [Theme::Light, Theme::Dark] {
             for line in ["--s1", "--s2", "--s3", "--s4", "--s5", "--s6"] {
-                let found = contrast(theme, line, "--panel");
-                assert!(found >= 3.0, "{theme:?}: {line} is {found:.2}");
+                let ratio = contrast(theme, line, "--panel");
+                assert!(ratio >= 3.0, "{theme:?}: {line} is {ratio:.2}");
             }
         }
     }

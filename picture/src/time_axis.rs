@@ -54,11 +54,11 @@ impl TimeAxis {
 
     /// The x coordinate of a time, clamped to the axis.
     pub fn x(&self, seconds: f64) -> f64 {
-        self.beyond(seconds).clamp(self.left, self.right)
+        self.x_unclamped(seconds).clamp(self.left, self.right)
     }
 
     /// The x coordinate of a time, without clamping.
-    pub(crate) fn beyond(&self, seconds: f64) -> f64 {
+    pub(crate) fn x_unclamped(&self, seconds: f64) -> f64 {
         let share = if seconds.is_finite() {
             (seconds - self.from) / self.duration
         } else {
@@ -76,14 +76,14 @@ impl TimeAxis {
     /// Round tick times and their labels, spaced so that the labels do not overlap.
     pub fn ticks(&self) -> Vec<(f64, String)> {
         let room = self.right - self.left;
-        let widest = Face::Small.width(&moment(self.to(), self.duration / 10.0)) + 22.0;
-        let most = (room / widest).floor().clamp(1.0, 12.0);
-        let step = round_step(self.duration / most);
+        let widest = Face::Small.width(&format_time(self.to(), self.duration / 10.0)) + 22.0;
+        let max_ticks = (room / widest).floor().clamp(1.0, 12.0);
+        let step = round_step(self.duration / max_ticks);
         let first = (self.from / step - 1e-9).ceil();
         let count = ((self.to() / step + 1e-9).floor() - first).clamp(0.0, 20.0) as u32;
         (0..=count)
             .map(|index| (first + f64::from(index)) * step)
-            .map(|seconds| (seconds, moment(seconds, step)))
+            .map(|seconds| (seconds, format_time(seconds, step)))
             .collect()
     }
 
@@ -105,7 +105,7 @@ impl TimeAxis {
 }
 
 /// Formats a time to the precision of the tick step.
-fn moment(seconds: f64, step: f64) -> String {
+fn format_time(seconds: f64, step: f64) -> String {
     match step {
         s if s >= 1.0 => format!("{seconds:.0} s"),
         s if s >= 0.1 => format!("{seconds:.1} s"),
@@ -126,25 +126,25 @@ fn moment(seconds: f64, step: f64) -> String {
     }
 }
 
-/// The smallest round tick step of at least `least` seconds: decimal below a minute, and in minutes above.
-fn round_step(least: f64) -> f64 {
+/// The smallest round tick step of at least `min_step` seconds: decimal below a minute, and in minutes above.
+fn round_step(min_step: f64) -> f64 {
     const LONG: [f64; 9] = [
         30.0, 60.0, 120.0, 300.0, 600.0, 1200.0, 1800.0, 3600.0, 7200.0,
     ];
-    if least > 20.0 {
-        let found = LONG.into_iter().find(|step| *step >= least);
-        return found.unwrap_or_else(|| (least / 7200.0).ceil() * 7200.0);
+    if min_step > 20.0 {
+        let step = LONG.into_iter().find(|step| *step >= min_step);
+        return step.unwrap_or_else(|| (min_step / 7200.0).ceil() * 7200.0);
     }
-    nice(least)
+    nice(min_step)
 }
 
 /// Rounds up to 1, 2 or 5 times a power of ten.
-pub(crate) fn nice(least: f64) -> f64 {
-    let decade = libm::pow(10.0, libm::floor(libm::log10(least.max(1e-12))));
-    let found = [1.0, 2.0, 5.0].into_iter().map(|step| step * decade);
-    found
+pub(crate) fn nice(min_step: f64) -> f64 {
+    let decade = libm::pow(10.0, libm::floor(libm::log10(min_step.max(1e-12))));
+    let steps = [1.0, 2.0, 5.0].into_iter().map(|step| step * decade);
+    steps
         .into_iter()
-        .find(|step| *step >= least * (1.0 - 1e-9))
+        .find(|step| *step >= min_step * (1.0 - 1e-9))
         .unwrap_or(10.0 * decade)
 }
 
@@ -161,7 +161,7 @@ mod tests {
     }
 
     #[test]
-    fn pixels_and_moments_are_each_others_inverse() {
+    fn pixel_and_time_conversions_are_inverses() {
         let axis = TimeAxis::new(400.0, 30.0);
         assert!((axis.seconds(axis.x(12.5)) - 12.5).abs() < 1e-9);
         assert!((axis.x(f64::NAN) - LEFT).abs() < 1e-9);
@@ -169,11 +169,11 @@ mod tests {
     }
 
     #[test]
-    fn a_stretch_begins_where_it_begins() {
+    fn a_time_range_axis_starts_at_its_start_time() {
         let axis = TimeAxis::between(500.0, 90.0, 12.0, 12.5);
         assert!((axis.x(12.0) - 90.0).abs() < 1e-9);
         assert!((axis.seconds(axis.x(12.125)) - 12.125).abs() < 1e-9);
-        assert!((axis.x(3.0) - 90.0).abs() < 1e-9 && axis.beyond(3.0) < 0.0);
+        assert!((axis.x(3.0) - 90.0).abs() < 1e-9 && axis.x_unclamped(3.0) < 0.0);
         for pair in axis.ticks().windows(2) {
             assert!(pair[0].0 >= 12.0 && pair[1].0 <= 12.5 + 1e-9);
             assert_ne!(pair[0].1, pair[1].1);
@@ -188,7 +188,7 @@ mod tests {
     }
 
     #[test]
-    fn ticks_stand_apart() {
+    fn tick_labels_do_not_overlap() {
         for duration in [0.004, 0.5, 3.0, 30.0, 61.0, 600.0, 86_400.0] {
             for width in [150.0, 390.0, 1200.0] {
                 let axis = TimeAxis::new(width, duration);

@@ -10,11 +10,11 @@ use crate::spans::{self, Labels};
 use crate::time_axis::{RIGHT, TimeAxis};
 
 /// Height of the bar.
-const BAR: f64 = 8.0;
+const BAR_HEIGHT: f64 = 8.0;
 /// Space below the bar for ticks and their labels.
-const BELOW: f64 = 24.0;
+const AXIS_HEIGHT: f64 = 24.0;
 /// More faults than this share one row of labels.
-const MANY: usize = 3;
+const MAX_FAULTS_IN_TWO_ROWS: usize = 3;
 
 /// The size and content of a run's playback timeline.
 #[derive(Clone, Copy, Debug, Default)]
@@ -40,8 +40,8 @@ pub struct TimelineOptions<'a> {
 /// Draws a run's playback timeline, with its faults, notable events and playhead.
 pub fn draw(options: &TimelineOptions<'_>) -> Scene {
     let axis = TimeAxis::new(options.width, options.duration);
-    let top = (options.height - BELOW - BAR).max(BAR);
-    let bar = Rect::new(axis.left, top, axis.right - axis.left, BAR);
+    let top = (options.height - AXIS_HEIGHT - BAR_HEIGHT).max(BAR_HEIGHT);
+    let bar = Rect::new(axis.left, top, axis.right - axis.left, BAR_HEIGHT);
     let mut scene = Scene::new("p-timeline", options.width, options.height);
     let active = options.faults.iter().filter(|fault| fault.is_ever_active());
     let active = active.count();
@@ -58,8 +58,9 @@ pub fn draw(options: &TimelineOptions<'_>) -> Scene {
     scene.push(playhead(&axis, bar, options.cursor));
     let labels = labels(&axis, top, options.width, active);
     // Of many labels only some fit. A fault at the cursor goes first, or its neighbour's label would seem to describe it.
-    let is_first =
-        |fault: &FaultSpan| active > MANY && (fault.from..fault.to).contains(&options.cursor);
+    let is_first = |fault: &FaultSpan| {
+        active > MAX_FAULTS_IN_TWO_ROWS && (fault.from..fault.to).contains(&options.cursor)
+    };
     let (mut faults, others): (Vec<_>, Vec<_>) = options.faults.iter().cloned().partition(is_first);
     faults.extend(others);
     let faults = spans::labels_above(&axis, &faults, labels);
@@ -72,26 +73,30 @@ fn labels(axis: &TimeAxis, top: f64, width: f64, faults: usize) -> Labels {
     let rows: Vec<f64> = [top - 9.0, top - 22.0]
         .into_iter()
         .filter(|base| *base >= 19.0)
-        .take(if faults > MANY { 1 } else { 2 })
+        .take(if faults > MAX_FAULTS_IN_TWO_ROWS {
+            1
+        } else {
+            2
+        })
         .collect();
     Labels::new(&rows, axis.left.min(2.0), width - RIGHT.min(2.0))
 }
 
 fn track(axis: &TimeAxis, bar: Rect, options: &TimelineOptions<'_>) -> Vec<Element> {
-    let past = Rect::new(bar.x, bar.y, axis.x(options.cursor) - bar.x, BAR);
-    let mut all = vec![
-        Element::rect("p-track", bar, BAR / 2.0),
-        Element::rect("p-past", past, BAR / 2.0).keyed("past"),
+    let past = Rect::new(bar.x, bar.y, axis.x(options.cursor) - bar.x, BAR_HEIGHT);
+    let mut elements = vec![
+        Element::rect("p-track", bar, BAR_HEIGHT / 2.0),
+        Element::rect("p-past", past, BAR_HEIGHT / 2.0).keyed("past"),
     ];
-    all.extend(spans::shades(
+    elements.extend(spans::shades(
         "p-fault",
         axis,
         options.faults,
         bar.y,
         bar.bottom(),
     ));
-    all.extend(window(axis, bar, options.window));
-    all
+    elements.extend(window(axis, bar, options.window));
+    elements
 }
 
 /// A bracket under the bar that marks the measurement window.
@@ -114,9 +119,9 @@ fn ticks(axis: &TimeAxis, bar: Rect) -> Vec<Element> {
         let (from, to) = (bar.bottom() + 4.0, bar.bottom() + 8.0);
         Element::line("p-tick", Point::new(x, from), Point::new(x, to))
     };
-    let mut all: Vec<Element> = axis.ticks().into_iter().map(tick).collect();
-    all.extend(axis.words(bar.bottom() + 20.0));
-    all
+    let mut elements: Vec<Element> = axis.ticks().into_iter().map(tick).collect();
+    elements.extend(axis.words(bar.bottom() + 20.0));
+    elements
 }
 
 /// Diamonds for cues, and triangles for verdict evidence.

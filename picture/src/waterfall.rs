@@ -13,7 +13,7 @@ pub(crate) const ROW: f64 = 14.0;
 /// Indentation of a nested row.
 const INDENT: f64 = 6.0;
 /// Width of the narrowest bar.
-const THIN: f64 = 1.5;
+const MIN_BAR_WIDTH: f64 = 1.5;
 /// Space between a bar and its text.
 const GAP: f64 = 7.0;
 /// Characters of a text that are considered.
@@ -38,7 +38,7 @@ pub(crate) fn label_width(lane: &Lane) -> f64 {
 pub(crate) fn end(lane: &Lane) -> f64 {
     lane.segments
         .iter()
-        .map(|own| own.1)
+        .map(|&(_, end, _)| end)
         .fold(lane.to, f64::max)
 }
 
@@ -85,15 +85,15 @@ impl Rows {
             Tone::Busy => "f-text-busy",
             Tone::Bad => "f-text-bad",
         };
-        let mut all = self.bars(lane, band);
-        all.push(Element::words(class, Face::Small, at, anchor, fitted));
+        let mut elements = self.bars(lane, band);
+        elements.push(Element::words(class, Face::Small, at, anchor, fitted));
         if !lane.label.is_empty() {
             let (at, label) = (
                 Point::new(self.left + indent(lane), middle + 4.0),
                 shown(&lane.label, TEXT_LIMIT),
             );
             let label = Face::Small.fit(&label, self.axis.left - at.x - GAP);
-            all.push(Element::words(
+            elements.push(Element::words(
                 "p-live",
                 Face::Small,
                 at,
@@ -101,13 +101,13 @@ impl Rows {
                 label,
             ));
         }
-        all
+        elements
     }
 
     fn bars(&self, lane: &Lane, (top, height): (f64, f64)) -> Vec<Element> {
         let rect = |from: f64, to: f64, top: f64, height: f64| {
             let x = self.axis.x(from);
-            Rect::new(x, top, (self.axis.x(to) - x).max(THIN), height)
+            Rect::new(x, top, (self.axis.x(to) - x).max(MIN_BAR_WIDTH), height)
         };
         let whole = rect(lane.from, lane.to, top, height);
         let title = format!("{}: from {:.6} s", shown(&lane.text, TEXT_LIMIT), lane.from);
@@ -120,9 +120,13 @@ impl Rows {
             };
             return vec![Element::circle(class, whole.center(), 3.5).titled(title)];
         }
-        let mut all = vec![Element::rect("p-bar-up", whole, 0.0).titled(title)];
-        for &(from, to, spent) in lane.segments.iter().filter(|own| self.is_visible(own)) {
-            all.push(Element::rect(
+        let mut elements = vec![Element::rect("p-bar-up", whole, 0.0).titled(title)];
+        for &(from, to, spent) in lane
+            .segments
+            .iter()
+            .filter(|segment| self.is_visible(segment))
+        {
+            elements.push(Element::rect(
                 class(spent),
                 rect(from, to, top, height),
                 0.0,
@@ -131,21 +135,24 @@ impl Rows {
         let pitch = height / lane.calls.len() as f64;
         let strand = (pitch * 0.6).max(1.0);
         for (index, segments) in lane.calls.iter().enumerate() {
-            let visible = segments.iter().skip(1).filter(|own| self.is_visible(own));
+            let visible = segments
+                .iter()
+                .skip(1)
+                .filter(|segment| self.is_visible(segment));
             for &(from, to, spent) in segments.iter().take(1).chain(visible) {
                 let bar = rect(from, to, top + index as f64 * pitch, strand);
-                all.push(Element::rect(class(spent), bar, 0.0));
+                elements.push(Element::rect(class(spent), bar, 0.0));
             }
         }
         if lane.tone == Tone::Bad {
-            all.push(Element::rect("f-line f-bad", whole, 0.0));
+            elements.push(Element::rect("f-line f-bad", whole, 0.0));
         }
         // The caller stopped waiting here, and the callee continued.
-        if self.axis.x(end(lane)) > whole.right() + THIN {
+        if self.axis.x(end(lane)) > whole.right() + MIN_BAR_WIDTH {
             let mark = Rect::new(whole.right() - 1.0, top - 2.0, 2.5, height + 4.0);
-            all.push(Element::rect("p-failure", mark, 0.0));
+            elements.push(Element::rect("p-failure", mark, 0.0));
         }
-        all
+        elements
     }
 
     pub(crate) fn is_point(&self, lane: &Lane) -> bool {

@@ -17,21 +17,21 @@ use crate::waterfall::{Rows, class};
 /// Space on the left and on the right.
 const SPACE: f64 = 16.0;
 /// Height of a bar.
-const BAR: f64 = 20.0;
+const BAR_HEIGHT: f64 = 20.0;
 /// Height of a row.
 const ROW: f64 = 20.0;
 /// Width of a column of numbers.
-const NUMBER: f64 = 62.0;
+const NUMBER_WIDTH: f64 = 62.0;
 
 /// Draws the latency of slow and typical requests as stacked bars on one scale, with numbered components.
 pub fn bars(why: &Why, width: f64) -> Scene {
     let rows = 3.0 + why.parts.len() as f64;
-    let top = 2.0 * (ROW + BAR + 6.0);
+    let top = 2.0 * (ROW + BAR_HEIGHT + 6.0);
     let mut scene = Scene::new("p-why", width, top + rows * ROW + 4.0);
     scene.label = format!(
         "{} {}",
         why.says,
-        why.parts.iter().map(in_words).collect::<String>()
+        why.parts.iter().map(describe_part).collect::<String>()
     );
     let scale = (width - 2.0 * SPACE).max(1.0) / why.slow.mean.max(why.usual.mean).max(1e-9);
     let slow = |part: &Part| part.slow;
@@ -41,7 +41,7 @@ pub fn bars(why: &Why, width: f64) -> Scene {
         ("Usual", &why.usual, usual),
     ];
     for (place, (name, group, time)) in groups.into_iter().enumerate() {
-        let y = place as f64 * (ROW + BAR + 6.0);
+        let y = place as f64 * (ROW + BAR_HEIGHT + 6.0);
         let at = Point::new(SPACE, y + 14.0);
         let words = Face::Small
             .fit(&heading(name, group), width - 2.0 * SPACE)
@@ -65,7 +65,7 @@ fn heading(name: &str, group: &Group) -> String {
     format!("{name}: mean {mean}, n = {requests}")
 }
 
-fn in_words(part: &Part) -> String {
+fn describe_part(part: &Part) -> String {
     let [slow, usual] = [part.slow, part.usual].map(|seconds| Unit::Seconds.print(seconds));
     format!("{}: {slow}, typically {usual}. ", part.says)
 }
@@ -73,10 +73,10 @@ fn in_words(part: &Part) -> String {
 /// The stacked bar of one group. Components are numbered where there is room.
 fn stack(why: &Why, time: fn(&Part) -> f64, scale: f64, top: f64) -> Vec<Element> {
     let mut x = SPACE;
-    let mut all = Vec::new();
+    let mut elements = Vec::new();
     for (index, part) in why.parts.iter().enumerate() {
         let width = time(part) * scale;
-        let rect = Rect::new(x, top, (width - 1.0).max(0.5), BAR);
+        let rect = Rect::new(x, top, (width - 1.0).max(0.5), BAR_HEIGHT);
         x += width;
         if width > 0.0 {
             let title = format!(
@@ -84,14 +84,14 @@ fn stack(why: &Why, time: fn(&Part) -> f64, scale: f64, top: f64) -> Vec<Element
                 shown(&part.says, 80),
                 Unit::Seconds.print(time(part))
             );
-            all.push(Element::rect(class(part.spent), rect, 0.0).titled(title));
+            elements.push(Element::rect(class(part.spent), rect, 0.0).titled(title));
         }
         let number = (index + 1).to_string();
         if width >= Face::Small.width(&number) + 12.0 {
-            all.extend(numbered(rect.center(), number));
+            elements.extend(numbered(rect.center(), number));
         }
     }
-    all
+    elements
 }
 
 /// A number on a contrasting background.
@@ -117,7 +117,7 @@ fn legend(why: &Why, width: f64, top: f64) -> Vec<Element> {
     let shown_columns = if width < NARROW { 2.0 } else { 3.0 };
     let places = [1.0, 2.0, 3.0].into_iter();
     let places = places.take_while(move |place| *place <= shown_columns);
-    let columns = places.map(move |place| width - SPACE - (shown_columns - place) * NUMBER);
+    let columns = places.map(move |place| width - SPACE - (shown_columns - place) * NUMBER_WIDTH);
     let line = |base: f64, cells: [String; 3]| {
         let cell = move |(x, words): (f64, String)| {
             Element::words(
@@ -130,12 +130,13 @@ fn legend(why: &Why, width: f64, top: f64) -> Vec<Element> {
         };
         columns.clone().zip(cells).map(cell)
     };
-    let mut all: Vec<Element> = line(top, ["slow", "usual", "longer"].map(str::to_owned)).collect();
-    let room = width - 2.0 * SPACE - shown_columns * NUMBER - 10.0;
+    let mut elements: Vec<Element> =
+        line(top, ["slow", "usual", "longer"].map(str::to_owned)).collect();
+    let room = width - 2.0 * SPACE - shown_columns * NUMBER_WIDTH - 10.0;
     for (index, part) in why.parts.iter().enumerate() {
         let base = top + (index as f64 + 1.0) * ROW;
         let at = Point::new(SPACE, base);
-        all.push(Element::rect(
+        elements.push(Element::rect(
             class(part.spent),
             Rect::new(at.x, base - 10.0, 4.0, 12.0),
             0.0,
@@ -143,27 +144,27 @@ fn legend(why: &Why, width: f64, top: f64) -> Vec<Element> {
         let words = format!("{} {}", index + 1, shown(&part.says, 80));
         let fitted = Face::Small.fit(&words, room).into_owned();
         let words_at = at.shifted(10.0, 0.0);
-        all.push(
+        elements.push(
             Element::words("p-live", Face::Small, words_at, Anchor::Start, fitted).titled(words),
         );
-        all.extend(line(base, times(part.slow, part.usual)));
+        elements.extend(line(base, times(part.slow, part.usual)));
     }
     let base = top + (why.parts.len() as f64 + 1.0) * ROW;
     let (left, right) = (
         Point::new(SPACE, base - 14.0),
         Point::new(width - SPACE, base - 14.0),
     );
-    all.push(Element::line("p-axis", left, right));
+    elements.push(Element::line("p-axis", left, right));
     let at = Point::new(SPACE + 10.0, base);
-    all.push(Element::words(
+    elements.push(Element::words(
         "p-live",
         Face::Small,
         at,
         Anchor::Start,
         "Latency",
     ));
-    all.extend(line(base, times(why.slow.mean, why.usual.mean)));
-    all
+    elements.extend(line(base, times(why.slow.mean, why.usual.mean)));
+    elements
 }
 
 fn times(slow: f64, usual: f64) -> [String; 3] {

@@ -4,7 +4,7 @@ use netsplit_base::sort;
 use netsplit_base::summary::{Curve, Histogram};
 use netsplit_base::unit::Unit;
 
-use super::scale::alone;
+use super::scale::format_with_unit;
 use super::{Scale, levels, trace};
 use crate::geometry::{Point, Rect};
 use crate::lettering::{Face, name};
@@ -12,9 +12,9 @@ use crate::scene::{Anchor, Element, Group, Scene};
 use crate::time_axis::{LEFT, RIGHT, nice};
 
 /// Space above the plot, for one row of marks.
-const TOP: f64 = 20.0;
+const TOP_MARGIN: f64 = 20.0;
 /// Space below the plot for the axis labels.
-const BOTTOM: f64 = 20.0;
+const BOTTOM_MARGIN: f64 = 20.0;
 
 /// Draws a latency histogram on a logarithmic axis. `other` adds a second run as an outline. `marks` are `(label, seconds)` markers, such as p99.
 pub fn histogram(
@@ -24,7 +24,7 @@ pub fn histogram(
     height: f64,
     marks: &[(String, f64)],
 ) -> Scene {
-    let sheet = Sheet::new([Some(data), other], width, height, marks);
+    let sheet = PlotArea::new([Some(data), other], width, height, marks);
     let others = other.iter().flat_map(|other| &other.counts);
     let counts = data.counts.iter().chain(others).map(|count| *count as f64);
     let scale = Scale::over(Unit::Count, counts, false, sheet.heights());
@@ -85,13 +85,13 @@ pub fn cdf(
     height: f64,
     marks: &[(String, f64)],
 ) -> Scene {
-    let sheet = Sheet::new([Some(data), other], width, height, marks);
+    let sheet = PlotArea::new([Some(data), other], width, height, marks);
     let scale = Scale::over(Unit::Share, [0.0, 1.0].into_iter(), false, sheet.heights());
     let mut scene = sheet.scene("Cumulative latency distribution", &scale);
-    if let Some(run) = other.and_then(|other| sheet.sums(other, &scale)) {
+    if let Some(run) = other.and_then(|other| sheet.cdf_points(other, &scale)) {
         scene.push(baseline(run));
     }
-    if let Some(run) = sheet.sums(data, &scale) {
+    if let Some(run) = sheet.cdf_points(data, &scale) {
         scene.push(Element::path("p-trace p-stroke-1", trace::outline(&[run])));
     }
     scene.elements.extend(sheet.marks(marks));
@@ -101,7 +101,7 @@ pub fn cdf(
 /// Plots one quantity against another, on a logarithmic x axis. For ratios, the y axis spans 0 to 100%.
 pub fn curve(data: &Curve, width: f64, height: f64) -> Scene {
     let at: Vec<f64> = data.points.iter().map(|point| point.0).collect();
-    let sheet = Sheet::over(data.x, &at, width, height);
+    let sheet = PlotArea::over(data.x, &at, width, height);
     let ends: &[f64] = if data.unit == Unit::Share {
         &[0.0, 1.0]
     } else {
@@ -140,7 +140,7 @@ pub fn curve(data: &Curve, width: f64, height: f64) -> Scene {
 }
 
 /// The plot and its logarithmic axis, mostly of latencies.
-pub(super) struct Sheet {
+pub(super) struct PlotArea {
     unit: Unit,
     width: f64,
     height: f64,
@@ -149,7 +149,7 @@ pub(super) struct Sheet {
     upper: f64,
 }
 
-impl Sheet {
+impl PlotArea {
     /// A plot whose axis covers every non-empty bin and every mark.
     fn new(
         data: [Option<&Histogram>; 2],
@@ -157,21 +157,23 @@ impl Sheet {
         height: f64,
         marks: &[(String, f64)],
     ) -> Self {
-        let full = |data: &Histogram, bin: usize| data.counts.get(bin).is_some_and(|one| *one > 0);
+        let full =
+            |data: &Histogram, bin: usize| data.counts.get(bin).is_some_and(|count| *count > 0);
         let bounds = data.into_iter().flatten().flat_map(|data| {
             let bins = data.bounds.windows(2).enumerate();
             bins.filter(move |(bin, _)| full(data, *bin))
                 .flat_map(|(_, bounds)| bounds)
         });
         let marked = marks.iter().map(|mark| mark.1);
-        let all: Vec<f64> = bounds.copied().chain(marked).collect();
-        Self::over(Unit::Seconds, &all, width, height)
+        let values: Vec<f64> = bounds.copied().chain(marked).collect();
+        Self::over(Unit::Seconds, &values, width, height)
     }
 
     /// A plot whose axis covers all the values.
-    pub(super) fn over(unit: Unit, all: &[f64], width: f64, height: f64) -> Self {
+    pub(super) fn over(unit: Unit, values: &[f64], width: f64, height: f64) -> Self {
         let valid = || {
-            all.iter()
+            values
+                .iter()
                 .copied()
                 .filter(|value| value.is_finite() && *value > 0.0)
         };
@@ -183,19 +185,19 @@ impl Sheet {
             (0.001, 1.0)
         };
         let right = (width - RIGHT).max(LEFT + 1.0);
-        let bottom = (height - BOTTOM).max(TOP + 10.0);
+        let bottom = (height - BOTTOM_MARGIN).max(TOP_MARGIN + 10.0);
         Self {
             unit,
             width,
             height,
-            plot: Rect::new(LEFT, TOP, right - LEFT, bottom - TOP),
+            plot: Rect::new(LEFT, TOP_MARGIN, right - LEFT, bottom - TOP_MARGIN),
             lower,
             upper,
         }
     }
 
     /// The cumulative distribution as a line; `None` if the histogram is empty.
-    fn sums(&self, data: &Histogram, scale: &Scale) -> Option<Vec<Point>> {
+    fn cdf_points(&self, data: &Histogram, scale: &Scale) -> Option<Vec<Point>> {
         let total: u64 = data.counts.iter().sum();
         let first = data.bounds.first().filter(|_| total > 0)?;
         let mut run = vec![Point::new(self.x(*first), scale.y(0.0))];
@@ -242,17 +244,17 @@ impl Sheet {
             let steps = (0..=6).map(|index| (first + f64::from(index)) * step);
             ticks = steps.filter(|tick| *tick <= self.upper).collect();
         }
-        let mut all = Vec::new();
+        let mut elements = Vec::new();
         let mut taken: Vec<(f64, f64)> = Vec::new();
         for tick in ticks {
-            all.extend(self.tick(tick, &mut taken));
+            elements.extend(self.tick(tick, &mut taken));
         }
-        all
+        elements
     }
 
     fn tick(&self, tick: f64, taken: &mut Vec<(f64, f64)>) -> Vec<Element> {
         let (x, base) = (self.x(tick), self.plot.bottom());
-        let words = alone(self.unit, tick);
+        let words = format_with_unit(self.unit, tick);
         let half = Face::Small.width(&words) / 2.0;
         let free = taken
             .iter()
@@ -270,43 +272,50 @@ impl Sheet {
     /// A labelled line for each mark. Nearby marks share a label.
     fn marks(&self, marks: &[(String, f64)]) -> Vec<Element> {
         let mut known: Vec<(f64, String)> = Vec::new();
-        let mut all = Vec::new();
+        let mut elements = Vec::new();
         for (words, seconds) in marks.iter().filter(|mark| mark.1.is_finite()) {
             let x = self.x(*seconds);
-            let (top, bottom) = (Point::new(x, TOP - 4.0), Point::new(x, self.plot.bottom()));
+            let (top, bottom) = (
+                Point::new(x, TOP_MARGIN - 4.0),
+                Point::new(x, self.plot.bottom()),
+            );
             let title = format!("{}: {}", name(words), Unit::Seconds.print(*seconds));
-            all.push(Element::line("p-mark", top, bottom).titled(title));
+            elements.push(Element::line("p-mark", top, bottom).titled(title));
             known.push((x, name(words)));
         }
         sort::by(&mut known, |a, b| a.0.total_cmp(&b.0));
-        let mut labels = crate::spans::Labels::new(&[TOP - 7.0], self.plot.x, self.width - 2.0);
-        for (x, words) in joined(known) {
+        let mut labels =
+            crate::spans::Labels::new(&[TOP_MARGIN - 7.0], self.plot.x, self.width - 2.0);
+        for (x, words) in merge_labels(known) {
             let half = Face::Notice.width(&words) / 2.0;
-            all.extend(labels.put("", x - half, &words));
+            elements.extend(labels.put("", x - half, &words));
         }
-        all
+        elements
     }
 }
 
 /// Merges labels that would overlap.
-fn joined(marks: Vec<(f64, String)>) -> Vec<(f64, String)> {
-    let mut all: Vec<(f64, String)> = Vec::new();
+fn merge_labels(marks: Vec<(f64, String)>) -> Vec<(f64, String)> {
+    let mut merged: Vec<(f64, String)> = Vec::new();
     for (x, words) in marks {
-        match all.last_mut() {
+        match merged.last_mut() {
             Some((last, known)) if collide((*last, known), (x, &words)) => {
                 *last = f64::midpoint(*last, x);
                 *known = format!("{known}, {words}");
             }
-            _ => all.push((x, words)),
+            _ => merged.push((x, words)),
         }
     }
-    all
+    merged
 }
 
 /// True if labels centred on these positions would overlap.
-fn collide(one: (f64, &str), other: (f64, &str)) -> bool {
-    let room = f64::midpoint(Face::Notice.width(one.1), Face::Notice.width(other.1));
-    other.0 - one.0 < room + 9.0
+fn collide((left_x, left_text): (f64, &str), (right_x, right_text): (f64, &str)) -> bool {
+    let room = f64::midpoint(
+        Face::Notice.width(left_text),
+        Face::Notice.width(right_text),
+    );
+    right_x - left_x < room + 9.0
 }
 
 #[cfg(test)]
@@ -316,7 +325,7 @@ mod tests {
     #[test]
     fn a_narrow_range_has_several_ticks() {
         for range in [[0.11, 0.132], [0.3, 0.3], [6.0, 8.0]] {
-            let axis = Sheet::over(Unit::Seconds, &range, 600.0, 160.0).axis();
+            let axis = PlotArea::over(Unit::Seconds, &range, 600.0, 160.0).axis();
             // A tick is a stroke and a label.
             assert!(axis.len() / 2 >= 2, "{range:?}");
         }

@@ -2,7 +2,7 @@
 
 use netsplit_analysis::experiment::optimize::{DesignResult, Outcome, Status};
 
-use super::distribution::Sheet;
+use super::distribution::PlotArea;
 use super::{GREEN, RED, Scale, legend, trace};
 use crate::geometry::Point;
 use crate::lettering::{Face, name};
@@ -26,9 +26,11 @@ pub fn frontier(outcome: &Outcome, width: f64, height: f64) -> Scene {
     let designs = outcome.frontier_with_winner();
     let points = designs.iter().filter_map(|design| design.point());
     let (costs, latencies): (Vec<_>, Vec<_>) = points.unzip();
-    let sheet = Sheet::over(*cost_unit, &costs, width, height);
+    let sheet = PlotArea::over(*cost_unit, &costs, width, height);
     let lowest = latencies.iter().copied().fold(f64::INFINITY, f64::min);
-    let is_log = latencies.iter().any(|one| *one > LOG_RATIO * lowest);
+    let is_log = latencies
+        .iter()
+        .any(|latency| *latency > LOG_RATIO * lowest);
     let scale = Scale::over(*unit, latencies.into_iter(), is_log, sheet.heights());
     let label = format!("Frontier of {} against {}", name(latency), name(cost));
     let mut scene = sheet.scene(&label, &scale);
@@ -42,8 +44,8 @@ pub fn frontier(outcome: &Outcome, width: f64, height: f64) -> Scene {
     scene.push(Element::path("p-trace p-baseline p-stroke-1", line));
     let mut at = Point::new(LEFT, 11.0);
     for (status, shape, color) in MARKERS {
-        let own = designs.iter().filter(|design| design.status == status);
-        let markers = own.filter_map(|design| {
+        let with_status = designs.iter().filter(|design| design.status == status);
+        let markers = with_status.filter_map(|design| {
             let marker = trace::marker(shape, color, position(design)?);
             Some(marker.titled(design.label()))
         });

@@ -4,7 +4,7 @@ use crate::geometry::Rect;
 use crate::scene::{Element, Scene};
 
 /// Number of shades.
-const STEPS: f64 = 7.0;
+const SHADES: f64 = 7.0;
 
 /// Draws values from 0 to 1 over time as a heat strip. Intervals without data stay empty.
 pub fn heat_strip(values: &[f64], width: f64, height: f64) -> Scene {
@@ -35,5 +35,5 @@ fn level(values: &[f64], cell: usize, cells: usize) -> Option<u8> {
         .iter()
         .filter(|value| value.is_finite());
     let largest = finite.copied().reduce(f64::max)?;
-    Some((largest.clamp(0.0, 1.0) * STEPS).ceil() as u8)
+    Some((largest.clamp(0.0, 1.0) * SHADES).ceil() as u8)
 }

@@ -21,17 +21,17 @@ pub(super) fn head(chart: &Chart, options: &ChartOptions<'_>) -> (Vec<Element>, 
     let title = Face::Title.fit(&title, room).into_owned();
     let mut at = Point::new(SPACE, TITLE + ROW);
     let start = Point::new(SPACE, TITLE);
-    let mut all = vec![Element::words("", Face::Title, start, Anchor::Start, title)];
+    let mut elements = vec![Element::words("", Face::Title, start, Anchor::Start, title)];
     for (index, words) in entries(chart, options) {
         let words = Face::Small.fit(&words, room - 22.0).into_owned();
         let width = 22.0 + Face::Small.width(&words);
         if at.x > SPACE && at.x + width > options.width - SPACE {
             at = Point::new(SPACE, at.y + ROW);
         }
-        all.extend(entry(index, color(chart, index), at, words));
+        elements.extend(entry(index, color(chart, index), at, words));
         at.x += width + SPACE;
     }
-    (all, at.y)
+    (elements, at.y)
 }
 
 /// The index and label of each visible series.
@@ -40,7 +40,7 @@ fn entries(chart: &Chart, options: &ChartOptions<'_>) -> Vec<(usize, String)> {
     let value = |index: usize| {
         values
             .as_ref()
-            .and_then(|all| all.get(index).copied().flatten())
+            .and_then(|values| values.get(index).copied().flatten())
     };
     let words = |(index, line): (usize, &Line)| {
         let name = lettering::name(&line.name);

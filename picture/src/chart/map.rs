@@ -11,9 +11,9 @@ use crate::scene::{Anchor, Element, Group, Scene};
 /// Space for the values beside the cells.
 const LEFT: f64 = 64.0;
 /// Space for the values below the cells.
-const BOTTOM: f64 = 20.0;
+const BOTTOM_MARGIN: f64 = 20.0;
 /// Number of shades, limited so that cell labels stay legible.
-const STEPS: f64 = 4.0;
+const SHADES: f64 = 4.0;
 
 /// Heat map data: a metric's mean for each combination of two settings.
 #[derive(Clone, Copy, Debug)]
@@ -42,7 +42,7 @@ pub fn map(data: &Map<'_>, width: f64, height: f64) -> Scene {
     let (columns, rows) = (data.across.len().max(1), data.up.len().max(1));
     let cell = (
         (width - LEFT).max(1.0) / columns as f64,
-        (height - BOTTOM).max(1.0) / rows as f64,
+        (height - BOTTOM_MARGIN).max(1.0) / rows as f64,
     );
     let corner = |column: usize, row: usize| {
         let above = (rows - 1 - row) as f64;
@@ -81,17 +81,17 @@ fn names(data: &Map<'_>, cell: (f64, f64), corner: impl Fn(usize, usize) -> Poin
 /// Maps a value to its shade, relative to all the means.
 fn darkness(data: &Map<'_>) -> impl Fn(f64) -> u8 + use<> {
     let means = data.means.iter().flatten().map(|mean| mean.mean);
-    let (least, most) = means.fold((f64::INFINITY, f64::NEG_INFINITY), |(least, most), mean| {
-        (least.min(mean), most.max(mean))
+    let (min, max) = means.fold((f64::INFINITY, f64::NEG_INFINITY), |(min, max), mean| {
+        (min.min(mean), max.max(mean))
     });
     move |mean| {
-        let range = most - least;
+        let range = max - min;
         let share = if range > 0.0 {
-            (mean - least) / range
+            (mean - min) / range
         } else {
             0.0
         };
-        (share * STEPS).round() as u8
+        (share * SHADES).round() as u8
     }
 }
 

@@ -31,9 +31,9 @@ pub use table::{csv, table};
 pub(crate) use trace::thin_line;
 
 /// Space above the plot for the upper half of the top tick label.
-const TOP: f64 = 8.0;
+const TOP_MARGIN: f64 = 8.0;
 /// Space below the plot for the time axis labels.
-const BOTTOM: f64 = 20.0;
+const BOTTOM_MARGIN: f64 = 20.0;
 /// The colours of lines that are neither good nor bad.
 const NEUTRAL: [usize; 5] = [1, 2, 4, 5, 6];
 const GREEN: usize = 3;
@@ -95,7 +95,7 @@ impl Default for ChartOptions<'_> {
 
 /// Draws a time series chart without a legend. To build a separate legend, use [`values_at`].
 pub fn draw(chart: &Chart, options: &ChartOptions<'_>) -> Scene {
-    sketch(chart, options, TOP)
+    draw_plot(chart, options, TOP_MARGIN)
 }
 
 /// Draws a standalone chart with its title and legend. The scene is taller than `options.height`, to make room for them.
@@ -105,14 +105,14 @@ pub fn figure(chart: &Chart, options: &ChartOptions<'_>) -> Scene {
         height: options.height + height,
         ..*options
     };
-    let mut scene = sketch(chart, &taller, TOP + height);
+    let mut scene = draw_plot(chart, &taller, TOP_MARGIN + height);
     scene.elements.extend(head);
     scene
 }
 
-fn sketch(chart: &Chart, options: &ChartOptions<'_>, top: f64) -> Scene {
+fn draw_plot(chart: &Chart, options: &ChartOptions<'_>, top: f64) -> Scene {
     let axis = TimeAxis::new(options.width, options.duration);
-    let bottom = (options.height - BOTTOM).max(top + 10.0);
+    let bottom = (options.height - BOTTOM_MARGIN).max(top + 10.0);
     let plot = Rect::new(axis.left, top, axis.right - axis.left, bottom - top);
     let traces = trace::traces(chart, options);
     let baseline = options.baseline.map(|chart| trace::traces(chart, options));
@@ -128,7 +128,7 @@ fn sketch(chart: &Chart, options: &ChartOptions<'_>, top: f64) -> Scene {
     );
     let mut scene = Scene::new("p-chart", options.width, options.height);
     scene.label = label(chart, options);
-    scene.elements.extend(ground(&axis, plot, options));
+    scene.elements.extend(background(&axis, plot, options));
     scene.elements.extend(grid(&axis, plot, &scale));
     for trace in &baseline {
         scene.elements.extend(trace.baseline(&axis, &scale));
@@ -176,8 +176,8 @@ fn label(chart: &Chart, options: &ChartOptions<'_>) -> String {
 }
 
 /// The chart background: fault spans, and hatching outside the measurement window.
-fn ground(axis: &TimeAxis, plot: Rect, options: &ChartOptions<'_>) -> Vec<Element> {
-    let mut all = spans::shades("p-span", axis, options.faults, plot.y, plot.bottom());
+fn background(axis: &TimeAxis, plot: Rect, options: &ChartOptions<'_>) -> Vec<Element> {
+    let mut elements = spans::shades("p-span", axis, options.faults, plot.y, plot.bottom());
     let (start, end) = (
         axis.x(options.window.0),
         axis.x(options.window.1.min(axis.duration)),
@@ -186,13 +186,13 @@ fn ground(axis: &TimeAxis, plot: Rect, options: &ChartOptions<'_>) -> Vec<Elemen
     let after = Rect::new(end, plot.y, plot.right() - end, plot.height);
     for rest in [before, after] {
         if rest.width >= 1.0 && options.window.0 < options.window.1 {
-            all.push(
+            elements.push(
                 Element::path("p-hatch", hatch(rest)).titled("Not measured: warm-up or cool-down."),
             );
         }
     }
-    all.extend(spans::labels_inside(axis, options.faults, plot.y + 11.0));
-    all
+    elements.extend(spans::labels_inside(axis, options.faults, plot.y + 11.0));
+    elements
 }
 
 /// Slanted lines that fill a rectangle.
@@ -216,20 +216,20 @@ fn hatch(rect: Rect) -> String {
 }
 
 fn grid(axis: &TimeAxis, plot: Rect, scale: &Scale) -> Vec<Element> {
-    let mut all = levels(plot, scale);
-    all.extend(axis.words(plot.bottom() + 15.0));
-    all
+    let mut elements = levels(plot, scale);
+    elements.extend(axis.words(plot.bottom() + 15.0));
+    elements
 }
 
 /// The y-axis labels, their grid lines and the x-axis line.
 fn levels(plot: Rect, scale: &Scale) -> Vec<Element> {
-    let mut all = Vec::new();
+    let mut elements = Vec::new();
     for (value, words) in scale.ticks() {
         let y = scale.y(*value);
         let (from, to) = (Point::new(plot.x, y), Point::new(plot.right(), y));
-        all.push(Element::line("p-grid", from, to));
+        elements.push(Element::line("p-grid", from, to));
         let at = Point::new(plot.x - 7.0, y + 3.8);
-        all.push(Element::words(
+        elements.push(Element::words(
             "p-faint",
             Face::Small,
             at,
@@ -238,12 +238,12 @@ fn levels(plot: Rect, scale: &Scale) -> Vec<Element> {
         ));
     }
     let corner = Point::new(plot.x, plot.bottom());
-    all.push(Element::line(
+    elements.push(Element::line(
         "p-axis",
         corner,
         Point::new(plot.right(), plot.bottom()),
     ));
-    all
+    elements
 }
 
 /// The cursor, with a marker on each line.
@@ -261,12 +261,12 @@ fn cursor(
     };
     let x = axis.x(at);
     let (top, bottom) = (Point::new(x, plot.y - 4.0), Point::new(x, plot.bottom()));
-    let mut all = vec![Element::line("p-cursor", top, bottom).keyed("cursor")];
+    let mut elements = vec![Element::line("p-cursor", top, bottom).keyed("cursor")];
     for trace in traces {
         if let Some(value) = chart.place(at).and_then(|place| trace.value(place)) {
             let center = Point::new(x, scale.y(value));
-            all.push(trace::marker(trace.line, trace.color, center));
+            elements.push(trace::marker(trace.line, trace.color, center));
         }
     }
-    all
+    elements
 }

@@ -29,17 +29,17 @@ impl Scale {
         (top, bottom): (f64, f64),
     ) -> Self {
         let finite: Vec<f64> = values.filter(|value| value.is_finite()).collect();
-        let most = ((bottom - top) / TICK_HEIGHT).floor().clamp(1.0, 5.0);
+        let max_ticks = ((bottom - top) / TICK_HEIGHT).floor().clamp(1.0, 5.0);
         let positive = finite.iter().copied().filter(|value| *value > 0.0);
         let floor = positive.fold(f64::INFINITY, f64::min);
         let ceiling = finite.iter().copied().fold(f64::NEG_INFINITY, f64::max);
         let (lower, upper, marks) = if log && floor.is_finite() {
-            logarithmic(floor, ceiling, most)
+            logarithmic(floor, ceiling, max_ticks)
         } else {
-            let least = finite.iter().copied().fold(0.0, f64::min);
-            linear(unit, least, ceiling.max(0.0), most)
+            let min = finite.iter().copied().fold(0.0, f64::min);
+            linear(unit, min, ceiling.max(0.0), max_ticks)
         };
-        let ticks = worded(unit, &marks, log);
+        let ticks = tick_labels(unit, &marks, log);
         Self {
             lower,
             upper,
@@ -78,9 +78,9 @@ impl Scale {
 }
 
 /// The bounds and ticks of a linear axis that includes zero and the values.
-fn linear(unit: Unit, floor: f64, ceiling: f64, most: f64) -> (f64, f64, Vec<f64>) {
-    let span = (ceiling - floor).max(smallest(unit));
-    let mut step = nice(span / most);
+fn linear(unit: Unit, floor: f64, ceiling: f64, max_ticks: f64) -> (f64, f64, Vec<f64>) {
+    let span = (ceiling - floor).max(min_range(unit));
+    let mut step = nice(span / max_ticks);
     if unit == Unit::Count {
         step = step.max(1.0);
     }
@@ -92,7 +92,7 @@ fn linear(unit: Unit, floor: f64, ceiling: f64, most: f64) -> (f64, f64, Vec<f64
 }
 
 /// The minimum axis range, so that values near zero are not magnified.
-fn smallest(unit: Unit) -> f64 {
+fn min_range(unit: Unit) -> f64 {
     match unit {
         Unit::Seconds => 0.001,
         Unit::Share | Unit::Dollars => 0.01,
@@ -101,36 +101,36 @@ fn smallest(unit: Unit) -> f64 {
 }
 
 /// Bounds and ticks at powers of ten, with 2 and 5 between them where there is room.
-fn logarithmic(floor: f64, ceiling: f64, most: f64) -> (f64, f64, Vec<f64>) {
+fn logarithmic(floor: f64, ceiling: f64, max_ticks: f64) -> (f64, f64, Vec<f64>) {
     let low = libm::floor(libm::log10(floor) + 1e-9);
     let high = libm::ceil(libm::log10(ceiling) - 1e-9).max(low + 1.0);
     let decades = (high - low) as i32;
-    let every = (f64::from(decades) / most).ceil().max(1.0) as i32;
+    let every = (f64::from(decades) / max_ticks).ceil().max(1.0) as i32;
     let mut marks = Vec::new();
     for decade in (0..=decades).step_by(every as usize) {
         let power = libm::pow(10.0, low + f64::from(decade));
-        let between: &[f64] = if f64::from(decades * 3) <= most {
+        let between: &[f64] = if f64::from(decades * 3) <= max_ticks {
             &[1.0, 2.0, 5.0]
         } else {
             &[1.0]
         };
         let upper = libm::pow(10.0, high) * (1.0 + 1e-9);
-        let all = between.iter().map(|factor| factor * power);
-        marks.extend(all.filter(|mark| *mark <= upper));
+        let multiples = between.iter().map(|factor| factor * power);
+        marks.extend(multiples.filter(|mark| *mark <= upper));
     }
     (libm::pow(10.0, low), libm::pow(10.0, high), marks)
 }
 
 /// Labels the ticks. A linear axis shows its unit only on the top tick.
-fn worded(unit: Unit, marks: &[f64], log: bool) -> Vec<(f64, String)> {
+fn tick_labels(unit: Unit, marks: &[f64], log: bool) -> Vec<(f64, String)> {
     let largest = marks.iter().copied().fold(0.0, |a: f64, b| a.max(b.abs()));
     let step = marks.get(1).map_or(largest, |second| second - marks[0]);
     let top = marks.len().saturating_sub(1);
     let words = |(index, mark): (usize, &f64)| {
         let words = if log {
-            alone(unit, *mark)
+            format_with_unit(unit, *mark)
         } else {
-            let (number, suffix) = in_row(unit, *mark, largest, step);
+            let (number, suffix) = format_tick(unit, *mark, largest, step);
             joined(&number, if index == top { suffix } else { "" })
         };
         (*mark, Face::Small.fit(&words, LEFT - 8.0).into_owned())
@@ -139,7 +139,7 @@ fn worded(unit: Unit, marks: &[f64], log: bool) -> Vec<(f64, String)> {
 }
 
 /// Formats a value with its own unit: `200 ms`, `1 s`.
-pub(crate) fn alone(unit: Unit, value: f64) -> String {
+pub(crate) fn format_with_unit(unit: Unit, value: f64) -> String {
     let (number, suffix) = unit.parts(value);
     joined(trimmed(&number), suffix)
 }
@@ -153,7 +153,7 @@ fn joined(number: &str, suffix: &str) -> String {
 }
 
 /// Formats a tick of a linear axis. The largest tick determines the unit, and the step determines the precision.
-fn in_row(unit: Unit, value: f64, largest: f64, step: f64) -> (String, &'static str) {
+fn format_tick(unit: Unit, value: f64, largest: f64, step: f64) -> (String, &'static str) {
     let (factor, suffix) = match unit {
         Unit::Share => (100.0, "%"),
         Unit::Seconds if largest >= 1.0 => (1.0, "s"),
@@ -194,7 +194,7 @@ mod tests {
     }
 
     #[test]
-    fn ticks_are_round_and_say_their_unit_once() {
+    fn ticks_are_round_and_show_the_unit_once() {
         assert_eq!(
             words(Unit::Seconds, &[0.1, 0.41], false),
             ["0", "100", "200", "300", "400", "500 ms"]
@@ -207,7 +207,7 @@ mod tests {
     }
 
     #[test]
-    fn decades_stand_for_themselves() {
+    fn logarithmic_ticks_each_have_a_unit() {
         assert_eq!(
             words(Unit::Seconds, &[0.002, 3.0], true),
             ["1 ms", "10 ms", "100 ms", "1 s", "10 s"]
@@ -215,13 +215,13 @@ mod tests {
     }
 
     #[test]
-    fn nothing_to_show_is_a_plain_axis() {
+    fn empty_data_gets_a_default_axis() {
         assert_eq!(words(Unit::Count, &[], false), ["0", "1"]);
         assert_eq!(words(Unit::Count, &[f64::NAN, 0.0], true), ["0", "1"]);
     }
 
     #[test]
-    fn every_value_stands_in_the_plot() {
+    fn every_value_maps_into_the_plot() {
         for log in [false, true] {
             let values = [1e-9, 5.0, 1e12];
             let scale = Scale::over(Unit::Count, values.into_iter(), log, (8.0, 100.0));

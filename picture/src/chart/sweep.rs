@@ -11,13 +11,13 @@ use crate::scene::{Anchor, Element, Group, Scene};
 use crate::time_axis::{LEFT, RIGHT};
 
 /// Space above the plot for an SLO label.
-const TOP: f64 = 16.0;
+const TOP_MARGIN: f64 = 16.0;
 /// Space below the plot, for the values.
-const BOTTOM: f64 = 20.0;
+const BOTTOM_MARGIN: f64 = 20.0;
 /// Space between an end of the plot and the value there.
 const MARGIN: f64 = 14.0;
 /// Ratio of the largest mean to the smallest from which the axis is logarithmic.
-const DECADES: f64 = 50.0;
+const LOG_RATIO: f64 = 50.0;
 
 /// Sweep data: a metric's mean for each value of a setting.
 #[derive(Clone, Copy, Debug)]
@@ -39,42 +39,42 @@ pub struct Sweep<'a> {
 
 /// Plots a parameter sweep: a metric's mean against the values of one setting. The user can select each value.
 pub fn sweep(data: &Sweep<'_>, width: f64, height: f64) -> Scene {
-    let sheet = Sheet::new(data, width, height);
+    let sheet = PlotArea::new(data, width, height);
     let mut scene = Scene::new("p-chart", width, height);
     scene.label = format!("{} at each value", name(data.metric));
     scene.interactive = true;
     scene.elements.extend(sheet.grid());
     scene.elements.extend(sheet.band());
     scene.elements.extend(sheet.limits());
-    scene.elements.extend(sheet.here());
+    scene.elements.extend(sheet.current_marker());
     let line = trace::outline(&sheet.runs(|mean| mean.mean));
     scene.push(Element::path("p-trace p-stroke-1", line));
     scene.elements.extend(sheet.tips());
-    scene.elements.extend(sheet.choices());
+    scene.elements.extend(sheet.value_buttons());
     scene
 }
 
-struct Sheet<'a> {
+struct PlotArea<'a> {
     data: &'a Sweep<'a>,
     plot: Rect,
     scale: Scale,
 }
 
-impl<'a> Sheet<'a> {
+impl<'a> PlotArea<'a> {
     fn new(data: &'a Sweep<'a>, width: f64, height: f64) -> Self {
         let right = (width - RIGHT).max(LEFT + 2.0 * MARGIN + 1.0);
-        let bottom = (height - BOTTOM).max(TOP + 10.0);
-        let plot = Rect::new(LEFT, TOP, right - LEFT, bottom - TOP);
+        let bottom = (height - BOTTOM_MARGIN).max(TOP_MARGIN + 10.0);
+        let plot = Rect::new(LEFT, TOP_MARGIN, right - LEFT, bottom - TOP_MARGIN);
         let means = data.means.iter().flatten();
         let positive = means
             .clone()
             .map(|mean| mean.mean)
             .filter(|mean| *mean > 0.0);
-        let least = positive.clone().fold(f64::INFINITY, f64::min);
-        let most = positive.fold(0.0, f64::max);
+        let min = positive.clone().fold(f64::INFINITY, f64::min);
+        let max = positive.fold(0.0, f64::max);
         let ends = means.flat_map(|mean| [mean.mean, upper(mean, data.unit)]);
         let bounds = data.limits.iter().map(|limit| limit.bound);
-        let is_log = most > DECADES * least;
+        let is_log = max > LOG_RATIO * min;
         let scale = Scale::over(
             data.unit,
             ends.chain(bounds),
@@ -108,21 +108,21 @@ impl<'a> Sheet<'a> {
     }
 
     fn grid(&self) -> Vec<Element> {
-        let mut all = levels(self.plot, &self.scale);
-        all.extend(self.words());
-        all
+        let mut elements = levels(self.plot, &self.scale);
+        elements.extend(self.axis_labels());
+        elements
     }
 
     /// The x-axis labels that fit without overlapping.
-    fn words(&self) -> Vec<Element> {
+    fn axis_labels(&self) -> Vec<Element> {
         let mut free = 0.0;
-        let mut all = Vec::new();
+        let mut elements = Vec::new();
         for (place, value) in self.data.values.iter().enumerate() {
             let words = name(value);
             let (x, half) = (self.x(place as f64), Face::Small.width(&words) / 2.0);
             if x - half >= free && x + half <= self.plot.right() + RIGHT {
                 let at = Point::new(x, self.plot.bottom() + 15.0);
-                all.push(Element::words(
+                elements.push(Element::words(
                     "p-faint",
                     Face::Small,
                     at,
@@ -132,7 +132,7 @@ impl<'a> Sheet<'a> {
                 free = x + half + 8.0;
             }
         }
-        all
+        elements
     }
 
     /// The confidence band.
@@ -163,7 +163,7 @@ impl<'a> Sheet<'a> {
         self.data.limits.iter().flat_map(drawn).collect()
     }
 
-    fn here(&self) -> Option<Element> {
+    fn current_marker(&self) -> Option<Element> {
         let x = self.x(self.data.here?);
         let (top, bottom) = (self.plot.y - 4.0, self.plot.bottom());
         let line = Element::line("p-cursor", Point::new(x, top), Point::new(x, bottom));
@@ -172,11 +172,11 @@ impl<'a> Sheet<'a> {
 
     /// A mark on the line wherever it crosses an objective.
     fn tips(&self) -> Vec<Element> {
-        let mark = |limit: &Limit, (one, other): (usize, usize)| {
+        let mark = |limit: &Limit, (before, after): (usize, usize)| {
             let means = self.data.means;
             let (from, to) = (
-                self.point(one, means[one]?.mean),
-                self.point(other, means[other]?.mean),
+                self.point(before, means[before]?.mean),
+                self.point(after, means[after]?.mean),
             );
             let y = self.scale.y(limit.bound);
             let share = if from.y == to.y {
@@ -185,7 +185,7 @@ impl<'a> Sheet<'a> {
                 (y - from.y) / (to.y - from.y)
             };
             let center = from.towards(to, share.clamp(0.0, 1.0));
-            let values = (&self.data.values[one], &self.data.values[other]);
+            let values = (&self.data.values[before], &self.data.values[after]);
             let says = format!(
                 "{} changes outcome between {} and {}",
                 limit.want, values.0, values.1
@@ -201,7 +201,7 @@ impl<'a> Sheet<'a> {
     }
 
     /// A full-height button for each value. The current value is the tab stop.
-    fn choices(&self) -> Vec<Element> {
+    fn value_buttons(&self) -> Vec<Element> {
         let here = self.data.here.unwrap_or_default();
         let half = (self.x(1.0) - self.x(0.0)) / 2.0;
         let choice = |(place, value): (usize, &String)| {
@@ -209,7 +209,7 @@ impl<'a> Sheet<'a> {
             let room = Rect::new(x - half, self.plot.y, 2.0 * half, self.plot.height);
             let mean = self.data.means.get(place).copied().flatten();
             let marker = mean.map(|mean| trace::marker(0, 1, self.point(place, mean.mean)));
-            let says = format!("{value}: {}", self.says(mean));
+            let says = format!("{value}: {}", self.describe_mean(mean));
             let group = Group {
                 data: Some(("data-value", value.clone())),
                 role: Some("button"),
@@ -227,7 +227,7 @@ impl<'a> Sheet<'a> {
         self.data.values.iter().enumerate().map(choice).collect()
     }
 
-    fn says(&self, mean: Option<Estimate>) -> String {
+    fn describe_mean(&self, mean: Option<Estimate>) -> String {
         let Some(mean) = mean else {
             return "not measured yet".to_owned();
         };

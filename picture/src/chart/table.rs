@@ -83,7 +83,7 @@ mod tests {
     }
 
     #[test]
-    fn the_table_reads_well() {
+    fn the_table_has_formatted_values() {
         let rows = table(&chart());
         assert_eq!(rows[0], ["at", "p50", "=a,\"b\""]);
         assert_eq!(rows[1], ["0 ms", "100 ms", "250 ms"]);

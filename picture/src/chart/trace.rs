@@ -11,12 +11,12 @@ use crate::scene::Element;
 use crate::time_axis::TimeAxis;
 
 /// Maximum number of points in a series.
-const MOST: usize = 2000;
+const MAX_POINTS: usize = 2000;
 
 /// A visible chart series.
 #[derive(Clone, Debug)]
 pub(super) struct Trace {
-    /// Its index in the chart.
+    /// The index of the series in the chart.
     pub(super) line: usize,
     pub(super) color: usize,
     bin: f64,
@@ -25,14 +25,14 @@ pub(super) struct Trace {
     /// The lower edge of the series in a stacked chart.
     floor: Vec<f64>,
     /// Maximum number of points to draw.
-    most: usize,
+    max_points: usize,
 }
 
 /// The visible series, stacked if the chart's style requires it.
 pub(super) fn traces(chart: &Chart, options: &ChartOptions<'_>) -> Vec<Trace> {
     let bin = if chart.bin > 0.0 { chart.bin } else { 1.0 };
     let moments = (options.duration / bin).ceil().clamp(0.0, 1e9) as usize + 1;
-    let most = (2.0 * options.width.clamp(16.0, 1e6)) as usize;
+    let max_points = (2.0 * options.width.clamp(16.0, 1e6)) as usize;
     let shown = chart.lines.iter().enumerate();
     let mut traces: Vec<Trace> = shown
         .filter(|(index, _)| !options.hidden.contains(index))
@@ -42,7 +42,7 @@ pub(super) fn traces(chart: &Chart, options: &ChartOptions<'_>) -> Vec<Trace> {
             bin,
             values: shape.values.iter().copied().take(moments).collect(),
             floor: Vec::new(),
-            most: most.min(MOST),
+            max_points: max_points.min(MAX_POINTS),
         })
         .collect();
     if options.style == Style::Stacked {
@@ -65,7 +65,7 @@ fn stack(traces: &mut [Trace]) {
 }
 
 impl Trace {
-    /// Its smallest and largest value.
+    /// The minimum and maximum of the series.
     pub(super) fn extent(&self) -> [f64; 2] {
         let finite = || {
             self.values
@@ -85,7 +85,7 @@ impl Trace {
         value.copied().filter(|value| value.is_finite())
     }
 
-    /// The line in its style.
+    /// Draws the series as a line, an area or a stacked area.
     pub(super) fn elements(&self, axis: &TimeAxis, scale: &Scale, style: Style) -> Vec<Element> {
         let runs = self.runs(axis, scale, &self.values);
         let color = self.color;
@@ -111,7 +111,7 @@ impl Trace {
 
     /// The points of the series, split into segments at missing data.
     fn runs(&self, axis: &TimeAxis, scale: &Scale, values: &[f64]) -> Vec<Vec<Point>> {
-        runs(values, self.most, |bin, value| {
+        runs(values, self.max_points, |bin, value| {
             let seconds = (bin as f64 * self.bin).min(axis.duration);
             Point::new(axis.x(seconds), scale.y(value))
         })
@@ -121,15 +121,15 @@ impl Trace {
 /// SVG path data of a downsampled series.
 pub(crate) fn thin_line(
     values: &[f64],
-    most: usize,
+    max_points: usize,
     point: impl Fn(usize, f64) -> Point,
 ) -> String {
-    outline(&runs(values, most, point))
+    outline(&runs(values, max_points, point))
 }
 
-fn runs(values: &[f64], most: usize, point: impl Fn(usize, f64) -> Point) -> Vec<Vec<Point>> {
+fn runs(values: &[f64], max_points: usize, point: impl Fn(usize, f64) -> Point) -> Vec<Vec<Point>> {
     let mut runs: Vec<Vec<Point>> = vec![Vec::new()];
-    for kept in thinned(values, most) {
+    for kept in downsample(values, max_points) {
         match (kept, runs.last_mut()) {
             (Some((bin, value)), Some(run)) => run.push(point(bin, value)),
             _ => runs.push(Vec::new()),
@@ -139,13 +139,15 @@ fn runs(values: &[f64], most: usize, point: impl Fn(usize, f64) -> Point) -> Vec
     runs
 }
 
-/// Downsamples to at most `most` values, each with its bin, by keeping the minimum and maximum of each bucket. `None` is a gap.
-fn thinned(values: &[f64], most: usize) -> Vec<Option<(usize, f64)>> {
-    if values.len() <= most {
-        let all = values.iter().copied().enumerate();
-        return all.map(|one| one.1.is_finite().then_some(one)).collect();
+/// Downsamples to at most `max_points` values, each with its bin, by keeping the minimum and maximum of each bucket. `None` is a gap.
+fn downsample(values: &[f64], max_points: usize) -> Vec<Option<(usize, f64)>> {
+    if values.len() <= max_points {
+        let samples = values.iter().copied().enumerate();
+        return samples
+            .map(|(bin, value)| value.is_finite().then_some((bin, value)))
+            .collect();
     }
-    let size = values.len().div_ceil((most / 2).max(1));
+    let size = values.len().div_ceil((max_points / 2).max(1));
     values
         .chunks(size)
         .enumerate()
@@ -156,27 +158,27 @@ fn thinned(values: &[f64], most: usize) -> Vec<Option<(usize, f64)>> {
 /// The minimum and maximum of a bucket, in time order.
 fn peaks(first: usize, bucket: &[f64]) -> Vec<Option<(usize, f64)>> {
     let finite = || {
-        let all = bucket.iter().copied().enumerate();
-        all.filter(|(_, value)| value.is_finite())
+        let samples = bucket.iter().copied().enumerate();
+        samples.filter(|(_, value)| value.is_finite())
     };
     let low = finite().min_by(|a, b| a.1.total_cmp(&b.1));
     let high = finite().max_by(|a, b| a.1.total_cmp(&b.1));
     let (Some(low), Some(high)) = (low, high) else {
         return vec![None];
     };
-    let (one, other) = if low.0 <= high.0 {
+    let (earlier, later) = if low.0 <= high.0 {
         (low, high)
     } else {
         (high, low)
     };
-    let mut kept = vec![Some((first + one.0, one.1))];
-    if other.0 != one.0 {
-        kept.push(Some((first + other.0, other.1)));
+    let mut kept = vec![Some((first + earlier.0, earlier.1))];
+    if later.0 != earlier.0 {
+        kept.push(Some((first + later.0, later.1)));
     }
     kept
 }
 
-/// Path data of runs; a lone point is drawn as a dot by its round cap.
+/// SVG path data of polylines. A single point is drawn as a dot by its round cap.
 pub(crate) fn outline(runs: &[Vec<Point>]) -> String {
     let mut data = String::new();
     for run in runs {
@@ -193,7 +195,7 @@ pub(crate) fn outline(runs: &[Vec<Point>]) -> String {
     data
 }
 
-/// Path data of the area between runs and a height.
+/// SVG path data of the area between polylines and the y coordinate `base`.
 fn area(runs: &[Vec<Point>], base: f64) -> String {
     let mut data = String::new();
     for run in runs {
@@ -244,15 +246,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn thinning_keeps_peaks_and_gaps() {
+    fn downsampling_keeps_peaks_and_gaps() {
         let mut values = vec![1.0; 10_000];
         values[5000] = 99.0;
         values[6000..7000].fill(f64::NAN);
-        let kept = thinned(&values, 200);
+        let kept = downsample(&values, 200);
         assert!(kept.len() <= 200);
         assert!(kept.contains(&Some((5000, 99.0))));
         assert!(kept.contains(&None));
-        assert_eq!(thinned(&values[..3], 200).len(), 3);
+        assert_eq!(downsample(&values[..3], 200).len(), 3);
     }
 
     #[test]

@@ -14,7 +14,7 @@ use crate::number::print;
 use crate::scene::{Anchor, Element};
 
 /// Width and height of an icon.
-const SIDE: f64 = 14.0;
+const ICON_SIZE: f64 = 14.0;
 /// Space between two entries of the legend.
 const SPACE: f64 = 14.0;
 
@@ -26,7 +26,7 @@ pub(super) fn sign(impairments: &[Impairment], center: Point) -> Vec<Element> {
 
 /// The icon of an impairment kind.
 pub(super) fn of(kind: Kind, center: Point) -> Vec<Element> {
-    vec![ground(center), glyph(kind, center)]
+    vec![background(center), glyph(kind, center)]
 }
 
 /// A dot that replaces the icon where space is short.
@@ -34,8 +34,12 @@ pub(super) fn dot(impairments: &[Impairment], center: Point) -> Option<Element> 
     (!impairments.is_empty()).then(|| Element::circle("p-impaired", center, 3.0))
 }
 
-fn ground(center: Point) -> Element {
-    Element::rect("p-impaired", Rect::around(center, SIDE, SIDE), 4.0)
+fn background(center: Point) -> Element {
+    Element::rect(
+        "p-impaired",
+        Rect::around(center, ICON_SIZE, ICON_SIZE),
+        4.0,
+    )
 }
 
 fn glyph(kind: Kind, center: Point) -> Element {
@@ -61,30 +65,30 @@ fn label(kind: Kind) -> &'static str {
 /// The legend of the visible fault icons, at the lower left. Empty without faults.
 pub(super) fn legend(view: &View<'_>) -> Vec<Element> {
     let mut at = Point::new(10.0, view.layout.height - 5.0);
-    // The words on messages that are left out stand at the lower right.
-    let taken = message::thinning(view).map_or(10.0, |_| 200.0);
+    // Leave room at the lower right for the note about omitted messages.
+    let taken = message::sampling_note(view).map_or(10.0, |_| 200.0);
     let room = view.layout.width - taken;
-    let mut all = Vec::new();
+    let mut elements = Vec::new();
     let entries = entries(view)
         .into_iter()
         .map(|(words, sample)| (words.to_owned(), sample));
     for (words, sample) in entries.chain(marked_cell(view)) {
-        let wide = SIDE + 4.0 + Face::Detail.width(&words);
+        let wide = ICON_SIZE + 4.0 + Face::Detail.width(&words);
         if at.x + wide > room {
             break;
         }
-        all.extend(sample(at.shifted(SIDE / 2.0, -4.0)));
-        let start = at.shifted(SIDE + 4.0, 0.0);
+        elements.extend(sample(at.shifted(ICON_SIZE / 2.0, -4.0)));
+        let start = at.shifted(ICON_SIZE + 4.0, 0.0);
         let words = Element::words("p-faint", Face::Detail, start, Anchor::Start, words);
-        all.push(words);
+        elements.push(words);
         at.x += wide + SPACE;
     }
-    all
+    elements
 }
 
 type Sample = Box<dyn Fn(Point) -> Vec<Element>>;
 
-/// The word of the first cell that has a mark.
+/// The legend entry for the first process cell that has a badge.
 fn marked_cell(view: &View<'_>) -> Option<(String, Sample)> {
     let crowds = view
         .layout
@@ -92,10 +96,10 @@ fn marked_cell(view: &View<'_>) -> Option<(String, Sample)> {
         .iter()
         .filter(|node| node.crowd.form == Form::Cells);
     let mut seats = crowds.flat_map(|node| &node.crowd.seats);
-    let mark = seats.find_map(|seat| {
+    let mark = seats.find_map(|position| {
         view.frame
             .processes
-            .get(seat.process as usize)?
+            .get(position.process as usize)?
             .mark
             .as_ref()
     })?;
@@ -104,7 +108,7 @@ fn marked_cell(view: &View<'_>) -> Option<(String, Sample)> {
 }
 
 fn entries(view: &View<'_>) -> Vec<(&'static str, Sample)> {
-    let mut all: Vec<(&'static str, Sample)> = Vec::new();
+    let mut entries: Vec<(&'static str, Sample)> = Vec::new();
     for (status, words) in [
         ("paused", "paused"),
         ("crashed", "crashed"),
@@ -116,7 +120,7 @@ fn entries(view: &View<'_>) -> Vec<(&'static str, Sample)> {
             .iter()
             .any(|process| process.status == status)
         {
-            all.push((
+            entries.push((
                 words,
                 Box::new(move |at| super::process::sample(status, at)),
             ));
@@ -139,7 +143,7 @@ fn entries(view: &View<'_>) -> Vec<(&'static str, Sample)> {
     }
     for kind in [Kind::Slow, Kind::Faulty, Kind::Clock, Kind::Lossy] {
         if there[kind as usize] {
-            all.push((label(kind), Box::new(move |at| of(kind, at))));
+            entries.push((label(kind), Box::new(move |at| of(kind, at))));
         }
     }
     if view
@@ -148,9 +152,9 @@ fn entries(view: &View<'_>) -> Vec<(&'static str, Sample)> {
         .iter()
         .any(|route| words::share(route.cut) > 0.0)
     {
-        all.push(("network partition", Box::new(cut)));
+        entries.push(("network partition", Box::new(cut)));
     }
-    all
+    entries
 }
 
 /// Two strokes across a line: the symbol of a network partition.

@@ -10,7 +10,7 @@ use crate::scene::{Anchor, Element, Scene};
 /// The row height and the width of the symbol column, in pixels.
 const ROW: (f64, f64) = (36.0, 46.0);
 
-/// Width of the whole in pixels.
+/// The width of the legend in pixels.
 const WIDTH: f64 = 300.0;
 
 type Sign = Box<dyn Fn(Point) -> Vec<Element>>;
@@ -19,8 +19,8 @@ type Sign = Box<dyn Fn(Point) -> Vec<Element>>;
 pub fn key() -> Scene {
     let rows = rows();
     let mut scene = Scene::new("p-key", WIDTH, ROW.0 * rows.len() as f64);
-    let said: Vec<_> = rows.iter().map(|(words, _)| *words).collect();
-    scene.label = format!("Diagram legend: {}", said.join("; "));
+    let labels: Vec<_> = rows.iter().map(|(words, _)| *words).collect();
+    scene.label = format!("Diagram legend: {}", labels.join("; "));
     for (index, (words, sign)) in rows.into_iter().enumerate() {
         let at = Point::new(ROW.1 / 2.0, ROW.0 * (index as f64 + 0.5));
         scene.elements.extend(sign(at));
@@ -73,10 +73,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_sign_stands_in_its_row() {
+    fn each_symbol_stays_within_its_row() {
         let scene = key();
         let words = scene.elements.iter().filter_map(Element::text);
-        let said = words.filter(|words| words.len() > 3).count();
-        assert_eq!(said as f64 * ROW.0, scene.height);
+        let label_count = words.filter(|words| words.len() > 3).count();
+        assert_eq!(label_count as f64 * ROW.0, scene.height);
     }
 }

@@ -12,9 +12,9 @@ use crate::number::print;
 use crate::scene::{Anchor, Element};
 
 /// Maximum number of messages to draw.
-const MOST: usize = 150;
+const MAX_MESSAGES: usize = 150;
 /// Distance of messages from the middle of the curve.
-const LANE: f64 = 4.0;
+const LANE_OFFSET: f64 = 4.0;
 
 /// The messages that are drawn.
 pub(super) fn all(view: &View<'_>) -> Vec<Element> {
@@ -25,11 +25,11 @@ pub(super) fn all(view: &View<'_>) -> Vec<Element> {
 }
 
 /// Says how many messages are drawn, if not all are.
-pub(super) fn thinning(view: &View<'_>) -> Option<Element> {
-    let all = view.frame.messages.len();
-    let words = format!("{MOST} of {all} messages drawn");
+pub(super) fn sampling_note(view: &View<'_>) -> Option<Element> {
+    let total = view.frame.messages.len();
+    let words = format!("{MAX_MESSAGES} of {total} messages drawn");
     let at = Point::new(view.layout.width - 10.0, view.layout.height - 5.0);
-    (all > MOST).then(|| {
+    (total > MAX_MESSAGES).then(|| {
         Element::words("p-faint", Face::Detail, at, Anchor::End, words)
             .keyed("thinning")
             .titled("The diagram shows the messages of only a sample of requests, chosen regardless of success or failure.")
@@ -39,17 +39,17 @@ pub(super) fn thinning(view: &View<'_>) -> Option<Element> {
 /// The messages to draw. Above the limit, they are sampled independently of their outcome.
 fn drawn<'a>(view: &View<'a>) -> Vec<&'a Flight> {
     let mut flights: Vec<&Flight> = view.frame.messages.iter().collect();
-    if flights.len() > MOST {
+    if flights.len() > MAX_MESSAGES {
         sort::by_key(&mut flights, |flight| {
-            (scattered(flight), flight.attempt, flight.link)
+            (sampling_hash(flight), flight.attempt, flight.link)
         });
-        flights.truncate(MOST);
+        flights.truncate(MAX_MESSAGES);
     }
     flights
 }
 
 /// A `SplitMix64` hash that is equal for all messages of a request.
-fn scattered(flight: &Flight) -> u64 {
+fn sampling_hash(flight: &Flight) -> u64 {
     let mut z = u64::from(flight.request).wrapping_add(0x9e37_79b9_7f4a_7c15);
     z = (z ^ (z >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
     z = (z ^ (z >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
@@ -93,8 +93,8 @@ fn place(view: &View<'_>, link: &LinkShape, progress: f64) -> Option<Point> {
     let route = view.topology.routes.get(link.route as usize)?;
     let sender = view.topology.processes.get(link.from as usize)?;
     let lane = match view.layout.direction {
-        Direction::Across => LANE,
-        Direction::Down => -LANE,
+        Direction::Across => LANE_OFFSET,
+        Direction::Down => -LANE_OFFSET,
     };
     let forth = sender.node == route.from;
     let (share, aside) = if forth {

@@ -47,7 +47,7 @@ pub enum Selected {
 
 impl Marks {
     fn has_node(&self, name: &str) -> bool {
-        matches!(&self.selected, Some(Selected::Node(own)) if own == name)
+        matches!(&self.selected, Some(Selected::Node(selected)) if selected == name)
     }
 
     fn has_process(&self, index: u32) -> bool {
@@ -55,7 +55,7 @@ impl Marks {
     }
 
     fn has_route(&self, name: &str) -> bool {
-        matches!(&self.selected, Some(Selected::Route(own)) if own == name)
+        matches!(&self.selected, Some(Selected::Route(selected)) if selected == name)
     }
 }
 
@@ -77,7 +77,7 @@ pub fn draw(topology: &Topology, layout: &Layout, frame: &Frame, marks: &Marks) 
         ("p-rings", ring::all(&view)),
         ("p-processes", process::all(&view)),
         ("p-tags", route::tags(&view)),
-        // Words may be crossed for a moment, but a message must never seem to be gone.
+        // Messages are drawn above labels: briefly covering a label is better than hiding a message.
         ("p-messages", message::all(&view)),
     ];
     for (class, elements) in layers {
@@ -85,7 +85,7 @@ pub fn draw(topology: &Topology, layout: &Layout, frame: &Frame, marks: &Marks) 
         group.hidden = matches!(class, "p-messages" | "p-tags" | "p-zones");
         scene.push(Element::group(class, group).keyed(class));
     }
-    scene.elements.extend(message::thinning(&view));
+    scene.elements.extend(message::sampling_note(&view));
     scene.elements.extend(impairment::legend(&view));
     scene
 }

@@ -138,7 +138,7 @@ fn text(shape: &NodeShape, node: &NodeBox, load: &Load) -> Vec<Element> {
 fn zones(view: &View<'_>, node: &NodeBox) -> Vec<Element> {
     let zones = node.crowd.zones.iter();
     let grounds = zones.map(|zone| Element::rect("p-zone", zone.rect, 7.0));
-    // In an open node lines would run through the names: they stand above these.
+    // In a ring, peer links would cross the zone names, so the names are drawn later, on top.
     let names = if node.crowd.told.is_some() {
         Vec::new()
     } else {
@@ -154,8 +154,8 @@ pub(super) fn zone_names(view: &View<'_>, node: &NodeBox, class: &'static str) -
         let words = zone.label.clone();
         let words = Element::words(class, Face::Detail, zone.at, Anchor::Start, words);
         let mut seats = node.crowd.seats.iter();
-        let seat = seats.find(|seat| zone.rect.holds(seat.center));
-        match seat.and_then(|seat| view.topology.processes.get(seat.process as usize)) {
+        let position = seats.find(|position| zone.rect.holds(position.center));
+        match position.and_then(|position| view.topology.processes.get(position.process as usize)) {
             Some(process) => super::zone::name(view, &process.zone, words),
             None => words,
         }
@@ -165,7 +165,7 @@ pub(super) fn zone_names(view: &View<'_>, node: &NodeBox, class: &'static str) -
 
 /// One bar for all processes: how many are up, how busy those are, and how many are paused or down.
 fn bar(rect: Rect, load: &Load) -> Vec<Element> {
-    let all = load.all.max(1) as f64;
+    let total = load.all.max(1) as f64;
     let down = load.all - load.up - load.paused;
     let parts = [
         ("p-bar-up", load.up as f64),
@@ -175,21 +175,21 @@ fn bar(rect: Rect, load: &Load) -> Vec<Element> {
     let mut elements = vec![Element::rect("p-bar", rect, 3.0)];
     let mut x = rect.x;
     for (class, count) in parts {
-        let width = rect.width * count / all;
+        let width = rect.width * count / total;
         if width > 0.0 {
             let part = Rect::new(x, rect.y, width, rect.height);
             elements.push(Element::rect(class, part, 0.0));
         }
         x += width;
     }
-    let busy = rect.width * load.up as f64 / all * load.busy;
+    let busy = rect.width * load.up as f64 / total * load.busy;
     let busy = Rect::new(rect.x, rect.bottom() - 5.0, busy, 5.0);
     elements.push(Element::rect("p-bar-busy", busy, 0.0));
-    elements.push(bar_words(rect, load, down));
+    elements.push(bar_label(rect, load, down));
     elements
 }
 
-fn bar_words(rect: Rect, load: &Load, down: usize) -> Element {
+fn bar_label(rect: Rect, load: &Load, down: usize) -> Element {
     let mut words = vec![format!("{} up", load.up)];
     if load.paused > 0 {
         words.push(format!("{} paused", load.paused));

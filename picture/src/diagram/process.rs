@@ -12,7 +12,7 @@ use netsplit_base::panel::Tone;
 use super::icon::icon;
 use super::{Part, View, impairment, sign, words};
 use crate::geometry::{Point, Rect};
-use crate::layout::{CELL, Form, NodeBox, RADIUS, Seat};
+use crate::layout::{CELL, Form, NodeBox, ProcessPosition, RADIUS};
 use crate::lettering::Face;
 use crate::number::print;
 use crate::scene::{Anchor, Element, Group};
@@ -21,30 +21,35 @@ use crate::scene::{Anchor, Element, Group};
 pub(super) fn all(view: &View<'_>) -> Vec<Element> {
     let boxes = view.layout.boxes.iter();
     boxes
-        .flat_map(|node| node.crowd.seats.iter().map(move |seat| (node, seat)))
-        .map(|(node, seat)| part(view, node, seat))
+        .flat_map(|node| {
+            node.crowd
+                .seats
+                .iter()
+                .map(move |position| (node, position))
+        })
+        .map(|(node, position)| part(view, node, position))
         .collect()
 }
 
-fn part(view: &View<'_>, node: &NodeBox, seat: &Seat) -> Element {
+fn part(view: &View<'_>, node: &NodeBox, position: &ProcessPosition) -> Element {
     let form = node.crowd.form;
     let unknown = ProcessFrame::default();
-    let state = view.frame.processes.get(seat.process as usize);
+    let state = view.frame.processes.get(position.process as usize);
     let state = state.unwrap_or(&unknown);
     let mut children = match form {
-        Form::Circles if node.crowd.lone().is_some() => lone(view, seat, state),
-        Form::Circles => circle(seat, state),
-        Form::Cells | Form::Bar => cell(seat, state),
+        Form::Circles if node.crowd.lone().is_some() => lone(view, position, state),
+        Form::Circles => circle(position, state),
+        Form::Cells | Form::Bar => cell(position, state),
     };
-    if view.marks.evidence_processes.contains(&seat.process) {
-        children.insert(0, evidence(form, seat.center));
+    if view.marks.evidence_processes.contains(&position.process) {
+        children.insert(0, evidence(form, position.center));
     }
     let part = Part {
         class: class(&state.status),
-        data: ("data-process", seat.process.to_string()),
-        label: words::process(view.topology, seat.process, state),
-        selected: view.marks.has_process(seat.process),
-        // Dozens of stops would make the keyboard useless: cells are reached through their node.
+        data: ("data-process", position.process.to_string()),
+        label: words::process(view.topology, position.process, state),
+        selected: view.marks.has_process(position.process),
+        // Dozens of tab stops would hinder keyboard navigation, so cells are reached through their node.
         stop: form == Form::Circles,
     };
     view.part(part, children)
@@ -66,15 +71,15 @@ fn is_down(state: &ProcessFrame) -> bool {
 }
 
 /// Draws a node's only process, with the node's icon instead of a number.
-fn lone(view: &View<'_>, seat: &Seat, state: &ProcessFrame) -> Vec<Element> {
-    let mut all = disc(seat.center, state);
-    let kind = view.kind_of(seat.process);
-    let sign = glyph(state, seat.center, 4.8).or_else(|| icon(kind, seat.center));
-    all.push(sign.unwrap_or_else(|| number(seat, 4.0)));
-    all.extend(badge(seat.center, state));
-    all.extend(mark(seat, state));
-    all.extend(impaired(seat.center, state));
-    all
+fn lone(view: &View<'_>, position: &ProcessPosition, state: &ProcessFrame) -> Vec<Element> {
+    let mut elements = disc(position.center, state);
+    let kind = view.kind_of(position.process);
+    let sign = glyph(state, position.center, 4.8).or_else(|| icon(kind, position.center));
+    elements.push(sign.unwrap_or_else(|| number(position, 4.0)));
+    elements.extend(badge(position.center, state));
+    elements.extend(mark(position, state));
+    elements.extend(impaired(position.center, state));
+    elements
 }
 
 /// The impairment icon, at the lower left of a process.
@@ -94,62 +99,62 @@ pub(super) fn sample(status: &str, at: Point) -> Vec<Element> {
     vec![Element::group(class(status), group)]
 }
 
-fn circle(seat: &Seat, state: &ProcessFrame) -> Vec<Element> {
-    let center = seat.center;
-    let mut all = disc(center, state);
+fn circle(position: &ProcessPosition, state: &ProcessFrame) -> Vec<Element> {
+    let center = position.center;
+    let mut elements = disc(center, state);
     match glyph(state, center.shifted(0.0, -5.5), 3.5) {
         Some(glyph) => {
-            all.push(glyph);
-            all.push(number(seat, 10.0));
+            elements.push(glyph);
+            elements.push(number(position, 10.0));
         }
-        None => all.push(number(seat, 4.0)),
+        None => elements.push(number(position, 4.0)),
     }
-    all.extend(badge(center, state));
-    all.extend(mark(seat, state));
-    all.extend(impaired(center, state));
-    all
+    elements.extend(badge(center, state));
+    elements.extend(mark(position, state));
+    elements.extend(impaired(center, state));
+    elements
 }
 
-/// The mark of the process, at the foot of its circle. Neighbours take turns with the head if their words are long.
-fn mark(seat: &Seat, state: &ProcessFrame) -> Vec<Element> {
+/// The badge of a process, below its circle. Long badges alternate between below and above.
+fn mark(position: &ProcessPosition, state: &ProcessFrame) -> Vec<Element> {
     let Some(mark) = &state.mark else {
         return Vec::new();
     };
-    let is_above = seat.number.is_multiple_of(2)
+    let is_above = position.number.is_multiple_of(2)
         && mark.tone == Tone::Plain
         && sign::width(mark) > 2.0 * RADIUS + 8.0;
     let dy = if is_above { -RADIUS } else { RADIUS };
     // A long word grows to the right of the first process, which stands near the edge of its box.
-    let dx = f64::from(seat.number == 1) * (sign::width(mark) / 2.0 - RADIUS - 12.0).max(0.0);
-    sign::sign(mark, seat.center.shifted(dx, dy))
+    let dx = f64::from(position.number == 1) * (sign::width(mark) / 2.0 - RADIUS - 12.0).max(0.0);
+    sign::sign(mark, position.center.shifted(dx, dy))
 }
 
 /// A process without a number, for the key.
 pub(super) fn plain(center: Point, state: &ProcessFrame) -> Vec<Element> {
-    let mut all = disc(center, state);
-    all.extend(glyph(state, center, 4.0));
-    all.extend(badge(center, state));
-    vec![Element::group(class(&state.status), Group::of(all))]
+    let mut elements = disc(center, state);
+    elements.extend(glyph(state, center, 4.0));
+    elements.extend(badge(center, state));
+    vec![Element::group(class(&state.status), Group::of(elements))]
 }
 
 /// The circle of a process, with its utilisation arc.
 fn disc(center: Point, state: &ProcessFrame) -> Vec<Element> {
-    let mut all = vec![Element::circle("p-body", center, RADIUS)];
+    let mut elements = vec![Element::circle("p-body", center, RADIUS)];
     let share = words::share(state.utilisation);
     if share > 0.0 && !is_down(state) {
-        all.push(Element::path("p-work", arc(center, RADIUS, share)));
+        elements.push(Element::path("p-work", arc(center, RADIUS, share)));
     }
-    all
+    elements
 }
 
-fn number(seat: &Seat, below: f64) -> Element {
-    let at = seat.center.shifted(0.0, below);
+fn number(position: &ProcessPosition, below: f64) -> Element {
+    let at = position.center.shifted(0.0, below);
     Element::words(
         "p-number",
         Face::Digit,
         at,
         Anchor::Middle,
-        seat.number.to_string(),
+        position.number.to_string(),
     )
 }
 
@@ -187,7 +192,7 @@ fn arc(center: Point, radius: f64, share: f64) -> String {
         format!("{} {}", print(point.x), print(point.y))
     };
     let radius = print(radius);
-    // An arc back to its start is none, so a full circle takes two.
+    // An SVG arc that ends at its start is not drawn, so a full circle needs two arcs.
     let half = (share / 2.0).min(0.5);
     format!(
         "M{}A{radius} {radius} 0 0 1 {}A{radius} {radius} 0 0 1 {}",
@@ -218,18 +223,18 @@ fn badge(center: Point, state: &ProcessFrame) -> Vec<Element> {
     ]
 }
 
-fn cell(seat: &Seat, state: &ProcessFrame) -> Vec<Element> {
-    let rect = Rect::around(seat.center, CELL, CELL);
-    let mut all = vec![Element::rect("p-body p-cell", rect, 3.0)];
+fn cell(position: &ProcessPosition, state: &ProcessFrame) -> Vec<Element> {
+    let rect = Rect::around(position.center, CELL, CELL);
+    let mut elements = vec![Element::rect("p-body p-cell", rect, 3.0)];
     let height = CELL * words::share(state.utilisation);
     if height > 0.0 && !is_down(state) {
         let fill = Rect::new(rect.x, rect.bottom() - height, CELL, height);
-        all.push(Element::rect("p-fill", fill, 3.0));
+        elements.push(Element::rect("p-fill", fill, 3.0));
     }
-    let glyph = glyph(state, seat.center, 4.0);
-    all.push(glyph.unwrap_or_else(|| number(seat, 4.2)));
+    let glyph = glyph(state, position.center, 4.0);
+    elements.push(glyph.unwrap_or_else(|| number(position, 4.2)));
     // A cell has no room for a word, so the legend has it.
-    all.extend(
+    elements.extend(
         state
             .mark
             .as_ref()
@@ -237,11 +242,11 @@ fn cell(seat: &Seat, state: &ProcessFrame) -> Vec<Element> {
     );
     if state.queued > 0 {
         let corner = Point::new(rect.right() - 1.5, rect.y + 1.5);
-        all.push(Element::circle("p-badge", corner, 3.0));
+        elements.push(Element::circle("p-badge", corner, 3.0));
     }
     let corner = Point::new(rect.x + 1.5, rect.bottom() - 1.5);
-    all.extend(impairment::dot(&state.impairments, corner));
-    all
+    elements.extend(impairment::dot(&state.impairments, corner));
+    elements
 }
 
 fn evidence(form: Form, center: Point) -> Element {

@@ -12,7 +12,7 @@ use crate::number::print;
 use crate::scene::{Anchor, Element};
 
 /// Distance of messages from the middle of a line, so that those in both directions pass each other.
-const LANE: f64 = 3.5;
+const LANE_OFFSET: f64 = 3.5;
 
 /// The peer links and zone labels of each ring.
 pub(super) fn all(view: &View<'_>) -> Vec<Element> {
@@ -30,7 +30,7 @@ pub(super) fn all(view: &View<'_>) -> Vec<Element> {
 
 fn part(view: &View<'_>, index: u32, route: &RouteShape) -> Option<Element> {
     let links = view.topology.links.iter();
-    // Both directions share a line; it is cut if either is.
+    // Both directions share a line, which is drawn as partitioned if either direction is.
     let pair = |link: &LinkShape| (link.from.min(link.to), link.from.max(link.to));
     let cut = view.frame.cut.iter();
     let cut: SortedSet<_> = cut
@@ -47,7 +47,7 @@ fn part(view: &View<'_>, index: u32, route: &RouteShape) -> Option<Element> {
             lines.push_str(&line(from, to));
         }
     }
-    let told = view.layout.boxes.get(route.from as usize)?.crowd.told?;
+    let label_area = view.layout.boxes.get(route.from as usize)?.crowd.told?;
     let state = view
         .frame
         .routes
@@ -64,30 +64,33 @@ fn part(view: &View<'_>, index: u32, route: &RouteShape) -> Option<Element> {
     let lines = [("p-wire", whole), ("p-severed", severed)];
     let lines = lines.into_iter().filter(|(_, data)| !data.is_empty());
     let lines = lines.map(|(class, data)| Element::path(class, data));
-    Some(view.part(part, lines.chain(words_below(&state, told)).collect()))
+    Some(view.part(
+        part,
+        lines.chain(peer_rate_label(&state, label_area)).collect(),
+    ))
 }
 
 /// The label with the peer message rate. It is also the click target for the links, which are too thin to hit.
-fn words_below(state: &RouteFrame, told: Rect) -> [Element; 2] {
+fn peer_rate_label(state: &RouteFrame, label_area: Rect) -> [Element; 2] {
     let rate = format!("{} peer messages", words::rate(state.rate));
     let (class, says) = match words::cut(state) {
         Some(cut) => ("p-bad", format!("{rate}, {cut}")),
         None => ("", rate),
     };
     // The numbers matter more than the words between them.
-    let fits = Face::Detail.width(&says) <= told.width;
+    let fits = Face::Detail.width(&says) <= label_area.width;
     let says = if fits {
         says
     } else {
         says.replace(" peer messages", "")
     };
-    let says = Face::Detail.fit(&says, told.width).into_owned();
+    let says = Face::Detail.fit(&says, label_area.width).into_owned();
     let width = Face::Detail.width(&says) + 12.0;
-    let at = told.center().shifted(0.0, 4.0);
+    let at = label_area.center().shifted(0.0, 4.0);
     [
         Element::rect(
             "p-told",
-            Rect::around(told.center(), width, told.height),
+            Rect::around(label_area.center(), width, label_area.height),
             4.0,
         ),
         Element::words(class, Face::Detail, at, Anchor::Middle, says),
@@ -112,8 +115,8 @@ fn line(from: Point, to: Point) -> String {
 pub(super) fn place(view: &View<'_>, link: &LinkShape, progress: f64) -> Option<Point> {
     let (from, to) = ends(view, link)?;
     let length = from.distance(to).max(1.0);
-    let aside = |way: f64| way / length * LANE;
-    // From border to border, or messages would hide the numbers of the processes.
+    let aside = |way: f64| way / length * LANE_OFFSET;
+    // Messages travel between the circles' edges, so that they do not hide the process numbers.
     let border = (RADIUS / length).min(0.4);
     let at = from.towards(to, border + (1.0 - 2.0 * border) * progress);
     Some(at.shifted(aside(from.y - to.y), aside(to.x - from.x)))

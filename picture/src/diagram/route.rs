@@ -12,11 +12,11 @@ use crate::number::print;
 use crate::scene::{Anchor, Element, Group};
 
 /// Height of a line of text.
-const LINE: f64 = 14.0;
+const LINE_HEIGHT: f64 = 14.0;
 
 /// The curve of each call.
 pub(super) fn all(view: &View<'_>) -> Vec<Element> {
-    known(view)
+    drawn_routes(view)
         .map(|(shape, state, wire)| part(view, shape, &state, wire))
         .collect()
 }
@@ -26,9 +26,9 @@ pub(super) fn tags(view: &View<'_>) -> Vec<Element> {
     if view.layout.is_compact() || !words::has_rates(view.frame) {
         return trouble_tags(view);
     }
-    let tagged = known(view).filter_map(|(shape, state, wire)| {
+    let tagged = drawn_routes(view).filter_map(|(shape, state, wire)| {
         let rate = (words::rate(state.rate), "", Face::Detail);
-        let lines = [rate].into_iter().chain(trouble(&state)).collect();
+        let lines = [rate].into_iter().chain(failure_line(&state)).collect();
         Some(tag(shape, lines, wire.tag?))
     });
     tagged.collect()
@@ -38,7 +38,7 @@ pub(super) fn tags(view: &View<'_>) -> Vec<Element> {
 fn trouble_tags(view: &View<'_>) -> Vec<Element> {
     let sheet = Rect::new(0.0, 0.0, view.layout.width, view.layout.height);
     let mut taken: Vec<_> = view.layout.boxes.iter().map(|node| node.rect).collect();
-    let tagged = known(view).filter_map(|(shape, state, wire)| {
+    let tagged = drawn_routes(view).filter_map(|(shape, state, wire)| {
         let breaker = state.mark.as_ref().filter(|mark| mark.letter != "R");
         let breaker = breaker.map(|mark| {
             (
@@ -47,11 +47,12 @@ fn trouble_tags(view: &View<'_>) -> Vec<Element> {
                 Face::Notice,
             )
         });
-        let line = breaker.or_else(|| trouble(&state))?;
+        let line = breaker.or_else(|| failure_line(&state))?;
         let width = line.2.width(&line.0) + 4.0;
         let mut spots = [0.0, -12.0, 12.0, -24.0, 24.0].into_iter().flat_map(|dy| {
-            [0.5, 0.35, 0.65, 0.2, 0.8]
-                .map(|share| Rect::around(wire.at(share).shifted(0.0, dy), width, LINE + 2.0))
+            [0.5, 0.35, 0.65, 0.2, 0.8].map(|share| {
+                Rect::around(wire.at(share).shifted(0.0, dy), width, LINE_HEIGHT + 2.0)
+            })
         });
         let rect = spots.find(|spot| {
             sheet.united(*spot) == sheet && !taken.iter().any(|other| other.overlaps(spot))
@@ -64,7 +65,7 @@ fn trouble_tags(view: &View<'_>) -> Vec<Element> {
 }
 
 /// Each route that has a curve, with its state.
-fn known<'a>(
+fn drawn_routes<'a>(
     view: &View<'a>,
 ) -> impl Iterator<Item = (&'a RouteShape, RouteFrame, &'a Wire)> + use<'a> {
     let (frame, layout) = (view.frame, view.layout);
@@ -98,7 +99,7 @@ fn part(view: &View<'_>, shape: &RouteShape, state: &RouteFrame, wire: &Wire) ->
         };
         children.push(Element::stroke(class, data.clone(), core));
     }
-    children.push(head(wire, thick));
+    children.push(arrowhead(wire, thick));
     if words::share(state.cut) > 0.0 {
         children.extend(cut_mark(wire));
     }
@@ -135,7 +136,7 @@ fn thickness(rate: f64) -> f64 {
 }
 
 /// The arrowhead at the callee.
-fn head(wire: &Wire, thick: f64) -> Element {
+fn arrowhead(wire: &Wire, thick: f64) -> Element {
     let reach = 5.0 + thick / 2.0;
     let direction = wire.curve.direction(1.0);
     let tip = wire.at(1.0);
@@ -151,7 +152,7 @@ fn head(wire: &Wire, thick: f64) -> Element {
 
 /// Two strokes across a gap in the middle of a curve.
 fn cut_mark(wire: &Wire) -> Vec<Element> {
-    // Parallel also where the curve turns back.
+    // Both strokes use the same tangent, so they stay parallel on a tight bend.
     let (along, ends) = (wire.curve.direction(0.5), [-8.0, 8.0]);
     let across = |apart: f64| {
         let [a, b] = ends.map(|end| {
@@ -174,7 +175,7 @@ fn is_retried(state: &RouteFrame) -> bool {
 type Line = (String, &'static str, Face);
 
 /// The line about a network partition or failures, if there are any.
-fn trouble(state: &RouteFrame) -> Option<Line> {
+fn failure_line(state: &RouteFrame) -> Option<Line> {
     if is_retried(state) && words::cut(state).is_none() {
         return Some((
             format!("{} retried", words::failed(state)?),
@@ -189,12 +190,12 @@ fn trouble(state: &RouteFrame) -> Option<Line> {
 /// The lines of a tag; a lone line stands next to the curve.
 fn tag(shape: &RouteShape, lines: Vec<Line>, tag: Tag) -> Element {
     let widths = lines.iter().map(|(words, _, face)| face.width(words));
-    let height = LINE * lines.len() as f64;
-    let rect = lean(tag, widths.fold(0.0, f64::max) + 4.0, height + 2.0);
-    // A ground keeps curves and messages from running through the words.
+    let height = LINE_HEIGHT * lines.len() as f64;
+    let rect = align_to_curve(tag, widths.fold(0.0, f64::max) + 4.0, height + 2.0);
+    // An opaque background keeps curves and messages from crossing the text.
     let mut children = vec![Element::rect("p-under", rect, 4.0)];
     for (line, (words, class, face)) in lines.into_iter().enumerate() {
-        let base = rect.y + LINE * (line as f64 + 1.0) - 2.5;
+        let base = rect.y + LINE_HEIGHT * (line as f64 + 1.0) - 2.5;
         let at = Point::new(rect.center().x, base);
         children.push(Element::words(class, face, at, Anchor::Middle, words));
     }
@@ -202,7 +203,7 @@ fn tag(shape: &RouteShape, lines: Vec<Line>, tag: Tag) -> Element {
 }
 
 /// A rectangle within a tag's area, aligned towards the curve.
-fn lean(tag: Tag, width: f64, height: f64) -> Rect {
+fn align_to_curve(tag: Tag, width: f64, height: f64) -> Rect {
     let center = tag.rect.center();
     let dx = tag.towards.0 * (tag.rect.width - width).max(0.0) / 2.0;
     let dy = tag.towards.1 * (tag.rect.height - height).max(0.0) / 2.0;

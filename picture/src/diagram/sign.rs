@@ -40,7 +40,7 @@ pub(super) fn width(mark: &Mark) -> f64 {
     Face::Small.width(&word(mark)) + 7.0
 }
 
-/// The word of a mark: the first of its description, unless its letter stands for a better one.
+/// The text of a badge: the first word of the mark's description, unless its letter maps to a better word.
 pub(super) fn word(mark: &Mark) -> String {
     let first = mark.says.split([' ', ':', ';', ',']).next();
     let word = match mark.letter.chars().next() {

@@ -158,7 +158,7 @@ pub(super) fn live(node: &NodeShape, load: &Load) -> Vec<String> {
 
 /// The accessible description of a node.
 pub(super) fn node(shape: &NodeShape, load: &Load) -> String {
-    let mut parts = vec![known_as(shape)];
+    let mut parts = vec![display_name(shape)];
     parts.extend(Some(name(&shape.kind)).filter(|kind| !kind.is_empty()));
     let replicas = (shape.members() as usize).saturating_sub(load.absent);
     parts.push(plural(replicas, "replica"));
@@ -174,9 +174,10 @@ pub(super) fn node(shape: &NodeShape, load: &Load) -> String {
 }
 
 /// A node's sanitised name, or its label if the name is empty.
-pub(super) fn known_as(shape: &NodeShape) -> String {
-    let all = [&shape.name, &shape.label];
-    all.into_iter()
+pub(super) fn display_name(shape: &NodeShape) -> String {
+    let names = [&shape.name, &shape.label];
+    names
+        .into_iter()
         .map(|text| name(text))
         .find(|text| !text.is_empty())
         .unwrap_or_else(|| "no name".to_owned())
@@ -185,8 +186,8 @@ pub(super) fn known_as(shape: &NodeShape) -> String {
 /// The accessible description of a process.
 pub(super) fn process(topology: &Topology, index: u32, state: &ProcessFrame) -> String {
     let shape = topology.processes.get(index as usize);
-    let own = shape.map_or_else(String::new, |shape| name(&shape.label));
-    let mut parts = vec![own, state.status.clone()];
+    let label = shape.map_or_else(String::new, |shape| name(&shape.label));
+    let mut parts = vec![label, state.status.clone()];
     if state.utilisation > 0.0 {
         parts.push(format!("{} busy", percent(share(state.utilisation))));
     } else if state.busy > 0 {
@@ -196,7 +197,12 @@ pub(super) fn process(topology: &Topology, index: u32, state: &ProcessFrame) -> 
         parts.push(format!("{} waiting", state.queued));
     }
     parts.extend(state.mark.as_ref().map(|mark| name(&mark.says)));
-    parts.extend(state.impairments.iter().map(|one| shown(&one.says, 80)));
+    parts.extend(
+        state
+            .impairments
+            .iter()
+            .map(|impairment| shown(&impairment.says, 80)),
+    );
     let zone = shape.map_or_else(String::new, |shape| name(&shape.zone));
     if !zone.is_empty() {
         parts.push(format!("zone {zone}"));
@@ -209,7 +215,7 @@ pub(super) fn process(topology: &Topology, index: u32, state: &ProcessFrame) -> 
 pub(super) fn ends(topology: &Topology, route: &RouteShape) -> (String, String) {
     let end = |index: u32| {
         let shape = topology.nodes.get(index as usize);
-        shape.map_or_else(String::new, known_as)
+        shape.map_or_else(String::new, display_name)
     };
     (end(route.from), end(route.to))
 }
@@ -221,7 +227,12 @@ pub(super) fn route(topology: &Topology, shape: &RouteShape, state: &RouteFrame)
     parts.extend(failed(state).map(|words| format!("{words} of attempts failed")));
     parts.extend(cut(state).map(|words| format!("links {words}")));
     parts.extend(state.mark.as_ref().map(|mark| name(&mark.says)));
-    parts.extend(state.impairments.iter().map(|one| shown(&one.says, 80)));
+    parts.extend(
+        state
+            .impairments
+            .iter()
+            .map(|impairment| shown(&impairment.says, 80)),
+    );
     parts.join(", ")
 }
 
@@ -243,8 +254,8 @@ pub(super) fn cut(state: &RouteFrame) -> Option<String> {
 pub(super) fn message(topology: &Topology, flight: &Flight) -> String {
     let link = topology.links.get(flight.link as usize);
     let end = |index: Option<u32>| {
-        let found = index.and_then(|index| topology.processes.get(index as usize));
-        found.map_or_else(String::new, |shape| name(&shape.label))
+        let process = index.and_then(|index| topology.processes.get(index as usize));
+        process.map_or_else(String::new, |shape| name(&shape.label))
     };
     let from = end(link.map(|link| link.from));
     let to = end(link.map(|link| link.to));

@@ -37,7 +37,7 @@ pub(super) fn all(view: &View<'_>) -> Vec<Element> {
     elements
 }
 
-/// The name of a zone. In an interactive diagram, it tells a click which zone it names.
+/// The label of a zone. In an interactive diagram it carries the zone's name for click handling.
 pub(super) fn name(view: &View<'_>, zone: &str, words: Element) -> Element {
     if !view.marks.interactive {
         return words;

@@ -2,7 +2,7 @@
 
 use std::f64::consts::TAU;
 
-use netsplit_model::internal::drawing::Ink;
+use netsplit_model::internal::drawing::Style;
 
 use super::targets::Targets;
 use crate::geometry::{Point, Rect};
@@ -16,31 +16,31 @@ const NARROW: f64 = 480.0;
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Paint {
     /// A light fill with an outline. Text can stand on it.
-    Tint(Ink),
-    Solid(Ink),
-    Line(Ink),
-    Dashed(Ink),
+    Tint(Style),
+    Solid(Style),
+    Line(Style),
+    Dashed(Style),
     /// A class of the style sheet.
     Class(&'static str),
 }
 
 impl Paint {
     fn class(self) -> String {
-        const INKS: [&str; 8] = [
+        const STYLES: [&str; 8] = [
             "plain", "accent", "good", "busy", "bad", "repeat", "idle", "network",
         ];
-        let (style, ink) = match self {
-            Self::Tint(ink) => ("f-tint", ink),
-            Self::Solid(ink) => ("f-solid", ink),
-            Self::Line(ink) => ("f-line", ink),
-            Self::Dashed(ink) => ("f-line f-dashed", ink),
+        let (kind, style) = match self {
+            Self::Tint(style) => ("f-tint", style),
+            Self::Solid(style) => ("f-solid", style),
+            Self::Line(style) => ("f-line", style),
+            Self::Dashed(style) => ("f-line f-dashed", style),
             Self::Class(class) => return class.to_owned(),
         };
-        [style, " f-", INKS[ink as usize]].concat()
+        [kind, " f-", STYLES[style as usize]].concat()
     }
 }
 
-/// From back to front. What moves has layers of its own, so that the others stay the same from frame to frame.
+/// The paint layers, from back to front. Moving shapes have separate layers, so the others stay the same between frames.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Layer {
     Wires,

@@ -1,9 +1,9 @@
 //! Draws one card: its name and state above its content, and notes below. A low card has them side by side.
 
-use netsplit_model::internal::drawing::{Card, Content, Ink, Label, Stop};
+use netsplit_model::internal::drawing::{Card, Content, Label, Stop, Style};
 
 use super::canvas::{Canvas, Paint};
-use super::rows::{self, Places};
+use super::rows::{self, RowLayout};
 use super::symbols::{self, SIDES};
 use crate::geometry::{Point, Rect};
 use crate::scene::Anchor;
@@ -17,7 +17,7 @@ pub(super) struct Frame<'a> {
     aside: Rect,
     foot: Vec<Rect>,
     pub body: Rect,
-    rows: Vec<Places>,
+    rows: Vec<RowLayout>,
     radius: f64,
     is_vertical: bool,
 }
@@ -113,7 +113,7 @@ impl<'a> Frame<'a> {
         let indent = card
             .rows
             .iter()
-            .map(|row| canvas.font(Ink::Plain).width(&row.label))
+            .map(|row| canvas.font(Style::Plain).width(&row.label))
             .fold(0.0, f64::max);
         let indent = if indent > 0.0 {
             indent.min(body.width * 0.45) + em * 0.4
@@ -128,7 +128,7 @@ impl<'a> Frame<'a> {
                 body.width - indent,
                 pitch,
             );
-            Places::new(
+            RowLayout::new(
                 canvas,
                 row,
                 Rect::around(
@@ -159,7 +159,7 @@ impl<'a> Frame<'a> {
             .filter(|_| self.rows.len() == 1)
             .map_or(center.y, |(_, places)| places.rect.center().y);
         match (stop, last) {
-            (Stop::Door, _) if self.is_vertical => Point::new(center.x, rect.y),
+            (Stop::Entrance, _) if self.is_vertical => Point::new(center.x, rect.y),
             (Stop::Exit, _) if self.is_vertical => Point::new(center.x, rect.bottom()),
             (Stop::Exit, _) => Point::new(rect.right(), y),
             (Stop::QueueTail | Stop::QueueHead, Some((row, places))) => {
@@ -180,7 +180,7 @@ impl<'a> Frame<'a> {
             }
             // A request would hide the entries of a log.
             (Stop::Middle, Some((row, _))) if row.content == Content::Log => {
-                self.stop(Stop::Door, serial)
+                self.stop(Stop::Entrance, serial)
             }
             (Stop::Middle, _) => Point::new(self.body.center().x, y),
             _ => Point::new(rect.x, y),
@@ -195,7 +195,7 @@ impl<'a> Frame<'a> {
     pub(super) fn is_absent(&self) -> bool {
         self.card.status
             == Label {
-                ink: Ink::Idle,
+                style: Style::Idle,
                 text: String::new(),
             }
     }
@@ -217,10 +217,10 @@ impl<'a> Frame<'a> {
         } else if self.is_absent() {
             return canvas.rect(Paint::Class("f-absent"), self.rect, corner);
         }
-        let class = match card.status.ink {
+        let class = match card.status.style {
             _ if self.is_down() => "f-card is-down",
-            Ink::Bad => "f-card is-bad",
-            Ink::Waiting => "f-card is-busy",
+            Style::Bad => "f-card is-bad",
+            Style::Waiting => "f-card is-busy",
             _ => "f-card",
         };
         canvas.rect(Paint::Class(class), self.rect, corner);
@@ -251,7 +251,7 @@ impl<'a> Frame<'a> {
             };
             canvas.label(
                 &Label {
-                    ink: Ink::Plain,
+                    style: Style::Plain,
                     text: row.label.clone(),
                 },
                 (label, Anchor::Start),
@@ -259,16 +259,16 @@ impl<'a> Frame<'a> {
         }
     }
 
-    /// Writes the labels that have a meaning, or the others. An important label that the card has no room for stands beside it.
+    /// Draws either the styled labels or the plain ones. An important label that does not fit is placed beside the card.
     pub(super) fn annotate(&self, canvas: &mut Canvas, is_important: bool) {
         let card = self.card;
-        let all = [&card.status]
+        let labels = [&card.status]
             .into_iter()
             .chain(&card.notes)
             .chain([&card.tag]);
-        for (index, label) in all
+        for (index, label) in labels
             .enumerate()
-            .filter(|own| (own.1.ink != Ink::Plain) == is_important && !self.is_absent())
+            .filter(|(_, label)| (label.style != Style::Plain) == is_important && !self.is_absent())
         {
             let mut places: Vec<_> = self
                 .foot

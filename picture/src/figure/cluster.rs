@@ -1,6 +1,6 @@
 //! Draws the members of a cluster in a circle, beside or above their logs.
 
-use netsplit_model::internal::drawing::{Card, Drawing, Ink, Label, Token};
+use netsplit_model::internal::drawing::{Card, Drawing, Label, Style, Token};
 
 use super::canvas::{Canvas, Layer, Paint, Path, on_circle};
 use super::symbols::{self, SIDES};
@@ -13,7 +13,7 @@ pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, area: Rect) {
     let (em, count) = (canvas.em, drawing.cards.len() as f64);
     let (circle, logs) = halves(canvas, area, count);
     let radius = (circle.height * 0.55 / count.max(4.5)).clamp(em * 0.9, em * 2.5);
-    let seats = seats(
+    let centers = centers(
         drawing.cards.len(),
         Rect::around(
             circle.center(),
@@ -23,38 +23,41 @@ pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, area: Rect) {
     );
     canvas.taken.push(logs);
     let along = |wire: u32, share: f64| {
-        let [from, to] = [0, 1].map(|end| seats[drawing.wires[wire as usize].path[end] as usize]);
+        let [from, to] = [0, 1].map(|end| centers[drawing.wires[wire as usize].path[end] as usize]);
         let rim = (radius * 1.25 / from.distance(to).max(1.0)).min(0.45);
         from.towards(to, rim + share * (1.0 - 2.0 * rim))
     };
-    for (card, seat) in drawing.cards.iter().zip(&seats) {
-        member(canvas, card, *seat, radius);
+    for (card, member_center) in drawing.cards.iter().zip(&centers) {
+        member(canvas, card, *member_center, radius);
     }
-    for (card, seat) in drawing.cards.iter().zip(&seats) {
+    for (card, member_center) in drawing.cards.iter().zip(&centers) {
         caption(
             canvas,
             card,
-            Rect::around(*seat, radius * 2.4, radius * 2.4),
-            seat.x < circle.center().x - 1.0,
+            Rect::around(*member_center, radius * 2.4, radius * 2.4),
+            member_center.x < circle.center().x - 1.0,
         );
     }
     wires(canvas, drawing, &along);
     canvas.layer = Layer::Shapes;
-    let next = drawing.cards.iter().zip(&seats).cycle().skip(1);
+    let next = drawing.cards.iter().zip(&centers).cycle().skip(1);
     let borders = drawing
         .cards
         .iter()
-        .zip(&seats)
+        .zip(&centers)
         .zip(next)
-        .filter(|((one, _), (next, _))| one.side + next.side == 3);
+        .filter(|((card, _), (next, _))| card.side + next.side == 3);
     let borders: Vec<_> = borders
-        .map(|((_, one), (_, next))| one.towards(*next, 0.5))
+        .map(|((_, center), (_, next))| center.towards(*next, 0.5))
         .collect();
-    if let [one, other] = borders[..] {
-        let beyond = em * 2.0 / one.distance(other).max(1.0);
-        let ends = [one.towards(other, -beyond), other.towards(one, -beyond)];
+    if let [first, second] = borders[..] {
+        let beyond = em * 2.0 / first.distance(second).max(1.0);
+        let ends = [
+            first.towards(second, -beyond),
+            second.towards(first, -beyond),
+        ];
         symbols::wall(canvas, &ends);
-        symbols::name_wall(canvas, &[ends[0], ends[1], one.towards(other, 0.5)]);
+        symbols::label_partition(canvas, &[ends[0], ends[1], first.towards(second, 0.5)]);
     }
     canvas.taken.retain(|rect| *rect != logs);
     self::logs(canvas, &drawing.cards, logs);
@@ -95,18 +98,18 @@ fn halves(canvas: &Canvas, area: Rect, count: f64) -> (Rect, Rect) {
 }
 
 /// The centre of each member, on an ellipse that fills the box.
-fn seats(count: usize, area: Rect) -> Vec<Point> {
+fn centers(count: usize, area: Rect) -> Vec<Point> {
     let unit = |index: usize| on_circle(Point::default(), 1.0, index as f64 / count as f64);
     // With an odd count, no member sits at the bottom of the ellipse.
     let lowest = unit(count / 2).y.max(0.0);
     let width = (area.width / 2.0).min(area.height * 0.75);
-    let seat = |index| {
+    let member_center = |index| {
         Point::new(
             area.center().x + unit(index).x * width,
             area.y + (unit(index).y + 1.0) / (1.0 + lowest) * area.height,
         )
     };
-    (0..count).map(seat).collect()
+    (0..count).map(member_center).collect()
 }
 
 fn wires(canvas: &mut Canvas, drawing: &Drawing, along: &dyn Fn(u32, f64) -> Point) {
@@ -114,9 +117,9 @@ fn wires(canvas: &mut Canvas, drawing: &Drawing, along: &dyn Fn(u32, f64) -> Poi
     let [mut idle, mut cut, mut votes]: [Path; 3] = Default::default();
     for (wire, index) in drawing.wires.iter().zip(0..) {
         let ends = [along(index, 0.0), along(index, 1.0)];
-        match wire.label.ink {
-            Ink::Bad => cut.lines(&ends),
-            Ink::Good => {
+        match wire.label.style {
+            Style::Bad => cut.lines(&ends),
+            Style::Good => {
                 super::lanes::arrow(&mut votes, ends, canvas.em * 0.7);
                 canvas.beside(
                     &wire.label,
@@ -140,7 +143,7 @@ fn wires(canvas: &mut Canvas, drawing: &Drawing, along: &dyn Fn(u32, f64) -> Poi
     }
     canvas.stroke(Paint::Class("f-wire"), idle, canvas.em * 0.22);
     canvas.stroke(Paint::Class("f-cut"), cut, 1.5);
-    canvas.stroke(Paint::Line(Ink::Good), votes, canvas.em * 0.2);
+    canvas.stroke(Paint::Line(Style::Good), votes, canvas.em * 0.2);
 }
 
 /// A disc with the member's number. A leader's is filled.
@@ -150,13 +153,13 @@ fn member(canvas: &mut Canvas, card: &Card, center: Point, radius: f64) {
         .targets
         .process((&card.id, &card.name.text), rect.grown(5.0), radius + 5.0);
     canvas.taken.push(rect);
-    let (paint, class) = match card.tag.ink {
-        Ink::Good => (Paint::Solid(Ink::Good), "f-text-inverse"),
-        Ink::Bad if card.status.ink == Ink::Waiting => {
-            (Paint::Class("f-card is-busy"), text::class(Ink::Waiting))
+    let (paint, class) = match card.tag.style {
+        Style::Good => (Paint::Solid(Style::Good), "f-text-inverse"),
+        Style::Bad if card.status.style == Style::Waiting => {
+            (Paint::Class("f-card is-busy"), text::class(Style::Waiting))
         }
-        Ink::Bad => (Paint::Class("f-card is-down"), text::class(Ink::Bad)),
-        Ink::Waiting => (Paint::Tint(Ink::Waiting), "p-live"),
+        Style::Bad => (Paint::Class("f-card is-down"), text::class(Style::Bad)),
+        Style::Waiting => (Paint::Tint(Style::Waiting), "p-live"),
         _ => (Paint::Class("f-card"), "p-live"),
     };
     canvas.circle(paint, center, radius);
@@ -190,7 +193,7 @@ fn number(card: &Card) -> &str {
 
 /// The role of a member and its note, on the side that faces outwards.
 fn caption(canvas: &mut Canvas, card: &Card, disc: Rect, is_left: bool) {
-    let role = if card.tag.ink == Ink::Bad {
+    let role = if card.tag.style == Style::Bad {
         &card.status
     } else {
         &card.tag
@@ -223,7 +226,7 @@ fn caption(canvas: &mut Canvas, card: &Card, disc: Rect, is_left: bool) {
             let text = label.text.split(',').next().unwrap_or_default().to_owned();
             canvas.label(
                 &Label {
-                    ink: label.ink,
+                    style: label.style,
                     text,
                 },
                 place,
@@ -249,7 +252,7 @@ fn logs(canvas: &mut Canvas, cards: &[Card], area: Rect) {
             pitch,
         );
         let name = Label {
-            ink: card.name.ink,
+            style: card.name.style,
             text: format!("Log {}", number(card)),
         };
         canvas.name(
@@ -281,7 +284,7 @@ fn log(canvas: &mut Canvas, card: &Card, entries: Rect, has_room_for_note: bool)
     );
     if let Some(note) = note.filter(|_| chips.iter().all(|chip| chip.text.is_empty())) {
         canvas.rect(
-            Paint::Dashed(note.ink),
+            Paint::Dashed(note.style),
             Rect::around(
                 entries.center(),
                 entries.width,

@@ -5,11 +5,11 @@ use netsplit_model::internal::drawing::{Card, Content, Drawing, Row};
 use super::canvas::Canvas;
 use crate::geometry::Rect;
 
-/// A length that can shrink from `wanted` to `least`, and grows by `growth` times the spare room.
+/// A flexible length. It can shrink from `preferred` to `min`, and `growth` weights its part of any spare room.
 #[derive(Clone, Copy)]
 struct Length {
-    least: f64,
-    wanted: f64,
+    min: f64,
+    preferred: f64,
     growth: f64,
 }
 
@@ -73,58 +73,58 @@ fn size(canvas: &Canvas, card: &Card) -> (f64, f64) {
 
 /// The length of a column in the direction of the flow.
 fn depth(canvas: &Canvas, cards: &[Card]) -> Length {
-    let (mut least, mut wanted): (f64, f64) = (0.0, 0.0);
+    let (mut min, mut preferred): (f64, f64) = (0.0, 0.0);
     for card in cards.iter().filter(|card| !card.id.is_empty()) {
         let (width, height) = size(canvas, card);
         if canvas.is_narrow() {
             let is_plain = cards.len() == 1 && height < 7.0;
-            least = least.max(if is_plain { 2.2 } else { 3.0 });
-            wanted = wanted.max(if is_plain { 3.2 } else { height });
+            min = min.max(if is_plain { 2.2 } else { 3.0 });
+            preferred = preferred.max(if is_plain { 3.2 } else { height });
         } else {
             let words = card
                 .name
                 .text
                 .split(' ')
                 .map(|word| canvas.bold().width(word));
-            least = least.max((words.fold(0.0, f64::max) / canvas.em).min(7.0) + 1.0);
-            wanted = wanted.max(width);
+            min = min.max((words.fold(0.0, f64::max) / canvas.em).min(7.0) + 1.0);
+            preferred = preferred.max(width);
         }
     }
     let growth = if canvas.is_narrow() { 0.12 } else { 0.06 };
     Length {
-        least: least.min(wanted),
-        wanted,
-        growth: wanted * growth,
+        min: min.min(preferred),
+        preferred,
+        growth: preferred * growth,
     }
 }
 
 /// The length of the gap after a column.
 fn gap(canvas: &Canvas, drawing: &Drawing, column: u32, is_last: bool) -> Length {
-    let own = || {
+    let outgoing = || {
         drawing
             .wires
             .iter()
             .filter(|wire| drawing.cards[wire.path[0] as usize].column == column)
     };
-    let has_gate = own().any(|wire| !wire.gate.is_empty());
-    let has_arcs = own().any(|wire| drawing.cards[wire.path[1] as usize].column == column)
+    let has_gate = outgoing().any(|wire| !wire.gate.is_empty());
+    let has_arcs = outgoing().any(|wire| drawing.cards[wire.path[1] as usize].column == column)
         || drawing
             .cards
             .iter()
             .any(|card| card.column == column && card.shard.is_some());
-    let (least, wanted) = match (canvas.is_narrow(), is_last) {
+    let (min, preferred) = match (canvas.is_narrow(), is_last) {
         (_, true) if !has_arcs => (0.0, 0.0),
         (true, true) => (2.2, 2.6),
         (false, true) => (3.5, 7.0),
         (true, false) if has_gate => (3.0, 4.4),
         (true, false) => (1.5, 3.4),
         (false, false) if has_gate => (7.0, 12.0),
-        (false, false) if own().any(|wire| wire.is_long) => (4.5, 15.0),
+        (false, false) if outgoing().any(|wire| wire.is_long) => (4.5, 15.0),
         (false, false) => (2.2, 6.5),
     };
     Length {
-        least,
-        wanted,
+        min,
+        preferred,
         growth: f64::from(!is_last),
     }
 }
@@ -139,7 +139,7 @@ pub(super) fn place(canvas: &Canvas, drawing: &Drawing, area: Rect) -> Vec<Rect>
     };
     let columns: Vec<_> = drawing
         .cards
-        .chunk_by(|one, next| one.column == next.column)
+        .chunk_by(|card, next| card.column == next.column)
         .collect();
     let mut lengths = Vec::new();
     for (index, cards) in columns.iter().enumerate() {
@@ -152,14 +152,18 @@ pub(super) fn place(canvas: &Canvas, drawing: &Drawing, area: Rect) -> Vec<Rect>
         ));
     }
     let sum = |of: fn(&Length) -> f64| lengths.iter().map(of).sum::<f64>().max(1e-6);
-    let (room, least, wanted) = (area.width / em, sum(|own| own.least), sum(|own| own.wanted));
-    let fitted = |own: &Length| {
-        em * if room > wanted {
-            own.wanted + (room - wanted) * own.growth / sum(|own| own.growth)
-        } else if room > least {
-            own.least + (own.wanted - own.least) * (room - least) / (wanted - least)
+    let (room, min, preferred) = (
+        area.width / em,
+        sum(|length| length.min),
+        sum(|length| length.preferred),
+    );
+    let fitted = |length: &Length| {
+        em * if room > preferred {
+            length.preferred + (room - preferred) * length.growth / sum(|length| length.growth)
+        } else if room > min {
+            length.min + (length.preferred - length.min) * (room - min) / (preferred - min)
         } else {
-            own.least * room / least
+            length.min * room / min
         }
     };
     let (mut x, mut boxes) = (area.x, Vec::new());
@@ -172,11 +176,11 @@ pub(super) fn place(canvas: &Canvas, drawing: &Drawing, area: Rect) -> Vec<Rect>
         let (mut y, length) = (area.y, fitted(&lengths[0]));
         for card in *cards {
             let (width, height) = size(canvas, card);
-            let wanted = if is_narrow { width * 2.2 } else { height } * em;
+            let preferred = if is_narrow { width * 2.2 } else { height } * em;
             let breadth = if card.id.is_empty() {
                 0.0
             } else {
-                wanted.min(pitch - between)
+                preferred.min(pitch - between)
             };
             let rect = Rect::new(
                 x,

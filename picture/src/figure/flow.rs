@@ -1,7 +1,7 @@
 //! Draws cards, the wires between them, and the requests on their way.
 
 use netsplit_model::figures::ring::Ring;
-use netsplit_model::internal::drawing::{Content, Drawing, Ink, Stop, Token, Wire};
+use netsplit_model::internal::drawing::{Content, Drawing, Stop, Style, Token, Wire};
 
 use super::canvas::{Canvas, Layer, Paint, Path};
 use super::card::Frame;
@@ -43,7 +43,7 @@ impl Track {
             return Self(vec![from, along(from, reach), along(to, reach), to]);
         }
         for index in 1..wire.path.len() {
-            let stops = [Stop::Door, Stop::Exit]
+            let stops = [Stop::Entrance, Stop::Exit]
                 .into_iter()
                 .take(1 + usize::from(index + 1 < wire.path.len()));
             for stop in stops {
@@ -112,17 +112,17 @@ pub(super) fn draw(
     for frame in &frames {
         frame.annotate(canvas, true);
     }
-    let mut wall = walls(canvas, &frames, area);
-    // Without neighbours on two sides, a wire that is cut names the partition.
+    let mut wall = partition_lines(canvas, &frames, area);
+    // If no adjacent cards are on opposite sides, the partition's label goes on a blocked wire.
     let cut = drawing.wires.iter().zip(&tracks);
-    let cut = cut.filter(|(wire, _)| wire.label.ink == Ink::Bad);
+    let cut = cut.filter(|(wire, _)| wire.label.style == Style::Bad);
     wall.extend(cut.map(|(_, track)| track.at(0.5)));
     let fixed = canvas.taken.len();
     canvas.taken.extend(frames.iter().map(|frame| frame.rect));
-    symbols::name_wall(canvas, &wall);
+    symbols::label_partition(canvas, &wall);
     label_wires(canvas, drawing, &tracks);
     canvas.taken.drain(fixed..fixed + frames.len());
-    // The reasons beside requests need a few words.
+    // Reserve part of the word budget for the labels beside requests.
     canvas.words += 6;
     for frame in &frames {
         frame.annotate(canvas, false);
@@ -146,7 +146,7 @@ fn tokens(canvas: &mut Canvas, drawing: &Drawing, frames: &[Frame<'_>], tracks: 
             return from.towards(to, progress);
         }
         let [from, to] = token.way.map(share);
-        // A response keeps to the side of the requests.
+        // Responses are offset sideways from requests.
         let aside = lane
             * f64::from(to < from && token.attempt > 0)
             * libm::sin(progress * std::f64::consts::PI).sqrt();
@@ -165,7 +165,7 @@ fn tokens(canvas: &mut Canvas, drawing: &Drawing, frames: &[Frame<'_>], tracks: 
 pub(super) fn share(stop: Stop) -> f64 {
     match stop {
         Stop::Exit => 0.0,
-        Stop::Door => 1.0,
+        Stop::Entrance => 1.0,
         _ => 0.5,
     }
 }
@@ -179,8 +179,8 @@ fn wires(canvas: &mut Canvas, drawing: &Drawing, frames: &[Frame<'_>], tracks: &
         if from.is_absent() || to.is_absent() {
             continue;
         }
-        track.add_to(match wire.label.ink {
-            Ink::Bad => &mut cut,
+        track.add_to(match wire.label.style {
+            Style::Bad => &mut cut,
             _ if from.card.column == to.card.column => &mut peers,
             _ => &mut calls,
         });
@@ -203,17 +203,17 @@ fn wires(canvas: &mut Canvas, drawing: &Drawing, frames: &[Frame<'_>], tracks: &
 
 /// Writes the latency or packet loss of the wires, once for each column that they leave.
 fn label_wires(canvas: &mut Canvas, drawing: &Drawing, tracks: &[Track]) {
-    let mut told = Vec::new();
+    let mut labelled = Vec::new();
     for (wire, track) in drawing.wires.iter().zip(tracks) {
         let key = (drawing.cards[wire.path[0] as usize].column, &wire.label);
-        if !told.contains(&key)
+        if !labelled.contains(&key)
             && canvas.beside(
                 &wire.label,
                 Rect::around(track.at(0.5), canvas.em, canvas.em),
                 &SIDES,
             )
         {
-            told.push(key);
+            labelled.push(key);
         }
     }
 }
@@ -232,9 +232,9 @@ fn gate(canvas: &mut Canvas, wire: &Wire, track: &Track) {
             center.shifted(x * em, y * em)
         }
     };
-    let opening = if state.ink == Ink::Bad {
+    let opening = if state.style == Style::Bad {
         0.0
-    } else if state.ink == Ink::Waiting {
+    } else if state.style == Style::Waiting {
         0.6
     } else {
         1.25
@@ -244,10 +244,10 @@ fn gate(canvas: &mut Canvas, wire: &Wire, track: &Track) {
         path.lines(&[turned(1.2, side * opening), turned(1.2, side * 1.9)]);
     }
     canvas.stroke(
-        Paint::Line(if state.ink == Ink::Plain {
-            Ink::Idle
+        Paint::Line(if state.style == Style::Plain {
+            Style::Idle
         } else {
-            state.ink
+            state.style
         }),
         path,
         em * 0.45,
@@ -263,16 +263,16 @@ fn gate(canvas: &mut Canvas, wire: &Wire, track: &Track) {
 }
 
 /// Draws a network partition between neighbours that are on different sides. Returns points along it.
-fn walls(canvas: &mut Canvas, frames: &[Frame<'_>], area: Rect) -> Vec<Point> {
+fn partition_lines(canvas: &mut Canvas, frames: &[Frame<'_>], area: Rect) -> Vec<Point> {
     let is_narrow = canvas.is_narrow();
     let turned = |rect: Rect| if is_narrow { rect.transposed() } else { rect };
-    let mut walls: Vec<(u32, Vec<Point>)> = Vec::new();
+    let mut partition_lines: Vec<(u32, Vec<Point>)> = Vec::new();
     for pair in frames.windows(2) {
-        let (one, next) = (pair[0].card, pair[1].card);
-        if one.column == next.column && one.side + next.side == 3 {
+        let (card, next) = (pair[0].card, pair[1].card);
+        if card.column == next.column && card.side + next.side == 3 {
             let (above, below) = (turned(pair[0].rect), turned(pair[1].rect));
             let y = f64::midpoint(above.bottom(), below.y);
-            let is_last = frames.iter().all(|frame| frame.card.column <= one.column);
+            let is_last = frames.iter().all(|frame| frame.card.column <= card.column);
             let end = if is_last {
                 turned(area).right()
             } else {
@@ -282,14 +282,17 @@ fn walls(canvas: &mut Canvas, frames: &[Frame<'_>], area: Rect) -> Vec<Point> {
                 Point::new((above.x - canvas.em).max(2.0), y),
                 Point::new(end, y),
             ];
-            match walls.last_mut().filter(|wall| wall.0 + 1 == one.column) {
-                Some(wall) => *wall = (one.column, [&wall.1[..], &points].concat()),
-                None => walls.push((one.column, points.to_vec())),
+            match partition_lines
+                .last_mut()
+                .filter(|wall| wall.0 + 1 == card.column)
+            {
+                Some(wall) => *wall = (card.column, [&wall.1[..], &points].concat()),
+                None => partition_lines.push((card.column, points.to_vec())),
             }
         }
     }
     let mut places = Vec::new();
-    for (_, mut points) in walls {
+    for (_, mut points) in partition_lines {
         for point in points.iter_mut().filter(|_| is_narrow) {
             *point = Point::new(point.y, point.x);
         }

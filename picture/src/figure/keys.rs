@@ -1,7 +1,7 @@
 //! Draws the key space of a shard router: which shard owns which keys, before and after a rebalancing.
 
 use netsplit_model::figures::ring::{KeyRange, Layout, Ring};
-use netsplit_model::internal::drawing::{Ink, Label};
+use netsplit_model::internal::drawing::{Label, Style};
 
 use super::canvas::{Canvas, Paint, Path, on_circle};
 use crate::geometry::Rect;
@@ -61,8 +61,8 @@ pub(super) fn draw(canvas: &mut Canvas, state: &Ring, area: Rect) {
             )
         };
         let shard = |range: &KeyRange| if side > 0.0 { range.to } else { range.from };
-        for run in
-            ranges.chunk_by(|one, next| shard(one) == shard(next) && state.layout != Layout::Modulo)
+        for run in ranges
+            .chunk_by(|range, next| shard(range) == shard(next) && state.layout != Layout::Modulo)
         {
             owner(
                 canvas,
@@ -71,7 +71,7 @@ pub(super) fn draw(canvas: &mut Canvas, state: &Ring, area: Rect) {
             );
         }
         let label = Label {
-            ink: Ink::Plain,
+            style: Style::Plain,
             text: title.to_owned(),
         };
         canvas.beside(
@@ -100,9 +100,9 @@ fn arrows(canvas: &mut Canvas, ranges: &[KeyRange], area: Rect, height: f64) {
         path.lines(&[tip.shifted(-wing, -wing), tip, tip.shifted(wing, -wing)]);
         canvas.stroke(
             if range.has_moved {
-                Paint::Line(Ink::Network)
+                Paint::Line(Style::Network)
             } else {
-                Paint::Dashed(Ink::Idle)
+                Paint::Dashed(Style::Idle)
             },
             path,
             2.0,
@@ -114,7 +114,7 @@ fn arrows(canvas: &mut Canvas, ranges: &[KeyRange], area: Rect, height: f64) {
 fn owner(canvas: &mut Canvas, rect: Rect, shard: u16) {
     canvas.rect(paint(shard)[0], rect, 4.0);
     canvas.write(
-        canvas.font(Ink::Plain),
+        canvas.font(Style::Plain),
         "p-live",
         (rect.center(), Anchor::Middle),
         rect.width,
@@ -162,7 +162,7 @@ fn ring(canvas: &mut Canvas, state: &Ring, area: Rect) {
     };
     canvas.label(
         &Label {
-            ink: Ink::Plain,
+            style: Style::Plain,
             text: text.to_owned(),
         },
         (Rect::around(center, radius, radius * 0.7), Anchor::Middle),

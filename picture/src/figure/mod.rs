@@ -15,7 +15,7 @@ mod targets;
 mod text;
 
 use netsplit_model::figures::{Body, Figure};
-use netsplit_model::internal::drawing::{self, Ink};
+use netsplit_model::internal::drawing::{self, Style};
 
 use crate::scene::Scene;
 use canvas::Canvas;
@@ -24,7 +24,7 @@ use canvas::Canvas;
 pub const SMALLEST: (f64, f64) = (320.0, 220.0);
 
 /// Width beside the callout that the page uses for stepping to other requests.
-const STEPPER: f64 = 100.0;
+const STEPPER_WIDTH: f64 = 100.0;
 
 /// Draws a figure into a box of this size, or of [`SMALLEST`] if that is larger.
 pub fn draw(figure: &Figure, width: f64, height: f64) -> Scene {
@@ -52,7 +52,7 @@ fn paint(figure: &Figure, width: f64, height: f64) -> (Scene, targets::Targets) 
             let (headline, reason) = (&trace.caption.headline, &trace.caption.reason);
             (label, margin) = (
                 format!("{title}. {headline}. {reason} {description}"),
-                STEPPER,
+                STEPPER_WIDTH,
             );
         }
         Body::Ring(state) => ring = Some(state),
@@ -75,10 +75,10 @@ pub(crate) fn colored_names(figure: &Figure) -> Vec<(String, &'static str)> {
     let drawing = drawing::of(figure);
     let cards = drawing.cards.iter().map(|card| card.name.clone());
     let names = cards.chain(drawing.lanes.iter().map(|lane| lane.name.clone()));
-    let colored = names.filter(|name| name.ink != Ink::Plain && !name.text.is_empty());
-    let mut all: Vec<_> = colored
-        .map(|name| (name.text, text::class(name.ink)))
+    let colored = names.filter(|name| name.style != Style::Plain && !name.text.is_empty());
+    let mut classes: Vec<_> = colored
+        .map(|name| (name.text, text::class(name.style)))
         .collect();
-    netsplit_base::sort::by_key(&mut all, |(name, _)| !name.len());
-    all
+    netsplit_base::sort::by_key(&mut classes, |(name, _)| !name.len());
+    classes
 }

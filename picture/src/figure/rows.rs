@@ -1,13 +1,13 @@
 //! The content of a card: queues and threads as dots, and chips for outcomes, replicas and log entries.
 
-use netsplit_model::internal::drawing::{Card, Content, Ink, Label, Row};
+use netsplit_model::internal::drawing::{Card, Content, Label, Row, Style};
 
 use super::canvas::{Canvas, Paint, Path};
 use super::{symbols, text};
 use crate::geometry::{Point, Rect};
 use crate::scene::Anchor;
 
-/// The most dots of a grid, and the least distance between two, in pixels. Beyond that, a dot stands for several things.
+/// The maximum number of dots in a grid, and their minimum spacing in pixels. Beyond these, a dot represents several items.
 const MAX_DOTS: u32 = 240;
 const MIN_PITCH: f64 = 6.5;
 
@@ -17,7 +17,7 @@ pub(super) struct Grid {
     first: Point,
     pitch: f64,
     rows: u32,
-    /// 0 if the box is too small.
+    /// The number of cells; 0 if the box is too small.
     pub count: u32,
 }
 
@@ -51,7 +51,7 @@ impl Grid {
         )
     }
 
-    /// The cells that this part of `whole` things takes. Any thing takes at least one.
+    /// The number of cells that represent `part` of `whole` items. A non-zero part gets at least one.
     fn cells(&self, part: u32, whole: u32) -> u32 {
         (u64::from(part) * u64::from(self.count))
             .div_ceil(whole.max(self.count).max(1).into())
@@ -59,12 +59,12 @@ impl Grid {
     }
 
     /// Draws runs of dots, out of `whole`, and returns their number of cells.
-    fn fill(&self, canvas: &mut Canvas, runs: &[(u32, Ink)], whole: u32) -> u32 {
+    fn fill(&self, canvas: &mut Canvas, runs: &[(u32, Style)], whole: u32) -> u32 {
         let (mut sum, mut next) = (0, 0);
-        for &(count, ink) in runs {
+        for &(count, style) in runs {
             sum += count;
             let end = self.cells(sum, whole);
-            self.dots(canvas, Paint::Line(ink), next..end);
+            self.dots(canvas, Paint::Line(style), next..end);
             next = end;
         }
         next
@@ -77,21 +77,21 @@ impl Grid {
     }
 }
 
-/// The places of a row's queue and slots.
+/// The layout of a row's queue and slots.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Places {
+pub(super) struct RowLayout {
     pub rect: Rect,
-    /// Empty without a queue.
+    /// The queue's background; empty if the row has no queue.
     tray: Rect,
-    /// Its first cell is at the right, beside the slots.
+    /// The queue's cells. The first is at the right, beside the slots.
     queue: Grid,
     pub slots: Grid,
 }
 
-impl Places {
+impl RowLayout {
     pub(super) fn new(canvas: &Canvas, row: &Row, rect: Rect) -> Self {
         let pitch = canvas.radius() * 2.25;
-        let mut own = Self {
+        let mut layout = Self {
             rect,
             ..Self::default()
         };
@@ -112,37 +112,38 @@ impl Places {
                 width,
                 ..rect
             };
-            own.tray = Rect {
+            layout.tray = Rect {
                 width: rect.width - width - canvas.em * 0.5,
                 ..rect
             };
-            own.queue = Grid::new(
-                own.tray.grown(-2.0),
+            layout.queue = Grid::new(
+                layout.tray.grown(-2.0),
                 row.queue_scale,
                 wanted.pitch.max(pitch * 0.5).min(pitch * 0.75),
             );
-            if row.queue_scale > own.queue.count {
-                own.queue.count =
-                    own.queue.rows * ((own.tray.width - 4.0) / own.queue.pitch) as u32;
+            if row.queue_scale > layout.queue.count {
+                layout.queue.count =
+                    layout.queue.rows * ((layout.tray.width - 4.0) / layout.queue.pitch) as u32;
             }
-            let height = f64::from(own.queue.rows) * own.queue.pitch;
-            own.queue.first = Point::new(own.tray.right() - 2.0, rect.center().y + height / 2.0)
-                .shifted(-own.queue.pitch / 2.0, -own.queue.pitch / 2.0);
-            own.tray = Rect::around(
-                own.tray.center(),
-                own.tray.width,
+            let height = f64::from(layout.queue.rows) * layout.queue.pitch;
+            layout.queue.first =
+                Point::new(layout.tray.right() - 2.0, rect.center().y + height / 2.0)
+                    .shifted(-layout.queue.pitch / 2.0, -layout.queue.pitch / 2.0);
+            layout.tray = Rect::around(
+                layout.tray.center(),
+                layout.tray.width,
                 (height + 6.0).max(pitch).min(rect.height),
             );
             // A full queue fills its tray.
-            let columns = own.queue.count.div_ceil(own.queue.rows);
-            let width = (f64::from(columns) * own.queue.pitch + 4.0)
+            let columns = layout.queue.count.div_ceil(layout.queue.rows);
+            let width = (f64::from(columns) * layout.queue.pitch + 4.0)
                 .max(pitch)
-                .min(own.tray.width);
-            (own.tray.x, own.tray.width) = (own.tray.right() - width, width);
-            own.queue.pitch = -own.queue.pitch;
+                .min(layout.tray.width);
+            (layout.tray.x, layout.tray.width) = (layout.tray.right() - width, width);
+            layout.queue.pitch = -layout.queue.pitch;
         }
-        own.slots = Grid::new(slots, row.places, pitch);
-        own
+        layout.slots = Grid::new(slots, row.places, pitch);
+        layout
     }
 
     /// The position of a request at the head or the tail of the queue.
@@ -171,7 +172,7 @@ fn scale(row: &Row) -> u32 {
     (f64::from(length(row)) * f64::from(row.queue_scale)).sqrt() as u32
 }
 
-pub(super) fn draw(canvas: &mut Canvas, card: &Card, row: &Row, places: &Places) {
+pub(super) fn draw(canvas: &mut Canvas, card: &Card, row: &Row, places: &RowLayout) {
     let rect = places.rect;
     match row.content {
         Content::Work | Content::Pool => {
@@ -206,7 +207,7 @@ pub(super) fn draw(canvas: &mut Canvas, card: &Card, row: &Row, places: &Places)
                 let x = rect.x + (f64::from(index) + 0.5) * pitch;
                 symbols::disc(
                     canvas,
-                    chip.ink,
+                    chip.style,
                     Point::new(x, rect.center().y),
                     pitch * 0.43,
                 );
@@ -215,10 +216,11 @@ pub(super) fn draw(canvas: &mut Canvas, card: &Card, row: &Row, places: &Places)
         Content::Replicas => replicas(canvas, card, &row.chips, rect),
         Content::Log => log(canvas, &row.chips, rect),
         Content::Value => {
-            let width = (canvas.font(Ink::Plain).width("serves v000") + canvas.em).min(rect.width);
+            let width =
+                (canvas.font(Style::Plain).width("serves v000") + canvas.em).min(rect.width);
             let rect = Rect::around(rect.center(), width, rect.height.min(canvas.em * 2.0));
-            for own in &row.chips {
-                chip(canvas, own, rect);
+            for label in &row.chips {
+                chip(canvas, label, rect);
             }
         }
         Content::Keys => {}
@@ -227,17 +229,17 @@ pub(super) fn draw(canvas: &mut Canvas, card: &Card, row: &Row, places: &Places)
 
 /// A square with a text, or with a cross if it is bad and has no room for its text.
 fn chip(canvas: &mut Canvas, label: &Label, rect: Rect) {
-    let font = canvas.font(Ink::Plain);
+    let font = canvas.font(Style::Plain);
     let radius = rect.height.min(rect.width) * 0.2;
     if label.text.is_empty() {
-        return canvas.rect(Paint::Dashed(Ink::Idle), rect, radius);
+        return canvas.rect(Paint::Dashed(Style::Idle), rect, radius);
     }
-    canvas.rect(Paint::Tint(label.ink), rect, radius);
+    canvas.rect(Paint::Tint(label.style), rect, radius);
     let mut path = Path::default();
     if font.width(&label.text) <= rect.width - 1.0 && font.size <= rect.height {
         canvas.write(
             font,
-            text::class(label.ink),
+            text::class(label.style),
             (rect.center(), Anchor::Middle),
             rect.width,
             &label.text,
@@ -249,8 +251,8 @@ fn chip(canvas: &mut Canvas, label: &Label, rect: Rect) {
     } else {
         path.cross(rect.center(), radius * 1.2);
     }
-    if label.ink == Ink::Bad {
-        canvas.stroke(Paint::Line(Ink::Bad), path, 1.5);
+    if label.style == Style::Bad {
+        canvas.stroke(Paint::Line(Style::Bad), path, 1.5);
     }
 }
 
@@ -258,27 +260,27 @@ fn replicas(canvas: &mut Canvas, card: &Card, chips: &[Label], rect: Rect) {
     let grid = Grid::new(rect, chips.len().min(100) as u32, canvas.em * 2.2);
     let (columns, mut crosses) = (grid.count.div_ceil(grid.rows), Path::default());
     for index in 0..grid.count {
-        let own = &chips[index as usize * chips.len() / grid.count as usize];
+        let label = &chips[index as usize * chips.len() / grid.count as usize];
         let center = grid.cell(index % columns * grid.rows + index / columns);
         let cell = Rect::around(center, grid.pitch * 0.84, grid.pitch * 0.84);
         if chips.len() > 12 {
-            canvas.rect(Paint::Tint(own.ink), cell, grid.pitch * 0.17);
-            if own.ink == Ink::Bad {
+            canvas.rect(Paint::Tint(label.style), cell, grid.pitch * 0.17);
+            if label.style == Style::Bad {
                 crosses.cross(center, grid.pitch * 0.2);
             }
         } else {
-            chip(canvas, own, cell);
+            chip(canvas, label, cell);
             let [id, name] = [(&card.id, '/'), (&card.name.text, ' ')]
-                .map(|(stem, gap)| format!("{stem}{gap}{}", own.text));
+                .map(|(stem, gap)| format!("{stem}{gap}{}", label.text));
             canvas.targets.process((&id, &name), cell, 4.0);
         }
     }
-    canvas.stroke(Paint::Line(Ink::Bad), crosses, 1.5);
+    canvas.stroke(Paint::Line(Style::Bad), crosses, 1.5);
 }
 
 /// The last entries that fit. In a high box they wrap.
 pub(super) fn log(canvas: &mut Canvas, chips: &[Label], rect: Rect) {
-    let font = canvas.font(Ink::Plain);
+    let font = canvas.font(Style::Plain);
     let wanted = font.width("000") + canvas.em * 0.55;
     let columns = ((rect.width / wanted) as usize).max(1);
     let height = (canvas.em * 2.1).min(rect.height + 2.0);
@@ -290,7 +292,7 @@ pub(super) fn log(canvas: &mut Canvas, chips: &[Label], rect: Rect) {
     let shown = &chips[chips.len().saturating_sub(columns * rows)..];
     let width = (rect.width / columns.min(shown.len().max(6)) as f64).min(wanted * 1.4);
     let top = rect.center().y - height * shown.len().div_ceil(columns) as f64 / 2.0;
-    for (index, own) in shown.iter().enumerate() {
+    for (index, entry) in shown.iter().enumerate() {
         let cell = Rect::new(
             rect.x + (index % columns) as f64 * width,
             top + (index / columns) as f64 * height,
@@ -299,14 +301,17 @@ pub(super) fn log(canvas: &mut Canvas, chips: &[Label], rect: Rect) {
         );
         canvas.taken.push(cell);
         // The last three digits tell neighbours apart.
-        let text = own
+        let text = entry
             .text
-            .get(own.text.len().saturating_sub(3)..)
+            .get(entry.text.len().saturating_sub(3)..)
             .unwrap_or_default()
             .to_owned();
         chip(
             canvas,
-            &Label { ink: own.ink, text },
+            &Label {
+                style: entry.style,
+                text,
+            },
             cell.grown(-(height * 0.07).min(2.0)),
         );
     }

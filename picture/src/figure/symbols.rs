@@ -1,6 +1,6 @@
-//! Requests and their fates. Each meaning has a symbol, so colour never carries it alone.
+//! Symbols for requests and their outcomes. Each style has a symbol, so no meaning relies on colour alone.
 
-use netsplit_model::internal::drawing::{Ink, Label, Token};
+use netsplit_model::internal::drawing::{Label, Style, Token};
 
 use super::canvas::{Canvas, Layer, Paint, Path};
 use crate::geometry::{Point, Rect};
@@ -16,16 +16,16 @@ pub(super) const SIDES: [(f64, f64); 6] = [
     (-1.0, 1.0),
 ];
 
-/// A disc with the symbol of its meaning: a tick, a cross, a clock or a dash.
-pub(super) fn disc(canvas: &mut Canvas, ink: Ink, center: Point, radius: f64) {
-    canvas.circle(Paint::Solid(ink), center, radius);
+/// A disc with the symbol of its style: a tick, a cross, a clock or a dash.
+pub(super) fn disc(canvas: &mut Canvas, style: Style, center: Point, radius: f64) {
+    canvas.circle(Paint::Solid(style), center, radius);
     let at = |x: f64, y: f64| center.shifted(x * radius, y * radius);
     let mut path = Path::default();
-    match ink {
-        Ink::Good => path.lines(&[at(-0.42, 0.04), at(-0.12, 0.34), at(0.44, -0.3)]),
-        Ink::Bad => path.cross(center, radius * 0.34),
-        Ink::Waiting => path.lines(&[at(0.0, -0.52), at(0.0, 0.06), at(0.38, 0.28)]),
-        Ink::Idle => path.lines(&[at(-0.4, 0.0), at(0.4, 0.0)]),
+    match style {
+        Style::Good => path.lines(&[at(-0.42, 0.04), at(-0.12, 0.34), at(0.44, -0.3)]),
+        Style::Bad => path.cross(center, radius * 0.34),
+        Style::Waiting => path.lines(&[at(0.0, -0.52), at(0.0, 0.06), at(0.38, 0.28)]),
+        Style::Idle => path.lines(&[at(-0.4, 0.0), at(0.4, 0.0)]),
         _ => {}
     }
     canvas.stroke(Paint::Class("f-symbol"), path, radius * 0.2);
@@ -35,7 +35,7 @@ pub(super) fn disc(canvas: &mut Canvas, ink: Ink, center: Point, radius: f64) {
 pub(super) fn timer(canvas: &mut Canvas, center: Point, radius: f64, left: f64) {
     let mut path = Path::default();
     path.arc(center, radius, 1.0 - left.clamp(0.0, 1.0), 1.0);
-    canvas.stroke(Paint::Line(Ink::Waiting), path, canvas.em * 0.24);
+    canvas.stroke(Paint::Line(Style::Waiting), path, canvas.em * 0.24);
 }
 
 /// Draws tokens at their places, and returns the box of each.
@@ -48,10 +48,10 @@ pub(super) fn tokens(
     let mut boxes = Vec::new();
     for token in tokens {
         let radius = canvas.radius() * if token.attempt == 0 { 0.5 } else { 1.0 };
-        let (center, ink) = (place(token), token.label.ink);
+        let (center, style) = (place(token), token.label.style);
         canvas.circle(Paint::Class("p-ground"), center, radius + 2.0);
-        disc(canvas, ink, center, radius);
-        if ink == Ink::Repeat {
+        disc(canvas, style, center, radius);
+        if style == Style::Repeat {
             let number = token.attempt.to_string();
             canvas.write(
                 canvas.bold(),
@@ -72,15 +72,15 @@ pub(super) fn tokens(
 /// Writes each reason beside one of the tokens that have it, failures first.
 pub(super) fn reasons(canvas: &mut Canvas, tokens: &[Token], boxes: &[Rect]) {
     canvas.layer = Layer::Labels;
-    let mut told: Vec<&Label> = Vec::new();
+    let mut labelled: Vec<&Label> = Vec::new();
     for is_failure in [true, false] {
         for (token, rect) in tokens.iter().zip(boxes) {
             let label = &token.label;
-            if (label.ink == Ink::Bad) == is_failure
-                && !told.contains(&label)
+            if (label.style == Style::Bad) == is_failure
+                && !labelled.contains(&label)
                 && canvas.beside(label, *rect, &SIDES)
             {
-                told.push(label);
+                labelled.push(label);
             }
         }
     }
@@ -107,21 +107,21 @@ pub(super) fn wall(canvas: &mut Canvas, points: &[Point]) {
         zigzag.pop();
     }
     canvas.stroke(
-        Paint::Line(Ink::Bad),
+        Paint::Line(Style::Bad),
         Path::through(&zigzag),
         canvas.em * 0.18,
     );
 }
 
 /// Names a network partition at the first of these points that has room.
-pub(super) fn name_wall(canvas: &mut Canvas, points: &[Point]) {
+pub(super) fn label_partition(canvas: &mut Canvas, points: &[Point]) {
     let text = if canvas.is_narrow() {
         "partition"
     } else {
         "network partition"
     };
     let label = Label {
-        ink: Ink::Bad,
+        style: Style::Bad,
         text: text.to_owned(),
     };
     let size = canvas.em * 0.6;
@@ -130,7 +130,7 @@ pub(super) fn name_wall(canvas: &mut Canvas, points: &[Point]) {
         .any(|at| canvas.beside(&label, Rect::around(*at, size, size), &SIDES));
 }
 
-/// Starts and ends a move slowly.
+/// An ease-in-out curve for a progress from 0 to 1.
 pub(super) fn eased(progress: f64) -> f64 {
     let progress = progress.clamp(0.0, 1.0);
     progress * 0.6 + 0.4 * progress * progress * (3.0 - 2.0 * progress)

@@ -1,6 +1,6 @@
 //! The words of a figure. A label is drawn only where it covers no other, and only while the figure has few words.
 
-use netsplit_model::internal::drawing::{Ink, Label};
+use netsplit_model::internal::drawing::{Label, Style};
 
 use super::canvas::{Canvas, Layer, Paint, Path, snap};
 use crate::geometry::{Point, Rect};
@@ -58,7 +58,7 @@ impl Font {
 }
 
 /// The CSS class that colours a text.
-pub(super) fn class(ink: Ink) -> &'static str {
+pub(super) fn class(style: Style) -> &'static str {
     const CLASSES: [&str; 8] = [
         "f-text",
         "f-text-accent",
@@ -69,7 +69,7 @@ pub(super) fn class(ink: Ink) -> &'static str {
         "f-text-idle",
         "f-text-network",
     ];
-    CLASSES[ink as usize]
+    CLASSES[style as usize]
 }
 
 fn words(text: &str) -> usize {
@@ -86,8 +86,8 @@ impl Canvas {
         }
     }
 
-    /// The font of a label. One that has a meaning is bold.
-    pub(super) fn font(&self, ink: Ink) -> Font {
+    /// The font of a label, which is bold unless the style is plain.
+    pub(super) fn font(&self, style: Style) -> Font {
         let size = if self.em > 14.0 {
             (self.em * 0.92).round()
         } else {
@@ -95,7 +95,7 @@ impl Canvas {
         };
         Font {
             size,
-            is_bold: matches!(ink, Ink::Bad | Ink::Waiting | Ink::Repeat) && self.em > 13.0,
+            is_bold: matches!(style, Style::Bad | Style::Waiting | Style::Repeat) && self.em > 13.0,
         }
     }
 
@@ -158,7 +158,7 @@ impl Canvas {
         if !fits(font, &lines) {
             font = Font {
                 is_bold: false,
-                ..self.font(Ink::Plain)
+                ..self.font(Style::Plain)
             };
             lines = font.wrap(&name.text, rect.width);
         }
@@ -167,7 +167,7 @@ impl Canvas {
             if let Some((stem, number)) = name
                 .text
                 .rsplit_once(' ')
-                .filter(|own| own.1.parse::<u32>().is_ok())
+                .filter(|(_, suffix)| suffix.parse::<u32>().is_ok())
             {
                 let room = (rect.width - font.width(number) - font.size * 0.4) * font.face().size()
                     / font.size;
@@ -176,10 +176,10 @@ impl Canvas {
         }
         self.lines(
             font,
-            if name.ink == Ink::Plain {
+            if name.style == Style::Plain {
                 "p-live"
             } else {
-                class(name.ink)
+                class(name.style)
             },
             place,
             &lines,
@@ -195,7 +195,7 @@ impl Canvas {
 
     /// Draws a label in a box if it fits there, wrapped if need be. True if it is drawn or empty.
     pub(super) fn label(&mut self, label: &Label, (rect, anchor): (Rect, Anchor)) -> bool {
-        let bold = self.font(label.ink);
+        let bold = self.font(label.style);
         label.text.is_empty()
             || [
                 bold,
@@ -208,17 +208,17 @@ impl Canvas {
             .any(|font| {
                 let lines = font.wrap(&label.text, rect.width);
                 let (width, height) = (font.widest(&lines), font.line() * lines.len() as f64);
-                let mut own = Rect::around(rect.center(), width, height - 2.0);
+                let mut bounds = Rect::around(rect.center(), width, height - 2.0);
                 match anchor {
-                    Anchor::Start => own.x = rect.x,
+                    Anchor::Start => bounds.x = rect.x,
                     Anchor::Middle => {}
-                    Anchor::End => own.x = rect.right() - width,
+                    Anchor::End => bounds.x = rect.right() - width,
                 }
                 let fits = width <= rect.width
                     && height <= rect.height + 2.5
-                    && self.is_free(own, &label.text);
+                    && self.is_free(bounds, &label.text);
                 if fits {
-                    self.lines(font, class(label.ink), (rect, anchor), &lines);
+                    self.lines(font, class(label.style), (rect, anchor), &lines);
                 }
                 fits
             })
@@ -226,7 +226,7 @@ impl Canvas {
 
     /// Draws a label at the first free side of a box. A side is a direction, such as `(0.0, -1.0)` for above.
     pub(super) fn beside(&mut self, label: &Label, around: Rect, sides: &[(f64, f64)]) -> bool {
-        let font = self.font(label.ink);
+        let font = self.font(label.style);
         let whole = font.width(&label.text);
         for room in [whole, whole * 0.65] {
             let lines = font.wrap(&label.text, room + 0.1);
@@ -243,7 +243,7 @@ impl Canvas {
                 if width > 0.0 && self.is_free(rect.grown(-0.5), &label.text) {
                     self.lines(
                         font,
-                        &[class(label.ink), " p-over"].concat(),
+                        &[class(label.style), " p-over"].concat(),
                         (rect, Anchor::Middle),
                         &lines,
                     );
@@ -281,10 +281,10 @@ impl Canvas {
         self.layer = Layer::Callout;
         let mut band = self.callout_band();
         band.width -= margin;
-        let (least, mut font) = (self.em.max(12.0), self.bold());
+        let (min_size, mut font) = (self.em.max(12.0), self.bold());
         font.size = (self.em * band.width / font.width(&callout.text).max(1.0))
             .floor()
-            .clamp(least, (self.em * 1.4).floor());
+            .clamp(min_size, (self.em * 1.4).floor());
         let mut lines = font.wrap(&callout.text, band.width);
         if lines.len() > 2 {
             lines[1] = lines[1..].concat();
@@ -298,10 +298,10 @@ impl Canvas {
         let rect = Rect { x, width, ..band }.shifted(0.0, -1.0);
         self.lines(
             font,
-            if callout.ink == Ink::Plain {
+            if callout.style == Style::Plain {
                 "p-live"
             } else {
-                class(callout.ink)
+                class(callout.style)
             },
             (rect, Anchor::Middle),
             &lines,
@@ -318,7 +318,7 @@ impl Canvas {
             );
             if !self.taken.iter().any(|other| other.overlaps(&gap)) {
                 self.path(
-                    Paint::Dashed(callout.ink),
+                    Paint::Dashed(callout.style),
                     Path::through(&[gap.y, gap.bottom()].map(|y| Point::new(middle, y))),
                 );
             }

@@ -22,14 +22,14 @@ pub(super) fn align(grid: &mut Grid) {
     let both = grid.links.iter().flat_map(|(a, b)| [(*a, *b), (*b, *a)]);
     let neighbours = Neighbours::new(grid.items.len(), both);
     for layer in 0..grid.layers.len() {
-        settle(grid, layer, bounds, |_, _| 0.0);
+        place_layer(grid, layer, bounds, |_, _| 0.0);
     }
     for sweep in 0..SWEEPS {
         for step in 0..grid.layers.len() {
             let last = grid.layers.len() - 1;
             let layer = if sweep % 2 == 0 { step } else { last - step };
-            settle(grid, layer, bounds, |grid, item| {
-                wish(grid, &neighbours, item, pitch)
+            place_layer(grid, layer, bounds, |grid, item| {
+                target(grid, &neighbours, item, pitch)
             });
         }
     }
@@ -44,17 +44,17 @@ pub(super) fn longest(grid: &Grid) -> f64 {
 
 /// The distance between two rows that the scenario specifies.
 fn pitch(grid: &Grid) -> f64 {
-    let solid = grid.items.iter().filter(|item| item.solid);
-    let tallest = solid.map(|item| item.cross).fold(0.0, f64::max);
+    let boxes = grid.items.iter().filter(|item| item.is_box);
+    let tallest = boxes.map(|item| item.cross).fold(0.0, f64::max);
     tallest + grid.gaps.boxes
 }
 
 /// The target centre of an item: that of its row, or the mean of its neighbours.
-fn wish(grid: &Grid, neighbours: &Neighbours, item: usize, pitch: f64) -> f64 {
+fn target(grid: &Grid, neighbours: &Neighbours, item: usize, pitch: f64) -> f64 {
     if let (true, Some(row)) = (grid.placed, grid.items[item].row) {
         return row * pitch;
     }
-    let mean = neighbours.mean(item, |other| grid.items[other].middle);
+    let mean = neighbours.mean(item, |neighbour| grid.items[neighbour].middle);
     mean.unwrap_or(grid.items[item].middle)
 }
 
@@ -65,43 +65,48 @@ fn offsets(grid: &Grid, layer: usize) -> (Vec<f64>, f64) {
     let mut middles = Vec::with_capacity(items.len());
     let mut end: f64 = 0.0;
     for (place, item) in items.iter().enumerate() {
-        let own = &grid.items[*item];
+        let vertex = &grid.items[*item];
         if place > 0 {
             let above = &grid.items[items[place - 1]];
             end += if above.below.is_some() {
                 grid.gaps.stacked
-            } else if own.solid && above.solid {
+            } else if vertex.is_box && above.is_box {
                 grid.gaps.boxes
             } else {
                 grid.gaps.passage
             };
         }
-        middles.push(end + own.cross / 2.0);
-        end += own.cross;
+        middles.push(end + vertex.cross / 2.0);
+        end += vertex.cross;
     }
     (middles, end)
 }
 
 /// Moves a layer's items as close to their targets as the gaps and bounds allow.
-fn settle(grid: &mut Grid, layer: usize, bounds: (f64, f64), wish: impl Fn(&Grid, usize) -> f64) {
+fn place_layer(
+    grid: &mut Grid,
+    layer: usize,
+    bounds: (f64, f64),
+    target: impl Fn(&Grid, usize) -> f64,
+) {
     let (packed, length) = offsets(grid, layer);
     let items = grid.layers[layer].items.clone();
-    let wishes: Vec<f64> = items
+    let targets: Vec<f64> = items
         .iter()
         .zip(&packed)
-        .map(|(item, place)| wish(grid, *item) - place)
+        .map(|(item, place)| target(grid, *item) - place)
         .collect();
     let slack = (bounds.0, (bounds.1 - length).max(bounds.0));
-    for ((item, place), shift) in items.iter().zip(&packed).zip(rising(&wishes)) {
+    for ((item, place), shift) in items.iter().zip(&packed).zip(isotonic_regression(&targets)) {
         grid.items[*item].middle = place + shift.clamp(slack.0, slack.1);
     }
 }
 
 /// Isotonic regression: the non-decreasing sequence that is closest to the targets.
-fn rising(wishes: &[f64]) -> Vec<f64> {
+fn isotonic_regression(targets: &[f64]) -> Vec<f64> {
     let mut pools: Vec<(f64, usize)> = Vec::new();
-    for wish in wishes {
-        let mut pool = (*wish, 1);
+    for target in targets {
+        let mut pool = (*target, 1);
         while let Some(before) = pools.pop_if(|before| before.0 > pool.0) {
             let count = before.1 + pool.1;
             let sum = before.0 * before.1 as f64 + pool.0 * pool.1 as f64;
@@ -120,9 +125,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn wishes_that_fall_are_pooled() {
-        assert_eq!(rising(&[1.0, 3.0, 2.0, 4.0]), [1.0, 2.5, 2.5, 4.0]);
-        assert_eq!(rising(&[3.0, 2.0, 1.0]), [2.0, 2.0, 2.0]);
-        assert!(rising(&[]).is_empty());
+    fn decreasing_targets_are_pooled() {
+        assert_eq!(
+            isotonic_regression(&[1.0, 3.0, 2.0, 4.0]),
+            [1.0, 2.5, 2.5, 4.0]
+        );
+        assert_eq!(isotonic_regression(&[3.0, 2.0, 1.0]), [2.0, 2.0, 2.0]);
+        assert!(isotonic_regression(&[]).is_empty());
     }
 }

@@ -4,8 +4,8 @@ use netsplit_base::topology::Topology;
 
 use super::grid::Grid;
 use super::{
-    Direction, FOOT, Layout, MARGIN, NodeBox, PRESSURE, SCREEN, Spacing, compact, measure, order,
-    placement, rank, routing, stack,
+    Direction, FOOTER_HEIGHT, Layout, MARGIN, MAX_COMPACTION, NodeBox, SCREEN_WIDTH, Spacing,
+    compact, measure, order, placement, rank, routing, stack,
 };
 
 /// Larger systems get compact nodes.
@@ -55,7 +55,7 @@ impl Layout {
             return Self::wired(topology, boxes, curves, direction, None);
         }
         let size = (size.0.max(200.0), size.1.max(200.0));
-        let room = (size.0 - 2.0 * MARGIN, size.1 - 2.0 * MARGIN - FOOT);
+        let room = (size.0 - 2.0 * MARGIN, size.1 - 2.0 * MARGIN - FOOTER_HEIGHT);
         let arranged = |mut grid: Grid| {
             order::order(&mut grid);
             stack::stack(&mut grid, &calls);
@@ -64,8 +64,8 @@ impl Layout {
         if is_compact {
             return arranged(compact_grid(topology, &boxes, &calls, direction, room));
         }
-        let grids =
-            (0..=PRESSURE).map(|pressure| Grid::of(topology, &boxes, &calls, direction, pressure));
+        let grids = (0..=MAX_COMPACTION)
+            .map(|compaction| Grid::of(topology, &boxes, &calls, direction, compaction));
         best_fit(grids.map(arranged), size, |layout| {
             (layout.width, layout.height)
         })
@@ -80,7 +80,12 @@ impl Layout {
         if positions.is_empty() {
             return Self::of(topology, direction);
         }
-        Self::for_canvas(topology, direction, (SCREEN, f64::INFINITY), positions)
+        Self::for_canvas(
+            topology,
+            direction,
+            (SCREEN_WIDTH, f64::INFINITY),
+            positions,
+        )
     }
 }
 

@@ -3,7 +3,7 @@
 use netsplit_base::topology::Topology;
 
 use super::canvas::MAX_DETAILED_NODES;
-use super::{Direction, FOOT, Layout, MARGIN, extent};
+use super::{Direction, FOOTER_HEIGHT, Layout, MARGIN, extent};
 
 /// Detailed nodes are not drawn smaller than this, which leaves their names 13 pixels high.
 const MIN_DETAILED_SCALE: f64 = 0.96;
@@ -98,7 +98,7 @@ impl Layout {
             },
         );
         self.width = (content.width + 2.0 * margin.0).max(MIN_WIDTH);
-        self.height = content.height + margin.1 + MARGIN + FOOT;
+        self.height = content.height + margin.1 + MARGIN + FOOTER_HEIGHT;
         let (dx, dy) = (self.width / 2.0 - content.center().x, margin.1 - content.y);
         for node in &mut self.boxes {
             node.shift(dx, dy);

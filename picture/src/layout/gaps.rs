@@ -7,23 +7,23 @@ pub(super) const SWING: f64 = 46.0;
 
 #[derive(Clone, Copy)]
 pub(super) struct Gaps {
-    /// Between layers, if there is room.
+    /// The preferred gap between layers.
     pub(super) layers: f64,
-    /// Between layers on a wide screen, at least.
+    /// The minimum gap between layers on a wide screen.
     pub(super) min_layers: f64,
-    /// Between two boxes of a layer.
+    /// The gap between two boxes of a layer.
     pub(super) boxes: f64,
-    /// Between two boxes of a layer that a straight line joins.
+    /// The gap between two boxes of a layer that a straight line joins.
     pub(super) stacked: f64,
-    /// Between a passage and its neighbour.
+    /// The gap between a passage (dummy vertex) and its neighbour.
     pub(super) passage: f64,
-    /// Added between two layers where calls cross, at most.
+    /// The maximum extra gap between two layers whose calls cross.
     pub(super) crossing: f64,
     pub(super) swing: f64,
 }
 
 impl Gaps {
-    /// For compact nodes, whose calls have no tags.
+    /// The gaps for compact nodes, whose calls have no labels.
     pub(super) const COMPACT: Self = Self {
         layers: 52.0,
         min_layers: 32.0,
@@ -34,7 +34,7 @@ impl Gaps {
         swing: 20.0,
     };
 
-    /// With room for a tag at each call.
+    /// The gaps for detailed nodes, with room for a label on each call.
     pub(super) fn detailed(direction: Direction) -> Self {
         let (layers, boxes) = match direction {
             Direction::Across => (124.0, 26.0),

@@ -13,22 +13,22 @@ use crate::geometry::{Point, Rect};
 use crate::steps;
 
 /// The width available on a phone.
-pub(super) const DOWN_WIDTH: f64 = 346.0;
+pub(super) const PHONE_WIDTH: f64 = 346.0;
 /// Shortest layer that is worth splitting on a wide screen.
-const LEAST_SPLIT: f64 = 620.0;
+const MIN_SPLIT_LENGTH: f64 = 620.0;
 /// Up to this many siblings, such as the shards of a router, always stay in one column on a wide screen.
 const MAX_SIBLINGS: usize = 10;
 
 /// Longest layer that two others may be folded into.
-const LONGEST_FOLD: f64 = 680.0;
+const MAX_FOLD_LENGTH: f64 = 680.0;
 /// How much shorter a phone's layers get per compaction level, to leave room for passages.
-const SHORTER: f64 = 24.0;
+const SHORTENING_PER_LEVEL: f64 = 24.0;
 /// Desired ratio of width to height of a layout on a wide screen.
 const ASPECT: f64 = 1.9;
 /// Extent of a passage.
 const PASSAGE: f64 = 8.0;
 /// The budget of passages per box and per call.
-const PASSAGES_APIECE: usize = 12;
+const PASSAGE_BUDGET: usize = 12;
 
 /// Layers of boxes and passages.
 pub(super) struct Grid {
@@ -49,7 +49,7 @@ pub(super) struct Grid {
 #[derive(Clone, Debug)]
 pub(super) struct Item {
     /// True for a box, false for a passage.
-    pub(super) solid: bool,
+    pub(super) is_box: bool,
     pub(super) layer: usize,
     /// Size in the flow direction.
     pub(super) along: f64,
@@ -72,18 +72,18 @@ pub(super) struct Layer {
 }
 
 impl Grid {
-    /// Builds the grid. Each level of `pressure` narrows it: by one layer on a wide screen, or by shortening the layers on a phone.
+    /// Builds the grid. Each level of `compaction` narrows it: by one layer on a wide screen, or by shortening the layers on a phone.
     pub(super) fn of(
         topology: &Topology,
         boxes: &[NodeBox],
         calls: &[(usize, usize)],
         direction: Direction,
-        pressure: u32,
+        compaction: u32,
     ) -> Self {
         let items = items(topology, boxes, direction);
         let groups = groups(&rank::ranks(topology, calls), calls, &items);
-        let split = split(&groups, &items, direction, pressure);
-        let whole = pressure == 0 && split.len() == groups.len();
+        let split = split(&groups, &items, direction, compaction);
+        let whole = compaction == 0 && split.len() == groups.len();
         let placed = whole && topology.nodes.iter().all(|node| node.place.is_some());
         Self {
             placed,
@@ -182,7 +182,7 @@ impl Grid {
         for (from, to) in calls {
             crossing[self.crossed(*from, *to)] += 1;
         }
-        let mut room = PASSAGES_APIECE * (self.items.len() + calls.len());
+        let mut room = PASSAGE_BUDGET * (self.items.len() + calls.len());
         let all = crossing.iter().enumerate();
         all.take_while(|(layers, calls)| {
             let left = room.checked_sub(*layers * **calls);
@@ -195,8 +195,8 @@ impl Grid {
 
     /// Number of layers between the ends of a call.
     fn crossed(&self, from: usize, to: usize) -> usize {
-        let (one, other) = (self.items[from].layer, self.items[to].layer);
-        one.abs_diff(other).saturating_sub(1)
+        let (from_layer, to_layer) = (self.items[from].layer, self.items[to].layer);
+        from_layer.abs_diff(to_layer).saturating_sub(1)
     }
 
     /// Gives a call its passages through the layers between its ends.
@@ -222,7 +222,7 @@ impl Grid {
         }
         let index = self.items.len();
         self.items.push(Item {
-            solid: false,
+            is_box: false,
             layer,
             along: 0.0,
             cross: PASSAGE,
@@ -257,12 +257,12 @@ impl Grid {
 
     /// Width and height with the smallest gaps.
     pub(super) fn min_size(&self) -> (f64, f64) {
-        let corner = self.point(self.least_width(), align::longest(self));
+        let corner = self.point(self.min_width(), align::longest(self));
         (corner.x, corner.y)
     }
 
     /// The total width of the layers with minimal gaps.
-    pub(super) fn least_width(&self) -> f64 {
+    pub(super) fn min_width(&self) -> f64 {
         let layers = self.layers.iter();
         layers.fold(-self.gaps.min_layers, |sum, layer| {
             sum + thickness(&layer.items, &self.items) + self.gaps.min_layers
@@ -276,14 +276,14 @@ impl Grid {
             links[self.items[*upper].layer] += 1;
         }
         let pleasant = |(pair, links): (&[Layer], usize)| {
-            // Without a crossing there are fewer calls than ends.
+            // A crossing-free pair of layers has fewer edges than vertices.
             let crosses = links >= pair[0].items.len() + pair[1].items.len();
             self.gaps.layers + if crosses { self.gaps.crossing } else { 0.0 }
         };
         let mut gaps: Vec<f64> = self.layers.windows(2).zip(links).map(pleasant).collect();
         if self.direction == Direction::Across {
             let wanted: f64 = gaps.iter().map(|gap| gap - self.gaps.min_layers).sum();
-            let share = ((room - self.least_width()) / wanted).clamp(0.0, 1.0);
+            let share = ((room - self.min_width()) / wanted).clamp(0.0, 1.0);
             for gap in &mut gaps {
                 *gap = (self.gaps.min_layers + (*gap - self.gaps.min_layers) * share).floor();
             }
@@ -299,7 +299,7 @@ impl Grid {
             let largest = thickness(&self.layers[index].items, &self.items);
             let layer = &mut self.layers[index];
             if self.direction == Direction::Across {
-                even(&mut self.items, &layer.items, largest);
+                equalize_widths(&mut self.items, &layer.items, largest);
             }
             layer.start = start;
             layer.end = start + largest;
@@ -317,24 +317,24 @@ impl Grid {
 
     /// The start and end of an item in the flow direction.
     pub(super) fn ends(&self, item: usize) -> (f64, f64) {
-        let own = &self.items[item];
-        let layer = &self.layers[own.layer];
+        let vertex = &self.items[item];
+        let layer = &self.layers[vertex.layer];
         let start = match self.direction {
-            Direction::Across => f64::midpoint(layer.start, layer.end) - own.along / 2.0,
+            Direction::Across => f64::midpoint(layer.start, layer.end) - vertex.along / 2.0,
             // Rows read best when the names stand on one line.
             Direction::Down => layer.start,
         };
-        (start, start + own.along)
+        (start, start + vertex.along)
     }
 
     /// Moves the boxes to their places.
-    pub(super) fn seat(&self, boxes: &mut [NodeBox]) {
+    pub(super) fn place_boxes(&self, boxes: &mut [NodeBox]) {
         for (index, node) in boxes.iter_mut().enumerate() {
-            let own = &self.items[index];
-            let corner = self.point(self.ends(index).0, own.middle - own.cross / 2.0);
+            let vertex = &self.items[index];
+            let corner = self.point(self.ends(index).0, vertex.middle - vertex.cross / 2.0);
             match self.direction {
-                Direction::Across => measure::widen(node, own.along),
-                Direction::Down => node.rect.height = own.along,
+                Direction::Across => measure::widen(node, vertex.along),
+                Direction::Down => node.rect.height = vertex.along,
             }
             node.shift(corner.x - node.rect.x, corner.y - node.rect.y);
         }
@@ -342,10 +342,10 @@ impl Grid {
 }
 
 /// Gives a layer's boxes the same width if their widths are similar.
-fn even(items: &mut [Item], layer: &[usize], largest: f64) {
+fn equalize_widths(items: &mut [Item], layer: &[usize], largest: f64) {
     for index in layer {
         let item = &mut items[*index];
-        if item.solid && item.along > 0.7 * largest {
+        if item.is_box && item.along > 0.7 * largest {
             item.along = largest;
         }
     }
@@ -366,7 +366,7 @@ fn items(topology: &Topology, boxes: &[NodeBox], direction: Direction) -> Vec<It
             Direction::Down => (height, width),
         };
         Item {
-            solid: true,
+            is_box: true,
             layer: 0,
             along,
             cross,
@@ -421,12 +421,15 @@ fn split(
     groups: &[Vec<usize>],
     items: &[Item],
     direction: Direction,
-    pressure: u32,
+    compaction: u32,
 ) -> Vec<Vec<usize>> {
     let gaps = Gaps::detailed(direction);
     let (limit, folds) = match direction {
-        Direction::Down => (DOWN_WIDTH + 1.0 - SHORTER * f64::from(pressure), 0),
-        Direction::Across => (limit_across(groups, items, gaps), pressure),
+        Direction::Down => (
+            PHONE_WIDTH + 1.0 - SHORTENING_PER_LEVEL * f64::from(compaction),
+            0,
+        ),
+        Direction::Across => (limit_across(groups, items, gaps), compaction),
     };
     let space = gaps.boxes;
     let pieces = groups.iter().flat_map(|group| match direction {
@@ -435,15 +438,15 @@ fn split(
     });
     let mut layers = pieces.collect();
     for _ in 0..folds {
-        fold(&mut layers, items, space, LONGEST_FOLD);
+        fold(&mut layers, items, space, MAX_FOLD_LENGTH);
     }
     layers
 }
 
-/// Makes one layer of the two neighbours that are shortest together. Returns false if it would be longer than `limit`.
+/// Merges the two adjacent layers with the smallest total length. Returns false if that exceeds `limit`.
 fn fold(layers: &mut Vec<Vec<usize>>, items: &[Item], space: f64, limit: f64) -> bool {
-    let own = |layer: usize| length(&layers[layer], items, space);
-    let together = |second: &usize| own(second - 1) + own(*second);
+    let layer_length = |layer: usize| length(&layers[layer], items, space);
+    let together = |second: &usize| layer_length(second - 1) + layer_length(*second);
     let short = (1..layers.len()).filter(|second| together(second) <= limit);
     let Some(second) = short.min_by_key(|second| together(second) as u32) else {
         return false;
@@ -466,14 +469,14 @@ fn limit_across(groups: &[Vec<usize>], items: &[Item], gaps: Gaps) -> f64 {
         let height = layers
             .iter()
             .map(|layer| length(layer, items, space))
-            .fold(LEAST_SPLIT / 2.0, f64::max);
+            .fold(MIN_SPLIT_LENGTH / 2.0, f64::max);
         libm::log(width / height / ASPECT).abs()
     };
     (0..40)
-        .map(|step| LEAST_SPLIT * libm::pow(1.1, f64::from(step)))
+        .map(|step| MIN_SPLIT_LENGTH * libm::pow(1.1, f64::from(step)))
         .map(|limit| (error(limit), limit))
         .min_by(|a, b| a.0.total_cmp(&b.0))
-        .map_or(LEAST_SPLIT, |(_, limit)| limit)
+        .map_or(MIN_SPLIT_LENGTH, |(_, limit)| limit)
 }
 
 fn length(layer: &[usize], items: &[Item], space: f64) -> f64 {
@@ -485,17 +488,17 @@ fn pieces(group: &[usize], items: &[Item], limit: f64, space: f64) -> Vec<Vec<us
     steps::count(group.len());
     let total = length(group, items, space);
     let target = total / ((total - space) / limit).ceil().max(1.0);
-    let mut all: Vec<Vec<usize>> = vec![Vec::new()];
+    let mut pieces: Vec<Vec<usize>> = vec![Vec::new()];
     let mut used = 0.0;
     for item in group {
         let more = items[*item].cross + space;
         let full = used + more - space > limit || used + more / 2.0 > target;
         if full && used > 0.0 {
-            all.push(Vec::new());
+            pieces.push(Vec::new());
             used = 0.0;
         }
         used += more;
-        all.last_mut().expect("one piece at least").push(*item);
+        pieces.last_mut().expect("one piece at least").push(*item);
     }
-    all
+    pieces
 }

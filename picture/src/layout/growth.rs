@@ -51,9 +51,9 @@ fn size(topology: &Topology) -> usize {
 }
 
 /// Calls to pseudorandom nodes, including long edges and back edges.
-fn scattered(nodes: u32, each: u32) -> impl Iterator<Item = (u32, u32)> {
+fn scattered(nodes: u32, calls_per_node: u32) -> impl Iterator<Item = (u32, u32)> {
     let hash = move |number: u32| (number.wrapping_mul(0x9e37_79b9) >> 8) % nodes;
-    (0..nodes * each).map(move |number| (number / each, hash(number)))
+    (0..nodes * calls_per_node).map(move |number| (number / calls_per_node, hash(number)))
 }
 
 type Shape = (&'static str, fn(u32) -> Topology);
@@ -77,7 +77,7 @@ const SHAPES: [Shape; 7] = [
     }),
 ];
 
-// Quadratic cost would double the steps for each thing. What longer layers add for a while is bounded by the passages
+// Quadratic cost would double the steps per element. The extra cost of longer layers is bounded by the number of passages
 // that a call may have.
 #[test]
 #[ignore = "slow: cargo xtask test"]
@@ -85,9 +85,9 @@ fn twice_the_nodes_take_about_twice_the_steps() {
     for (name, shape) in SHAPES {
         for direction in [Direction::Across, Direction::Down] {
             let (small, large) = (shape(200), shape(400));
-            let each =
+            let steps_per_element =
                 |topology: &Topology| steps(topology, direction) as f64 / size(topology) as f64;
-            let growth = each(&large) / each(&small);
+            let growth = steps_per_element(&large) / steps_per_element(&small);
             assert!(growth < 1.6, "{name}, {direction:?}: {growth:.2} for each");
         }
     }
@@ -95,11 +95,11 @@ fn twice_the_nodes_take_about_twice_the_steps() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn everybody_may_call_everybody() {
+fn layout_cost_scales_on_a_complete_graph() {
     let calls = |n: u32| (0..n).flat_map(move |from| (0..n).map(move |to| (from, to)));
     let (small, large) = (system(20, 1, calls(20)), system(40, 1, calls(40)));
-    let each =
+    let steps_per_element =
         |topology: &Topology| steps(topology, Direction::Across) as f64 / size(topology) as f64;
-    let growth = each(&large) / each(&small);
+    let growth = steps_per_element(&large) / steps_per_element(&small);
     assert!(growth < 1.5, "{growth:.2} for each call");
 }

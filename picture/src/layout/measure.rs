@@ -3,7 +3,7 @@
 use netsplit_base::sort;
 use netsplit_base::topology::{NodeShape, Topology};
 
-use super::{Crowd, Form, NodeBox, Seat, Spacing, ZoneBox, ring};
+use super::{Crowd, Form, NodeBox, ProcessPosition, Spacing, ZoneBox, ring};
 use crate::geometry::{Point, Rect};
 use crate::lettering::{self, Face};
 use crate::steps;
@@ -13,15 +13,15 @@ pub(crate) const RADIUS: f64 = 14.0;
 /// Side of the cell of a process.
 pub(crate) const CELL: f64 = 20.0;
 /// Maximum number of processes drawn as circles.
-const MOST_CIRCLES: usize = 12;
+const MAX_CIRCLES: usize = 12;
 /// Maximum number of processes drawn as cells.
-const MOST_CELLS: usize = 64;
+const MAX_CELLS: usize = 64;
 /// Padding inside a box.
 const PADDING: f64 = 12.0;
 /// Maximum text width in a box: about 40 characters.
-const WIDEST: f64 = 340.0;
+const MAX_TEXT_WIDTH: f64 = 340.0;
 /// Widest line of details, which matter less than the name.
-const WIDEST_DETAIL: f64 = 240.0;
+const MAX_DETAIL_WIDTH: f64 = 240.0;
 /// Height of the three lines of text with the space above them.
 const TEXT_HEIGHT: f64 = 66.0;
 /// Height of one more line of text.
@@ -47,29 +47,31 @@ pub(crate) fn has_zones(topology: &Topology) -> bool {
 
 /// The zone of a node whose processes all run in the same one.
 pub(crate) fn only_zone<'a>(topology: &'a Topology, node: &NodeShape) -> Option<&'a str> {
-    let own = topology.processes.iter().skip(node.first as usize);
-    let mut zones = own
+    let processes = topology.processes.iter().skip(node.first as usize);
+    let mut zones = processes
         .take(node.replicas as usize)
-        .map(|one| one.zone.as_str());
+        .map(|process| process.zone.as_str());
     zones
         .next()
         .filter(|first| zones.all(|zone| zone == *first))
 }
 
 fn measured(topology: &Topology, node: &NodeShape, zoned: bool, spacing: Spacing) -> NodeBox {
-    let label = Face::Name.fit(&node_label(node), WIDEST).into_owned();
-    let (least, beside) = least_width(node, &label, spacing);
+    let label = Face::Name
+        .fit(&node_label(node), MAX_TEXT_WIDTH)
+        .into_owned();
+    let (narrowest, beside) = min_width(node, &label, spacing);
     let detail = lettering::shown(&node.detail, 80);
-    let details = details(&detail, least - beside, spacing);
+    let details = details(&detail, narrowest - beside, spacing);
     let widths = details.iter().map(|line| Face::Detail.width(line) + beside);
-    let text_width = widths.fold(least, f64::max);
+    let text_width = widths.fold(narrowest, f64::max);
     let members = members(topology, node);
     let spans_zones = zoned && only_zone(topology, node).is_none();
     let blocks = blocks(topology, &members, spans_zones);
     let crowd = if ring::is_open(topology, node) {
         ring::crowd(blocks, text_width, spacing)
     } else {
-        crowded(&members, blocks, text_width, spacing)
+        arrange_processes(&members, blocks, text_width, spacing)
     };
     boxed(label, details, text_width, crowd)
 }
@@ -92,24 +94,24 @@ fn details(text: &str, room: f64, spacing: Spacing) -> Vec<String> {
     let narrowest = halves.min_by_key(|lines| lines.iter().map(|line| width(line) as u32).max());
     let lines = narrowest.unwrap_or_else(|| vec![text]).into_iter();
     lines
-        .map(|line| Face::Detail.fit(line, WIDEST_DETAIL).into_owned())
+        .map(|line| Face::Detail.fit(line, MAX_DETAIL_WIDTH).into_owned())
         .collect()
 }
 
 /// A node's minimum width without its details, and the width reserved beside the details.
-fn least_width(node: &NodeShape, label: &str, spacing: Spacing) -> (f64, f64) {
-    // A lone process stands at the end of the first two lines, else a sign at the end of the first.
+fn min_width(node: &NodeShape, label: &str, spacing: Spacing) -> (f64, f64) {
+    // A single process sits at the end of the first two text lines. Otherwise an icon ends the first line.
     let (first, second) = if node.replicas == 1 {
         (2.0 * RADIUS + 4.0, 2.0 * RADIUS + 4.0)
     } else {
         (22.0, 0.0)
     };
-    let live = Face::Detail.width(usual_numbers(node, spacing));
+    let live = Face::Detail.width(typical_metrics(node, spacing));
     (live.max(Face::Name.width(label) + first), second)
 }
 
 /// A typical long line of live metrics, for sizing the box. Longer lines are abbreviated.
-fn usual_numbers(node: &NodeShape, spacing: Spacing) -> &'static str {
+fn typical_metrics(node: &NodeShape, spacing: Spacing) -> &'static str {
     match spacing {
         _ if node.kind == "client" => "sends 12,345 /s",
         Spacing::Wide => "88 % busy, 88 waiting",
@@ -153,14 +155,19 @@ fn blocks(topology: &Topology, members: &[(u32, u32)], zoned: bool) -> Vec<Block
 
 fn form(count: usize) -> Form {
     match count {
-        0..=MOST_CIRCLES => Form::Circles,
-        n if n <= MOST_CELLS => Form::Cells,
+        0..=MAX_CIRCLES => Form::Circles,
+        n if n <= MAX_CELLS => Form::Cells,
         _ => Form::Bar,
     }
 }
 
 /// The positions of the processes, relative to the corner below the text.
-fn crowded(members: &[(u32, u32)], blocks: Vec<Block>, text_width: f64, spacing: Spacing) -> Crowd {
+fn arrange_processes(
+    members: &[(u32, u32)],
+    blocks: Vec<Block>,
+    text_width: f64,
+    spacing: Spacing,
+) -> Crowd {
     let form = form(members.len());
     let mut crowd = Crowd {
         form,
@@ -172,7 +179,7 @@ fn crowded(members: &[(u32, u32)], blocks: Vec<Block>, text_width: f64, spacing:
     }
     let has_zones = blocks.iter().any(|block| !block.label.is_empty());
     let (pitch, across) = match form {
-        // No wider than the words, so that a further replica moves no other box. Frames of zones take the room of one more.
+        // Stay within the text width, so that adding a replica moves no other box. Zone frames take the space of one replica.
         Form::Circles if spacing == Spacing::Close => {
             (2.0 * RADIUS + 8.0, 3 + u32::from(has_zones))
         }
@@ -187,7 +194,7 @@ fn crowded(members: &[(u32, u32)], blocks: Vec<Block>, text_width: f64, spacing:
         if corner.x > 0.0 && corner.x + size.0 > widest + 1.0 {
             corner = Point::new(0.0, below + 8.0);
         }
-        seat_block(&mut crowd, &block, corner, size, pitch, widest);
+        place_block(&mut crowd, &block, corner, size, pitch, widest);
         corner.x += size.0 + 8.0;
         below = below.max(corner.y + size.1);
     }
@@ -216,7 +223,7 @@ pub(super) fn block_size(block: &Block, pitch: f64, across: u32, widest: f64) ->
     (width, rows * pitch + heading + space)
 }
 
-pub(super) fn seat_block(
+pub(super) fn place_block(
     crowd: &mut Crowd,
     block: &Block,
     corner: Point,
@@ -238,7 +245,7 @@ pub(super) fn seat_block(
     for (place, (process, number)) in block.members.iter().enumerate() {
         let (column, row) = ((place % columns) as f64, (place / columns) as f64);
         let (dx, dy) = ((column + 0.5) * pitch, (row + 0.5) * pitch);
-        crowd.seats.push(Seat {
+        crowd.seats.push(ProcessPosition {
             process: *process,
             number: *number,
             center: corner.shifted(space + dx, heading + dy),
@@ -270,8 +277,8 @@ fn boxed(label: String, details: Vec<String>, text_width: f64, crowd: Crowd) -> 
 fn with_lone_process(mut node: NodeBox, text_height: f64) -> NodeBox {
     let width = node.text_width + 2.0 * PADDING;
     node.rect = Rect::new(0.0, 0.0, width, text_height + 4.0);
-    if let Some(seat) = node.crowd.seats.first_mut() {
-        seat.center = Point::new(width - PADDING - RADIUS + 2.0, PADDING + RADIUS - 2.0);
+    if let Some(position) = node.crowd.seats.first_mut() {
+        position.center = Point::new(width - PADDING - RADIUS + 2.0, PADDING + RADIUS - 2.0);
     }
     node
 }
@@ -295,10 +302,10 @@ fn crowd_extent(crowd: &Crowd) -> (f64, f64) {
         Form::Cells | Form::Bar => CELL + 2.0,
     };
     let seats = crowd.seats.iter();
-    let seats = seats.map(|seat| Rect::around(seat.center, side, side));
+    let seats = seats.map(|position| Rect::around(position.center, side, side));
     let zones = crowd.zones.iter().map(|zone| zone.rect);
     let words = if crowd.form == Form::Bar { 20.0 } else { 0.0 };
-    let all = seats.chain(zones).chain(crowd.told);
-    let all = all.fold(crowd.bar, Rect::united);
-    (all.right(), all.bottom() + words)
+    let rects = seats.chain(zones).chain(crowd.told);
+    let bounds = rects.fold(crowd.bar, Rect::united);
+    (bounds.right(), bounds.bottom() + words)
 }

@@ -34,8 +34,8 @@ mod order;
 mod placement;
 mod rank;
 mod ring;
-mod room;
 mod routing;
+mod spatial_index;
 mod stack;
 mod tag;
 mod wire;
@@ -68,19 +68,19 @@ enum Spacing {
 }
 
 /// Width reserved after the last layer for the curves and labels of calls within it.
-const BEHIND: f64 = 96.0;
+const TRAILING_WIDTH: f64 = 96.0;
 
 /// The highest compaction level for a layout that is too wide.
-const PRESSURE: u32 = 3;
+const MAX_COMPACTION: u32 = 3;
 
 /// The diagram width on a typical screen, in pixels.
-const SCREEN: f64 = 856.0;
+const SCREEN_WIDTH: f64 = 856.0;
 
 /// Empty space around everything.
 const MARGIN: f64 = 9.0;
 
 /// Space below the diagram for a line of text, in addition to the margin.
-const FOOT: f64 = 15.0;
+const FOOTER_HEIGHT: f64 = 15.0;
 
 /// Space above a box for the label of the zone frame around it.
 pub(crate) const ZONE_HEADING: f64 = 12.0;
@@ -125,7 +125,7 @@ pub struct Crowd {
     /// ring.
     pub told: Option<Rect>,
     /// The position of each process, in topology order.
-    pub seats: Vec<Seat>,
+    pub seats: Vec<ProcessPosition>,
     /// A background box for each availability zone, if the node spans several.
     pub zones: Vec<ZoneBox>,
     /// The summary bar, used if there are too many processes to draw individually.
@@ -144,9 +144,12 @@ pub enum Form {
     Bar,
 }
 
+/// The released name of [`ProcessPosition`].
+pub use self::ProcessPosition as Seat;
+
 /// The position of a process in the diagram.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub struct Seat {
+pub struct ProcessPosition {
     /// Index of the process in the topology.
     pub process: u32,
     /// The process's number within its node, starting at 1.
@@ -186,7 +189,7 @@ impl Layout {
     /// Lays out a topology for a typical desktop screen or a phone, depending on `direction`.
     pub fn of(topology: &Topology, direction: Direction) -> Self {
         let width = match direction {
-            Direction::Across => SCREEN,
+            Direction::Across => SCREEN_WIDTH,
             Direction::Down => Self::least(direction).0,
         };
         Self::within(topology, direction, width)
@@ -197,12 +200,12 @@ impl Layout {
     pub fn within(topology: &Topology, direction: Direction, width: f64) -> Self {
         let width = width.max(Self::least(direction).0);
         let calls = rank::calls(topology);
-        let arranged = |spacing, pressure| {
+        let arranged = |spacing, compaction| {
             let boxes = measure::boxes(topology, spacing);
-            let mut grid = grid::Grid::of(topology, &boxes, &calls, direction, pressure);
+            let mut grid = grid::Grid::of(topology, &boxes, &calls, direction, compaction);
             order::order(&mut grid);
             stack::stack(&mut grid, &calls);
-            let is_far = grid.least_width() > 2.0 * width.max(SCREEN);
+            let is_far = grid.min_width() > 2.0 * width.max(SCREEN_WIDTH);
             let room = if is_far {
                 f64::INFINITY
             } else {
@@ -211,11 +214,11 @@ impl Layout {
             (Self::on(topology, grid, boxes, room), is_far)
         };
         let (mut narrowest, is_far) = arranged(Spacing::Wide, 0);
-        for pressure in 0..=PRESSURE {
+        for compaction in 0..=MAX_COMPACTION {
             if is_far || narrowest.width <= width + 1.0 {
                 break;
             }
-            let (closer, _) = arranged(Spacing::Close, pressure);
+            let (closer, _) = arranged(Spacing::Close, compaction);
             if closer.width < narrowest.width {
                 narrowest = closer;
             }
@@ -227,13 +230,13 @@ impl Layout {
     fn on(topology: &Topology, mut grid: grid::Grid, mut boxes: Vec<NodeBox>, room: f64) -> Self {
         let direction = grid.direction;
         let (for_boxes, for_words) = if grid.swings_out(topology, &boxes) {
-            (room - BEHIND, f64::INFINITY)
+            (room - TRAILING_WIDTH, f64::INFINITY)
         } else {
             (room, room)
         };
         grid.space(for_boxes);
         align::align(&mut grid);
-        grid.seat(&mut boxes);
+        grid.place_boxes(&mut boxes);
         let mut curves = wire::curves(topology, &grid);
         for (route, curve) in topology.routes.iter().zip(&mut curves) {
             if is_inside(route, &boxes) {
@@ -263,7 +266,7 @@ impl Layout {
         let rects: Vec<Rect> = boxes.iter().map(|node| node.rect).collect();
         let bounds = match room {
             Some(room) => bounds(&rects, &curves, direction, room),
-            None => bounds(&rects, &curves, direction, 0.0).grown(BEHIND),
+            None => bounds(&rects, &curves, direction, 0.0).grown(TRAILING_WIDTH),
         };
         let wires = tag::tagged(topology, curves, &rects, bounds);
         let heading = if has_zones(topology) {
@@ -282,7 +285,7 @@ impl Layout {
     fn least(direction: Direction) -> (f64, f64) {
         match direction {
             Direction::Across => (640.0, 200.0),
-            Direction::Down => (grid::DOWN_WIDTH + 2.0 * MARGIN, 160.0),
+            Direction::Down => (grid::PHONE_WIDTH + 2.0 * MARGIN, 160.0),
         }
     }
 
@@ -296,12 +299,12 @@ impl Layout {
         let mut extent = extent(&boxes, &wires);
         extent.y -= heading;
         extent.height += heading;
-        let least = Self::least(direction);
-        let width = (extent.width + 2.0 * MARGIN).max(least.0);
-        let height = (extent.height + 2.0 * MARGIN + FOOT).max(least.1);
+        let min_size = Self::least(direction);
+        let width = (extent.width + 2.0 * MARGIN).max(min_size.0);
+        let height = (extent.height + 2.0 * MARGIN + FOOTER_HEIGHT).max(min_size.1);
         let dx = (width - extent.width) / 2.0 - extent.x;
         let room = height - extent.height;
-        let dy = (room / 2.0).min(room - MARGIN - FOOT) - extent.y;
+        let dy = (room / 2.0).min(room - MARGIN - FOOTER_HEIGHT) - extent.y;
         for node in &mut boxes {
             node.shift(dx, dy);
         }
@@ -329,8 +332,8 @@ fn extent(boxes: &[NodeBox], wires: &[Option<Wire>]) -> Rect {
         let tag = wire.tag.map(|tag| tag.rect);
         wire.curve.points().map(dot).chain(tag)
     });
-    let all = boxes.iter().map(|node| node.rect).chain(lines);
-    all.reduce(Rect::united).unwrap_or_default()
+    let rects = boxes.iter().map(|node| node.rect).chain(lines);
+    rects.reduce(Rect::united).unwrap_or_default()
 }
 
 /// The area available for labels, which limits how much they can enlarge the diagram.
@@ -339,16 +342,16 @@ fn bounds(boxes: &[Rect], curves: &[Option<Curve>], direction: Direction, room: 
         .iter()
         .flatten()
         .flat_map(|curve| curve.points().map(dot));
-    let all = boxes.iter().copied().chain(lines);
-    let solid = all.reduce(Rect::united).unwrap_or_default();
+    let rects = boxes.iter().copied().chain(lines);
+    let occupied = rects.reduce(Rect::united).unwrap_or_default();
     let (width, height) = match direction {
         Direction::Across => (
-            room.max(solid.width).min(solid.width + 160.0),
-            solid.height + 40.0,
+            room.max(occupied.width).min(occupied.width + 160.0),
+            occupied.height + 40.0,
         ),
-        Direction::Down => (solid.width.max(grid::DOWN_WIDTH), solid.height),
+        Direction::Down => (occupied.width.max(grid::PHONE_WIDTH), occupied.height),
     };
-    Rect::around(solid.center(), width, height)
+    Rect::around(occupied.center(), width, height)
 }
 
 /// The bounding box of a point on a thick line.
@@ -359,9 +362,9 @@ fn dot(point: Point) -> Rect {
 impl Crowd {
     /// The position of the node's only process, which is drawn beside the node's label; `None` unless there is exactly one process and
     /// no zone box.
-    pub fn lone(&self) -> Option<&Seat> {
+    pub fn lone(&self) -> Option<&ProcessPosition> {
         match self.seats.as_slice() {
-            [seat] if self.zones.is_empty() => Some(seat),
+            [position] if self.zones.is_empty() => Some(position),
             _ => None,
         }
     }
@@ -376,9 +379,9 @@ impl NodeBox {
     fn shift(&mut self, dx: f64, dy: f64) {
         self.rect = self.rect.shifted(dx, dy);
         self.crowd.bar = self.crowd.bar.shifted(dx, dy);
-        self.crowd.told = self.crowd.told.map(|told| told.shifted(dx, dy));
-        for seat in &mut self.crowd.seats {
-            seat.center = seat.center.shifted(dx, dy);
+        self.crowd.told = self.crowd.told.map(|label_area| label_area.shifted(dx, dy));
+        for position in &mut self.crowd.seats {
+            position.center = position.center.shifted(dx, dy);
         }
         for zone in &mut self.crowd.zones {
             zone.rect = zone.rect.shifted(dx, dy);

@@ -9,8 +9,8 @@ use super::{
 };
 use crate::geometry::Rect;
 
-/// At this pressure, a layer holds one box of the usual width.
-const MAX_PRESSURE: u32 = 6;
+/// At this compaction level, a layer holds one box of the usual width.
+const MAX_COLUMN_COMPACTION: u32 = 6;
 
 impl Layout {
     /// Lays out a topology from top to bottom, growing in height until it fits `width` pixels without scaling. If no layout fits,
@@ -18,12 +18,12 @@ impl Layout {
     pub fn column(topology: &Topology, width: f64) -> Self {
         let calls = rank::calls(topology);
         let mut narrowest = Self::within(topology, Direction::Down, width).cropped(width);
-        for pressure in 0..=MAX_PRESSURE {
+        for compaction in 0..=MAX_COLUMN_COMPACTION {
             if narrowest.width <= width {
                 break;
             }
             let boxes = measure::boxes(topology, Spacing::Close);
-            let mut grid = Grid::of(topology, &boxes, &calls, Direction::Down, pressure);
+            let mut grid = Grid::of(topology, &boxes, &calls, Direction::Down, compaction);
             order::order(&mut grid);
             stack::stack(&mut grid, &calls);
             let room = width.max(200.0) - 2.0 * MARGIN;

@@ -50,13 +50,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn partners_keep_the_order_of_the_pairs() {
+    fn neighbours_keep_the_edge_order() {
         let pairs = [(2, 0), (0, 1), (2, 1), (0, 2)];
-        let all = Neighbours::new(4, pairs.iter().copied());
-        assert_eq!(all.of(0), [1, 2]);
-        assert_eq!(all.of(2), [0, 1]);
-        assert!(all.of(1).is_empty() && all.of(3).is_empty());
-        assert_eq!(all.mean(2, |partner| partner as f64), Some(0.5));
-        assert_eq!(all.mean(3, |partner| partner as f64), None);
+        let neighbours = Neighbours::new(4, pairs.iter().copied());
+        assert_eq!(neighbours.of(0), [1, 2]);
+        assert_eq!(neighbours.of(2), [0, 1]);
+        assert!(neighbours.of(1).is_empty() && neighbours.of(3).is_empty());
+        assert_eq!(neighbours.mean(2, |partner| partner as f64), Some(0.5));
+        assert_eq!(neighbours.mean(3, |partner| partner as f64), None);
     }
 }

@@ -22,9 +22,9 @@ pub(super) fn order(grid: &mut Grid) {
             let neighbours = if down { &links.above } else { &links.below };
             arrange(grid, layer, neighbours, &mut places);
         }
-        let found = links.crossings(&places);
-        if found < best.0 {
-            best = (found, layers(grid));
+        let crossing_count = links.crossings(&places);
+        if crossing_count < best.0 {
+            best = (crossing_count, layers(grid));
         }
     }
     for (layer, items) in grid.layers.iter_mut().zip(best.1) {
@@ -120,7 +120,7 @@ fn crossings(links: &[(usize, usize)], places: &[usize]) -> usize {
     let mut ends: Vec<(usize, usize)> = ends.collect();
     sort::ascending(&mut ends);
     let last = ends.iter().map(|end| end.1).max().unwrap_or(0);
-    let mut seen = Tally::of(last + 1);
+    let mut seen = FenwickTree::of(last + 1);
     let mut crossed = 0;
     for (before, (_, end)) in ends.into_iter().enumerate() {
         crossed += before - seen.up_to(end);
@@ -130,11 +130,11 @@ fn crossings(links: &[(usize, usize)], places: &[usize]) -> usize {
 }
 
 /// A binary indexed tree of prefix counts (Fenwick 1994).
-struct Tally {
+struct FenwickTree {
     counts: Vec<usize>,
 }
 
-impl Tally {
+impl FenwickTree {
     fn of(numbers: usize) -> Self {
         Self {
             counts: vec![0; numbers + 1],

@@ -11,7 +11,9 @@ use crate::geometry::{Point, Rect};
 /// The position of each node, in the order of the topology.
 pub(super) fn centers(topology: &Topology, positions: &[(String, [f64; 2])]) -> Vec<Option<Point>> {
     let center = |name: &String| {
-        let (_, [x, y]) = positions.iter().find(|(own, _)| own == name)?;
+        let (_, [x, y]) = positions
+            .iter()
+            .find(|(positioned, _)| positioned == name)?;
         (x.is_finite() && y.is_finite()).then_some(Point::new(*x, *y))
     };
     topology
@@ -54,13 +56,13 @@ pub(super) fn place(
                 .filter_map(|node| placed[*node])
                 .reduce(Rect::united)
         };
-        let own = turned(boxes[node].rect);
+        let node_rect = turned(boxes[node].rect);
         let (gap, clearance) = if boxes[node].is_compact() {
             (48.0, 12.0)
         } else {
             (104.0, 36.0)
         };
-        let reach = gap + own.width / 2.0;
+        let reach = gap + node_rect.width / 2.0;
         let wanted = match (extent(callers.of(node)), extent(callees.of(node))) {
             (Some(from), Some(to)) => from.center().towards(to.center(), 0.5),
             (Some(from), None) => Point::new(from.right() + reach, from.center().y),
@@ -72,7 +74,7 @@ pub(super) fn place(
                 .map(Rect::center)
                 .unwrap_or_default(),
         };
-        let wanted = Rect::around(wanted, own.width, own.height);
+        let wanted = Rect::around(wanted, node_rect.width, node_rect.height);
         placed[node] = Some(nearest_free(wanted, &placed, clearance));
         queue.extend(neighbours(node));
     }
@@ -88,7 +90,7 @@ pub(super) fn place(
 fn nearest_free(wanted: Rect, placed: &[Option<Rect>], clearance: f64) -> Rect {
     let [above, below] = [true, false].map(|is_up| {
         let mut rect = wanted;
-        // It passes each box at most once.
+        // The rectangle passes each box at most once.
         for _ in placed {
             let padded = rect.grown(clearance - 1.0);
             match placed

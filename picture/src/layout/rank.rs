@@ -9,7 +9,7 @@ use super::neighbours::Neighbours;
 pub(super) fn ranks(topology: &Topology, calls: &[(usize, usize)]) -> Vec<usize> {
     let forward = forward(topology, calls);
     let depths = depths(topology.nodes.len(), &forward);
-    let depths = pulled(topology, &forward, depths);
+    let depths = pull_towards_callees(topology, &forward, depths);
     let columns: Vec<f64> = topology
         .nodes
         .iter()
@@ -29,20 +29,20 @@ fn column(node: &NodeShape) -> Option<f64> {
 /// The distinct caller-callee pairs, excluding self-calls and missing nodes.
 pub(super) fn calls(topology: &Topology) -> Vec<(usize, usize)> {
     let count = topology.nodes.len();
-    let mut all: Vec<(usize, usize)> = topology
+    let mut pairs: Vec<(usize, usize)> = topology
         .routes
         .iter()
         .map(|route| (route.from as usize, route.to as usize))
         .filter(|(from, to)| *from < count && *to < count && from != to)
         .collect();
-    sort::ascending(&mut all);
-    all.dedup();
-    all
+    sort::ascending(&mut pairs);
+    pairs.dedup();
+    pairs
 }
 
 /// The calls in topological order, without back edges.
 fn forward(topology: &Topology, calls: &[(usize, usize)]) -> Vec<(usize, usize)> {
-    let places = places(topology, calls);
+    let places = topological_order(topology, calls);
     let ahead = |call: &&(usize, usize)| places[call.0] < places[call.1];
     let mut forward: Vec<(usize, usize)> = calls.iter().filter(ahead).copied().collect();
     sort::by_key(&mut forward, |call| places[call.0]);
@@ -50,7 +50,7 @@ fn forward(topology: &Topology, calls: &[(usize, usize)]) -> Vec<(usize, usize)>
 }
 
 /// Each node's index in a topological order that ignores the back edges of a depth-first search from the clients.
-fn places(topology: &Topology, calls: &[(usize, usize)]) -> Vec<usize> {
+fn topological_order(topology: &Topology, calls: &[(usize, usize)]) -> Vec<usize> {
     let count = topology.nodes.len();
     let callees = Neighbours::new(count, calls.iter().copied());
     let mut called = vec![false; count];
@@ -60,7 +60,7 @@ fn places(topology: &Topology, calls: &[(usize, usize)]) -> Vec<usize> {
     let is_client = |node: &usize| topology.nodes[*node].kind == "client";
     let clients = (0..count).filter(is_client);
     let uncalled = (0..count).filter(|node| !called[*node]);
-    let mut walk = Walk {
+    let mut walk = DepthFirstSearch {
         callees: &callees,
         seen: vec![false; count],
         places: vec![0; count],
@@ -73,35 +73,35 @@ fn places(topology: &Topology, calls: &[(usize, usize)]) -> Vec<usize> {
 }
 
 /// A depth-first search that numbers nodes in reverse postorder.
-struct Walk<'a> {
+struct DepthFirstSearch<'a> {
     callees: &'a Neighbours,
     seen: Vec<bool>,
     places: Vec<usize>,
     left: usize,
 }
 
-impl Walk<'_> {
+impl DepthFirstSearch<'_> {
     fn visit(&mut self, start: usize) {
         // A list instead of recursion: a chain of calls may be longer than the stack is deep.
-        let mut way = Vec::new();
-        self.enter(start, &mut way);
-        while let Some((node, rest)) = way.last_mut() {
+        let mut stack = Vec::new();
+        self.enter(start, &mut stack);
+        while let Some((node, rest)) = stack.last_mut() {
             let node = *node;
             if let Some(next) = rest.next() {
-                self.enter(*next, &mut way);
+                self.enter(*next, &mut stack);
             } else {
                 self.left -= 1;
                 self.places[node] = self.left;
-                way.pop();
+                stack.pop();
             }
         }
     }
 }
 
-impl<'a> Walk<'a> {
-    fn enter(&mut self, node: usize, way: &mut Vec<(usize, std::slice::Iter<'a, usize>)>) {
+impl<'a> DepthFirstSearch<'a> {
+    fn enter(&mut self, node: usize, stack: &mut Vec<(usize, std::slice::Iter<'a, usize>)>) {
         if !std::mem::replace(&mut self.seen[node], true) {
-            way.push((node, self.callees.of(node).iter()));
+            stack.push((node, self.callees.of(node).iter()));
         }
     }
 }
@@ -116,7 +116,11 @@ fn depths(count: usize, forward: &[(usize, usize)]) -> Vec<usize> {
 }
 
 /// Moves each node without callers, except clients, next to its first callee.
-fn pulled(topology: &Topology, forward: &[(usize, usize)], depths: Vec<usize>) -> Vec<usize> {
+fn pull_towards_callees(
+    topology: &Topology,
+    forward: &[(usize, usize)],
+    depths: Vec<usize>,
+) -> Vec<usize> {
     let mut called = vec![false; depths.len()];
     let mut nearest = vec![usize::MAX; depths.len()];
     for (from, to) in forward {
@@ -176,7 +180,7 @@ mod tests {
     }
 
     #[test]
-    fn the_longest_path_decides() {
+    fn a_node_is_ranked_by_its_longest_path() {
         let shape = topology(&["client", "service", "store"], &[(0, 1), (1, 2), (0, 2)]);
         assert_eq!(ranks(&shape), [0, 1, 2]);
     }
@@ -191,14 +195,14 @@ mod tests {
     }
 
     #[test]
-    fn the_author_decides_where_there_is_a_place() {
+    fn an_explicit_column_overrides_the_rank() {
         let mut shape = topology(&["client", "a", "b"], &[(0, 1), (1, 2)]);
         shape.nodes[2].place = Some((0.5, 0.0));
         assert_eq!(ranks(&shape), [0, 2, 1]);
     }
 
     #[test]
-    fn who_is_not_called_stands_next_to_whom_it_calls() {
+    fn a_node_without_callers_is_placed_next_to_its_callee() {
         let shape = topology(&["client", "a", "b", "cron"], &[(0, 1), (1, 2), (3, 2)]);
         assert_eq!(ranks(&shape), [0, 1, 2, 1]);
     }

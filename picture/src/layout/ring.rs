@@ -15,32 +15,32 @@ use crate::geometry::{Point, Rect};
 use crate::steps;
 
 /// Rings are used only in diagrams with at most this many nodes.
-const MOST_NODES: usize = 5;
+const MAX_NODES: usize = 5;
 /// Maximum number of processes in a ring.
-const MOST: u32 = 9;
+const MAX_PROCESSES: u32 = 9;
 /// Minimum distance between adjacent processes, which leaves room for messages.
-const APART: f64 = 44.0;
+const MIN_DISTANCE: f64 = 44.0;
 /// The aspect ratio of a ring with wide spacing.
 const ASPECT: f64 = 1.35;
 /// The increment by which a ring grows until its processes fit, in pixels.
 const STEP: f64 = 4.0;
 /// Height of the label below a ring.
-const TOLD: f64 = 18.0;
+const LABEL_HEIGHT: f64 = 18.0;
 /// Number of processes per row in a zone.
-const ACROSS: u32 = 3;
+const PROCESSES_PER_ROW: u32 = 3;
 
 /// True if the processes of a node talk to each other, and there is room to show that.
 pub(super) fn is_open(topology: &Topology, node: &NodeShape) -> bool {
-    let own = |end: u32| {
+    let is_this_node = |end: u32| {
         topology
             .nodes
             .get(end as usize)
-            .is_some_and(|one| std::ptr::eq(one, node))
+            .is_some_and(|endpoint| std::ptr::eq(endpoint, node))
     };
     let mut routes = topology.routes.iter();
-    topology.nodes.len() <= MOST_NODES
-        && (2..=MOST).contains(&node.replicas)
-        && routes.any(|route| route.is_between_peers() && own(route.from))
+    topology.nodes.len() <= MAX_NODES
+        && (2..=MAX_PROCESSES).contains(&node.replicas)
+        && routes.any(|route| route.is_between_peers() && is_this_node(route.from))
 }
 
 /// Positions processes or whole zones around a ring, relative to the corner below the text.
@@ -57,29 +57,29 @@ pub(super) fn crowd(blocks: Vec<Block>, text_width: f64, spacing: Spacing) -> Cr
         blocks
     };
     let pitch = 2.0 * RADIUS + 8.0;
-    let widest = text_width.max(pitch * f64::from(ACROSS));
+    let widest = text_width.max(pitch * f64::from(PROCESSES_PER_ROW));
     let sizes = parts.iter();
-    let sizes = sizes.map(|part| measure::block_size(part, pitch, ACROSS, widest));
+    let sizes = sizes.map(|part| measure::block_size(part, pitch, PROCESSES_PER_ROW, widest));
     let aspect = if spacing == Spacing::Wide {
         ASPECT
     } else {
         1.0
     };
     let places = places(&sizes.collect::<Vec<_>>(), aspect);
-    let all = places
+    let bounds = places
         .iter()
         .copied()
         .reduce(Rect::united)
         .unwrap_or_default();
-    let aside = ((text_width - all.width) / 2.0).max(0.0);
-    let width = all.width.max(text_width);
+    let aside = ((text_width - bounds.width) / 2.0).max(0.0);
+    let width = bounds.width.max(text_width);
     let mut crowd = Crowd {
-        told: Some(Rect::new(0.0, all.height + 4.0, width, TOLD)),
+        told: Some(Rect::new(0.0, bounds.height + 4.0, width, LABEL_HEIGHT)),
         ..Crowd::default()
     };
     for (part, place) in parts.iter().zip(places) {
-        let corner = Point::new(place.x - all.x + aside, place.y - all.y);
-        measure::seat_block(
+        let corner = Point::new(place.x - bounds.x + aside, place.y - bounds.y);
+        measure::place_block(
             &mut crowd,
             part,
             corner,
@@ -107,10 +107,10 @@ fn places(sizes: &[(f64, f64)], aspect: f64) -> Vec<Rect> {
     loop {
         let places = around(radius);
         steps::count(places.len());
-        let room = |rect: &Rect| rect.grown(APART / 2.0);
-        let touches = |(index, one): (usize, &Rect)| {
+        let room = |rect: &Rect| rect.grown(MIN_DISTANCE / 2.0);
+        let touches = |(index, rect): (usize, &Rect)| {
             let mut later = places[index + 1..].iter();
-            later.any(|other| room(one).overlaps(&room(other)))
+            later.any(|other| room(rect).overlaps(&room(other)))
         };
         if !places.iter().enumerate().any(touches) {
             return places;
@@ -121,7 +121,12 @@ fn places(sizes: &[(f64, f64)], aspect: f64) -> Vec<Rect> {
 
 /// The line between two processes of a ring.
 pub(crate) fn between(crowd: &Crowd, from: u32, to: u32) -> Option<(Point, Point)> {
-    let seat = |process: u32| crowd.seats.iter().find(|seat| seat.process == process);
+    let position = |process: u32| {
+        crowd
+            .seats
+            .iter()
+            .find(|position| position.process == process)
+    };
     crowd.told?;
-    Some((seat(from)?.center, seat(to)?.center))
+    Some((position(from)?.center, position(to)?.center))
 }

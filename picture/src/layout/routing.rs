@@ -4,7 +4,7 @@ use netsplit_base::sort;
 use netsplit_base::topology::{RouteShape, Topology};
 
 use super::gaps::SWING;
-use super::wire::PORTS_APART;
+use super::wire::MAX_PORT_SPACING;
 use super::{Direction, NodeBox, is_inside};
 use crate::curve::{Curve, bezier};
 use crate::geometry::{Point, Rect};
@@ -124,7 +124,7 @@ fn spread(ports: &mut [Port], boxes: &[NodeBox]) {
     for group in ports.chunk_by_mut(|a, b| (a.node, a.side) == (b.node, b.side)) {
         let (side, count) = (group[0].side, group.len() as f64);
         let rect = side.turned(boxes[group[0].node].rect);
-        let apart = (rect.height / (count + 1.0)).min(PORTS_APART);
+        let apart = (rect.height / (count + 1.0)).min(MAX_PORT_SPACING);
         let x = match side {
             Side::Left | Side::Top => rect.x,
             Side::Right | Side::Bottom => rect.right(),
@@ -172,8 +172,9 @@ fn pieces(from: &Port, to: &Port, boxes: &[NodeBox]) -> Vec<[Point; 4]> {
         let (enter, leave) = (Point::new(near, y), Point::new(far, y));
         vec![bend(start, enter), bend(enter, leave), bend(leave, end)]
     });
-    let all = [direct].into_iter().chain(detours);
-    all.min_by_key(|pieces| crossed(pieces, &obstacles).count())
+    let candidates = [direct].into_iter().chain(detours);
+    candidates
+        .min_by_key(|pieces| crossed(pieces, &obstacles).count())
         .unwrap_or_default()
 }
 

@@ -9,7 +9,7 @@ use crate::curve::Curve;
 use crate::geometry::Point;
 
 /// Largest distance between two ports of a side.
-pub(super) const PORTS_APART: f64 = 30.0;
+pub(super) const MAX_PORT_SPACING: f64 = 30.0;
 
 /// Side of a box: towards the clients, or away from them.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -63,7 +63,7 @@ fn ports<'a>(grid: &Grid, ends: impl Iterator<Item = &'a (usize, usize)>) -> Por
     for group in stubs.chunk_by(|a, b| (a.node, a.side) == (b.node, b.side)) {
         for (place, stub) in group.iter().enumerate() {
             let item = &grid.items[stub.node];
-            let apart = (item.cross / (group.len() as f64 + 1.0)).min(PORTS_APART);
+            let apart = (item.cross / (group.len() as f64 + 1.0)).min(MAX_PORT_SPACING);
             let middle = (group.len() as f64 - 1.0) / 2.0;
             let cross = item.middle + (place as f64 - middle) * apart;
             ports.insert((stub.node, stub.side, stub.exit), cross);
@@ -83,7 +83,7 @@ fn stubs(grid: &Grid, (from, to): (usize, usize)) -> [Stub; 2] {
     match grid.items[from].layer.cmp(&grid.items[to].layer) {
         std::cmp::Ordering::Equal => [
             stub(from, Side::Far, call, to),
-            stub(to, Side::Far, returning(call), from),
+            stub(to, Side::Far, arrival_exit(call), from),
         ],
         order => {
             let (upper, lower) = if order.is_lt() {
@@ -103,7 +103,7 @@ fn stubs(grid: &Grid, (from, to): (usize, usize)) -> [Stub; 2] {
 }
 
 /// The arrival port of a call within a layer. It differs from the departure port even for a self-call.
-fn returning(call: (usize, usize)) -> Exit {
+fn arrival_exit(call: (usize, usize)) -> Exit {
     (usize::MAX, call.0)
 }
 
@@ -124,8 +124,8 @@ fn curve(grid: &Grid, ports: &Ports, call: (usize, usize)) -> Curve {
     if end.side == Side::Far {
         return swing(grid, call, first, last);
     }
-    let way = way(grid, (start.node, first), (end.node, last), call);
-    let mut pieces = pieces(grid, &way);
+    let waypoints = waypoints(grid, (start.node, first), (end.node, last), call);
+    let mut pieces = pieces(grid, &waypoints);
     if call.0 != start.node {
         pieces.reverse();
         for piece in &mut pieces {
@@ -136,31 +136,31 @@ fn curve(grid: &Grid, ports: &Ports, call: (usize, usize)) -> Curve {
 }
 
 /// The waypoints of a call, with one pair for its straight section in each layer.
-fn way(
+fn waypoints(
     grid: &Grid,
     upper: (usize, f64),
     lower: (usize, f64),
     call: (usize, usize),
 ) -> Vec<(f64, f64)> {
     let layer = |item: usize| &grid.layers[grid.items[item].layer];
-    let mut way = vec![
+    let mut waypoints = vec![
         (grid.ends(upper.0).1, upper.1),
         (layer(upper.0).end, upper.1),
     ];
     for passage in grid.between(call.0, call.1) {
         let middle = grid.items[passage].middle;
-        way.push((layer(passage).start, middle));
-        way.push((layer(passage).end, middle));
+        waypoints.push((layer(passage).start, middle));
+        waypoints.push((layer(passage).end, middle));
     }
-    way.push((layer(lower.0).start, lower.1));
-    way.push((grid.ends(lower.0).0, lower.1));
-    way
+    waypoints.push((layer(lower.0).start, lower.1));
+    waypoints.push((grid.ends(lower.0).0, lower.1));
+    waypoints
 }
 
 /// Bézier segments that are straight within layers and curved between them.
-fn pieces(grid: &Grid, way: &[(f64, f64)]) -> Vec<[Point; 4]> {
+fn pieces(grid: &Grid, waypoints: &[(f64, f64)]) -> Vec<[Point; 4]> {
     let mut pieces = Vec::new();
-    for corners in way.windows(2) {
+    for corners in waypoints.windows(2) {
         let ((along, cross), (next_along, next_cross)) = (corners[0], corners[1]);
         let start = grid.point(along, cross);
         let end = grid.point(next_along, next_cross);
@@ -189,7 +189,7 @@ fn straight(grid: &Grid, call: (usize, usize)) -> Curve {
     let (aside, half) = if from.middle < to.middle {
         (0.0, 0.5)
     } else {
-        (PORTS_APART.min(from.along.min(to.along) / 3.0), -0.5)
+        (MAX_PORT_SPACING.min(from.along.min(to.along) / 3.0), -0.5)
     };
     let layer = &grid.layers[from.layer];
     let along = f64::midpoint(layer.start, layer.end) - aside;
@@ -201,13 +201,13 @@ fn straight(grid: &Grid, call: (usize, usize)) -> Curve {
 /// The curve of a call within a layer: out on the far side and back.
 fn swing(grid: &Grid, call: (usize, usize), first: f64, last: f64) -> Curve {
     let (from, to) = (grid.ends(call.0).1, grid.ends(call.1).1);
-    // Boxes between its ends may reach further than they do.
+    // Boxes between the two endpoints may be wider than the endpoints.
     let layer = &grid.layers[grid.items[call.0].layer];
     let clear = if call.0 == call.1 { from } else { layer.end };
     let out = clear + grid.gaps.swing + (first - last).abs().min(120.0) * 0.15;
     let bow = [(clear, first), (out, first), (out, last), (clear, last)];
-    let mut all = pieces(grid, &[(from, first), (clear, first)]);
-    all.push(bow.map(|(along, cross)| grid.point(along, cross)));
-    all.extend(pieces(grid, &[(clear, last), (to, last)]));
-    Curve::new(all)
+    let mut segments = pieces(grid, &[(from, first), (clear, first)]);
+    segments.push(bow.map(|(along, cross)| grid.point(along, cross)));
+    segments.extend(pieces(grid, &[(clear, last), (to, last)]));
+    Curve::new(segments)
 }

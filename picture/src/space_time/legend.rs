@@ -19,16 +19,16 @@ const ROW: f64 = 20.0;
 /// The legend, starting at the given baseline, and its number of rows.
 pub(super) fn legend(diagram: &SpaceTime, width: f64, top: f64) -> (Vec<Element>, usize) {
     let mut at = Point::new(12.0, top);
-    let mut all = Vec::new();
+    let mut elements = Vec::new();
     let entries = entries(diagram);
     for (words, sample) in &entries {
         let wide = SAMPLE + 5.0 + Face::Small.width(words);
         if at.x > 12.0 && at.x + wide > width - 8.0 {
             at = Point::new(12.0, at.y + ROW);
         }
-        all.push(sample(at.shifted(SAMPLE / 2.0, -4.0)));
+        elements.push(sample(at.shifted(SAMPLE / 2.0, -4.0)));
         let start = at.shifted(SAMPLE + 5.0, 0.0);
-        all.push(Element::words(
+        elements.push(Element::words(
             "",
             Face::Small,
             start,
@@ -38,13 +38,13 @@ pub(super) fn legend(diagram: &SpaceTime, width: f64, top: f64) -> (Vec<Element>
         at.x += wide + SPACE;
     }
     let rows = ((at.y - top) / ROW) as usize + 1;
-    (all, if entries.is_empty() { 0 } else { rows })
+    (elements, if entries.is_empty() { 0 } else { rows })
 }
 
 type Entry = (String, Box<dyn Fn(Point) -> Element>);
 
 fn entries(diagram: &SpaceTime) -> Vec<Entry> {
-    let mut all: Vec<Entry> = Vec::new();
+    let mut entries: Vec<Entry> = Vec::new();
     let mut kinds: Vec<&str> = Vec::new();
     for message in &diagram.messages {
         if !kinds.contains(&message.kind.as_str()) {
@@ -53,11 +53,11 @@ fn entries(diagram: &SpaceTime) -> Vec<Entry> {
     }
     for kind in kinds {
         let class = class(kind);
-        all.push((kind.to_owned(), Box::new(move |at| way(class, at))));
+        entries.push((kind.to_owned(), Box::new(move |at| way(class, at))));
     }
     let lost = |fate: &Fate| matches!(fate, Fate::Lost { .. });
     if diagram.messages.iter().any(|message| lost(&message.fate)) {
-        all.push(("lost".to_owned(), Box::new(cross)));
+        entries.push(("lost".to_owned(), Box::new(cross)));
     }
     let tones = [
         (Tone::Plain, "request starts", "p-began"),
@@ -66,13 +66,13 @@ fn entries(diagram: &SpaceTime) -> Vec<Entry> {
     for (tone, words, class) in tones {
         if diagram.events.iter().any(|event| event.tone == tone) {
             let sample = move |at| Element::circle(class, at, 3.5);
-            all.push((words.to_owned(), Box::new(sample)));
+            entries.push((words.to_owned(), Box::new(sample)));
         }
     }
     if diagram.events.iter().any(|event| event.tone == Tone::Bad) {
-        all.push(("fails".to_owned(), Box::new(square)));
+        entries.push(("fails".to_owned(), Box::new(square)));
     }
-    all
+    entries
 }
 
 fn way(class: &'static str, at: Point) -> Element {

@@ -9,17 +9,17 @@ use crate::lettering::{Face, name};
 use crate::scene::{Anchor, Element};
 
 /// Distance between two lines of one node.
-const LINE: f64 = 30.0;
+const LINE_GAP: f64 = 30.0;
 /// Further distance between two nodes.
-const NODE: f64 = 14.0;
+const NODE_GAP: f64 = 14.0;
 /// With more processes than this, only those with activity get a line.
-const FEW: usize = 24;
+const MAX_UNFILTERED: usize = 24;
 /// Maximum number of process lines.
-const MOST: usize = 60;
+const MAX_LINES: usize = 60;
 
 /// Position of the line of each process.
 pub(super) struct Lines {
-    /// By index of the process.
+    /// The y coordinate of each process's line, if it has one.
     places: Vec<Option<f64>>,
     /// Height of all lines together.
     pub(super) height: f64,
@@ -36,16 +36,16 @@ impl Lines {
                 continue;
             };
             y += match node {
-                None => LINE * 0.6,
-                Some(node) if node == shape.node => LINE,
-                Some(_) => LINE + NODE,
+                None => LINE_GAP * 0.6,
+                Some(node) if node == shape.node => LINE_GAP,
+                Some(_) => LINE_GAP + NODE_GAP,
             };
             node = Some(shape.node);
             places[process as usize] = Some(y);
         }
         Self {
             places,
-            height: y - top + LINE * 0.6,
+            height: y - top + LINE_GAP * 0.6,
         }
     }
 
@@ -55,7 +55,7 @@ impl Lines {
     }
 
     pub(super) fn draw(&self, topology: &Topology, evidence: &[u32], plot: Rect) -> Vec<Element> {
-        let mut all = Vec::new();
+        let mut elements = Vec::new();
         for (index, (process, place)) in topology.processes.iter().zip(&self.places).enumerate() {
             let Some(y) = place else { continue };
             let (from, to) = (Point::new(plot.x, *y), Point::new(plot.right(), *y));
@@ -65,21 +65,21 @@ impl Lines {
             } else {
                 "p-life"
             };
-            all.push(Element::line(class, from, to));
+            elements.push(Element::line(class, from, to));
             let words = Face::Small
                 .fit(&name(&process.label), plot.x - 12.0)
                 .into_owned();
             let class = if proves { "p-bad" } else { "p-live" };
             let at = Point::new(plot.x - 8.0, y + 4.0);
-            all.push(Element::words(class, Face::Small, at, Anchor::End, words));
+            elements.push(Element::words(class, Face::Small, at, Anchor::End, words));
         }
-        all
+        elements
     }
 }
 
 /// The processes that have a line.
 fn shown(count: usize, diagram: &SpaceTime) -> Vec<u32> {
-    if count <= FEW {
+    if count <= MAX_UNFILTERED {
         return (0..count as u32).collect();
     }
     let ends = diagram
@@ -91,6 +91,6 @@ fn shown(count: usize, diagram: &SpaceTime) -> Vec<u32> {
     let mut used: Vec<u32> = ends.chain(events).chain(statuses).collect();
     sort::ascending(&mut used);
     used.dedup();
-    used.truncate(MOST);
+    used.truncate(MAX_LINES);
     used
 }

@@ -3,7 +3,7 @@
 use netsplit_analysis::views::{Happening, StatusSpan};
 use netsplit_base::panel::Tone;
 
-use super::Sketch;
+use super::Painter;
 use crate::geometry::{Point, Rect};
 use crate::lettering::{Face, shown};
 use crate::number::print;
@@ -12,9 +12,9 @@ use crate::scene::{Anchor, Element};
 /// Height of a span on a line.
 const SPAN: f64 = 16.0;
 /// Radius of a marker.
-const REACH: f64 = 4.5;
+const MARKER_RADIUS: f64 = 4.5;
 
-impl Sketch<'_> {
+impl Painter<'_> {
     /// Spans on the lines of processes that were not up.
     pub(super) fn statuses(&self) -> Vec<Element> {
         let spans = self.diagram.statuses.iter();
@@ -27,8 +27,8 @@ impl Sketch<'_> {
     fn status(&self, status: &StatusSpan) -> Option<Vec<Element>> {
         let y = self.lines.y(status.process)?;
         let (from, to) = (self.axis.x(status.from), self.axis.x(status.to));
-        if self.axis.beyond(status.to) < self.axis.left
-            || self.axis.beyond(status.from) > self.axis.right
+        if self.axis.x_unclamped(status.to) < self.axis.left
+            || self.axis.x_unclamped(status.from) > self.axis.right
         {
             return None;
         }
@@ -41,11 +41,11 @@ impl Sketch<'_> {
             "{}, from {:.3} s to {:.3} s",
             status.status, status.from, status.to
         );
-        let mut all = vec![Element::rect(class, rect, 2.0).titled(title)];
+        let mut elements = vec![Element::rect(class, rect, 2.0).titled(title)];
         if Face::Small.width(&status.status) + 10.0 <= rect.width {
             let at = Point::new(rect.x + 5.0, y + 3.9);
             let words = shown(&status.status, 20);
-            all.push(Element::words(
+            elements.push(Element::words(
                 "p-live",
                 Face::Small,
                 at,
@@ -53,13 +53,13 @@ impl Sketch<'_> {
                 words,
             ));
         }
-        Some(all)
+        Some(elements)
     }
 
     /// The event markers. State machine events are labelled where there is room.
     pub(super) fn marks(&self) -> Vec<Element> {
         let mut taken: Vec<(f64, f64, f64)> = Vec::new();
-        let mut all = Vec::new();
+        let mut elements = Vec::new();
         for event in &self.diagram.events {
             let Some(at) = self.place(event.process, event.at) else {
                 continue;
@@ -71,9 +71,9 @@ impl Sketch<'_> {
             if event.tone == Tone::Busy {
                 children.extend(self.words(event, at, &mut taken));
             }
-            all.push(self.part("p-event", event.number, event.tie, &event.says, children));
+            elements.push(self.part("p-event", event.number, event.tie, &event.says, children));
         }
-        all
+        elements
     }
 
     fn words(
@@ -105,14 +105,17 @@ impl Sketch<'_> {
 
 fn mark(event: &Happening, at: Point) -> Element {
     match event.tone {
-        Tone::Plain => Element::circle("p-began", at, REACH - 1.0),
-        Tone::Good => Element::circle("p-ended", at, REACH - 1.0),
+        Tone::Plain => Element::circle("p-began", at, MARKER_RADIUS - 1.0),
+        Tone::Good => Element::circle("p-ended", at, MARKER_RADIUS - 1.0),
         Tone::Busy => {
             let (x, y, reach) = (print(at.x), print(at.y - 6.5), "4.5 6.5");
             Element::path("p-did", format!("M{x} {y}l{reach}l-4.5 6.5l-4.5 -6.5Z"))
         }
         Tone::Bad => {
-            let (x, y) = (print(at.x - REACH + 0.5), print(at.y - REACH + 0.5));
+            let (x, y) = (
+                print(at.x - MARKER_RADIUS + 0.5),
+                print(at.y - MARKER_RADIUS + 0.5),
+            );
             Element::path("p-went-wrong", format!("M{x} {y}h8v8h-8Z"))
         }
     }

@@ -3,7 +3,7 @@
 use netsplit_analysis::views::{Arrow, Fate, Tie};
 use netsplit_base::sort;
 
-use super::Sketch;
+use super::Painter;
 use crate::geometry::Point;
 use crate::number::print;
 use crate::scene::Element;
@@ -13,7 +13,7 @@ const HEAD: f64 = 7.0;
 /// Length of the stub that is drawn of a message that never left.
 const STUB: f64 = 15.0;
 /// Distance from the receiver's line at which a lost message ends.
-const SHORT: f64 = 9.0;
+const LOST_GAP: f64 = 9.0;
 
 /// The class that gives a kind of message its colour.
 pub(super) fn class(kind: &str) -> &'static str {
@@ -28,12 +28,13 @@ pub(super) fn class(kind: &str) -> &'static str {
     }
 }
 
-impl Sketch<'_> {
+impl Painter<'_> {
     /// Draws all messages, with those related to the selection in front.
     pub(super) fn messages(&self) -> Vec<Element> {
-        let mut all: Vec<&Arrow> = self.diagram.messages.iter().collect();
-        sort::by_key(&mut all, |message| message.tie as u8);
-        all.into_iter()
+        let mut messages: Vec<&Arrow> = self.diagram.messages.iter().collect();
+        sort::by_key(&mut messages, |message| message.tie as u8);
+        messages
+            .into_iter()
             .filter_map(|message| self.message(message))
             .collect()
     }
@@ -45,7 +46,7 @@ impl Sketch<'_> {
             Fate::Lost { at } if at > message.sent => {
                 let end = self.place(message.to, at)?;
                 let whole = start.distance(end).max(1.0);
-                start.towards(end, 1.0 - (SHORT / whole).min(0.5))
+                start.towards(end, 1.0 - (LOST_GAP / whole).min(0.5))
             }
             Fate::Lost { .. } => {
                 let down = self.lines.y(message.to)? > start.y;
@@ -65,13 +66,13 @@ impl Sketch<'_> {
         if (to.x - end.x).abs() < 0.5 {
             children.extend(tip(message, start, end));
         }
-        let is_guilty = message
+        let is_evidence = message
             .request
-            .is_some_and(|own| self.guilty.contains(&own));
+            .is_some_and(|request| self.evidence_requests.contains(&request));
         Some(self.part(
             "p-sent",
             message.number,
-            if is_guilty { Tie::Past } else { message.tie },
+            if is_evidence { Tie::Past } else { message.tie },
             &message.says,
             children,
         ))
@@ -118,7 +119,7 @@ fn arrow_head(class: &'static str, start: Point, end: Point) -> Element {
     let whole = start.distance(end).max(1e-6);
     let (dx, dy) = ((end.x - start.x) / whole, (end.y - start.y) / whole);
     let back = end.shifted(-dx * HEAD, -dy * HEAD);
-    let (one, other) = (
+    let (left, right) = (
         back.shifted(-dy * 3.2, dx * 3.2),
         back.shifted(dy * 3.2, -dx * 3.2),
     );
@@ -126,10 +127,10 @@ fn arrow_head(class: &'static str, start: Point, end: Point) -> Element {
         "M{} {}L{} {}L{} {}Z",
         print(end.x),
         print(end.y),
-        print(one.x),
-        print(one.y),
-        print(other.x),
-        print(other.y)
+        print(left.x),
+        print(left.y),
+        print(right.x),
+        print(right.y)
     );
     Element::path(format!("p-tip {class}"), data)
 }

@@ -40,31 +40,31 @@ pub fn draw(
     let mut scene = Scene::new("p-space-time", options.width, height);
     scene.interactive = options.interactive;
     scene.label = label(diagram);
-    let guilty = evidence.map_or(&[][..], |evidence| &evidence.requests);
-    // What a person has chosen counts more than what proves a verdict.
-    let guilty = if diagram.chosen.is_some() {
+    let evidence_requests = evidence.map_or(&[][..], |evidence| &evidence.requests);
+    // The user's selection takes precedence over a verdict's evidence.
+    let evidence_requests = if diagram.chosen.is_some() {
         &[]
     } else {
-        guilty
+        evidence_requests
     };
-    let sketch = Sketch {
+    let painter = Painter {
         diagram,
         lines: &lines,
         axis: options.axis(),
         plot,
         interactive: options.interactive,
-        chooses: diagram.chosen.is_some() || !guilty.is_empty(),
-        guilty,
+        has_highlight: diagram.chosen.is_some() || !evidence_requests.is_empty(),
+        evidence_requests,
         first: first(diagram),
     };
     let processes = evidence.map_or(&[][..], |evidence| &evidence.processes);
-    scene.elements.extend(options.ground(plot));
+    scene.elements.extend(options.background(plot));
     scene.elements.extend(traffic::bars(diagram, plot));
     scene.elements.extend(lines.draw(topology, processes, plot));
-    scene.elements.extend(sketch.statuses());
+    scene.elements.extend(painter.statuses());
     scene.elements.extend(options.fault_names());
-    scene.elements.extend(sketch.messages());
-    scene.elements.extend(sketch.marks());
+    scene.elements.extend(painter.messages());
+    scene.elements.extend(painter.marks());
     scene.elements.extend(options.cursor_line(plot));
     scene.elements.extend(legend);
     scene
@@ -76,9 +76,9 @@ pub fn legend_height(diagram: &SpaceTime, width: f64) -> f64 {
 }
 
 fn label(diagram: &SpaceTime) -> String {
-    let all: u32 = diagram.traffic.iter().sum();
-    let drawn = if all > 0 {
-        format!("{} of {all} messages", diagram.messages.len())
+    let total: u32 = diagram.traffic.iter().sum();
+    let drawn = if total > 0 {
+        format!("{} of {total} messages", diagram.messages.len())
     } else {
         plural(diagram.messages.len(), "message")
     };
@@ -95,46 +95,49 @@ fn first(diagram: &SpaceTime) -> Option<u32> {
     let messages = diagram.messages.iter();
     let messages = messages.map(|message| (message.sent, message.number));
     let events = diagram.events.iter();
-    let all = || {
+    let selectable = || {
         messages
             .clone()
             .chain(events.clone().map(|event| (event.at, event.number)))
     };
     let chosen = diagram.chosen.as_ref().map(|chosen| chosen.number);
-    let there = |number: &u32| all().any(|(_, other)| other == *number);
+    let exists = |number: &u32| selectable().any(|(_, other)| other == *number);
     let inside = |at: f64| at >= diagram.from;
     let earliest = || {
-        all()
+        selectable()
             .filter(|(at, _)| inside(*at))
             .min_by(|a, b| a.0.total_cmp(&b.0))
     };
     chosen
-        .filter(there)
+        .filter(exists)
         .or_else(|| earliest().map(|(_, number)| number))
 }
 
-struct Sketch<'a> {
+struct Painter<'a> {
     diagram: &'a SpaceTime,
     lines: &'a Lines,
     axis: TimeAxis,
     plot: Rect,
     interactive: bool,
     /// True if there is a selection or evidence, so that unrelated parts are dimmed.
-    chooses: bool,
+    has_highlight: bool,
     /// The requests that are evidence for a verdict. Their messages are not dimmed.
-    guilty: &'a [u32],
+    evidence_requests: &'a [u32],
     first: Option<u32>,
 }
 
-impl Sketch<'_> {
+impl Painter<'_> {
     /// The position of an event, if its process has a line.
     fn place(&self, process: u32, at: f64) -> Option<Point> {
-        Some(Point::new(self.axis.beyond(at), self.lines.y(process)?))
+        Some(Point::new(
+            self.axis.x_unclamped(at),
+            self.lines.y(process)?,
+        ))
     }
 
     fn tie(&self, tie: Tie) -> &'static str {
         match tie {
-            Tie::Apart if self.chooses => " is-aside",
+            Tie::Apart if self.has_highlight => " is-aside",
             Tie::Apart => "",
             Tie::Past => " is-past",
             Tie::Chosen => " is-selected",

@@ -10,30 +10,30 @@ use crate::number::{plural, print};
 use crate::scene::{Anchor, Element};
 
 /// Height of the bars.
-const BARS: f64 = 30.0;
+const BAR_HEIGHT: f64 = 30.0;
 /// Space between the bars and the lines below.
 const SPACE: f64 = 8.0;
 
-/// Height that the bars take; nothing where every message is drawn.
+/// The height of the histogram; 0 if every message is drawn.
 pub(super) fn height(diagram: &SpaceTime) -> f64 {
     if diagram.traffic.is_empty() {
         0.0
     } else {
-        BARS + SPACE
+        BAR_HEIGHT + SPACE
     }
 }
 
 /// The histogram at the top of the plot, with its label on the left.
 pub(super) fn bars(diagram: &SpaceTime, plot: Rect) -> Vec<Element> {
-    let Some(most) = diagram.traffic.iter().copied().max() else {
+    let Some(peak) = diagram.traffic.iter().copied().max() else {
         return Vec::new();
     };
-    let all: u32 = diagram.traffic.iter().sum();
+    let total: u32 = diagram.traffic.iter().sum();
     let wide = plot.width / diagram.traffic.len() as f64;
-    let base = plot.y + BARS;
+    let base = plot.y + BAR_HEIGHT;
     let mut data = String::new();
     for (part, count) in diagram.traffic.iter().enumerate() {
-        let tall = (BARS - 4.0) * f64::from(*count) / f64::from(most.max(1));
+        let tall = (BAR_HEIGHT - 4.0) * f64::from(*count) / f64::from(peak.max(1));
         if *count > 0 {
             // Even the lowest bar stays visible.
             let (x, tall) = (plot.x + part as f64 * wide, tall.max(1.0));
@@ -43,10 +43,10 @@ pub(super) fn bars(diagram: &SpaceTime, plot: Rect) -> Vec<Element> {
         }
     }
     let parts = f64::from(diagram.traffic.len() as u32);
-    let each = (diagram.to - diagram.from) / parts;
+    let bin_seconds = (diagram.to - diagram.from) / parts;
     let title = format!(
-        "{} sent, at most {most} in {each:.4} s",
-        plural(all as usize, "message")
+        "{} sent, at most {peak} in {bin_seconds:.4} s",
+        plural(total as usize, "message")
     );
     let words = Face::Small.fit("all messages", plot.x - 12.0).into_owned();
     let at = Point::new(plot.x - 8.0, base - 4.0);

@@ -78,7 +78,7 @@ fn write_siblings(out: &mut String, frames: &[&[Element]], start: usize, still: 
         for track in together {
             out.push_str(&track.markup);
             if matches!(track.shapes[0].shape, Shape::Group(_)) {
-                let children: Vec<_> = track.shapes.iter().map(|one| one.children()).collect();
+                let children: Vec<_> = track.shapes.iter().map(|shape| shape.children()).collect();
                 write_siblings(out, &children, track.start, still);
                 out.push_str("</g>\n");
             }
@@ -156,8 +156,13 @@ mod tests {
         let frames = ["abc", "axbc", "acb", "aabb", "a", "cab"].map(shapes);
         let merged = tracks(&frames.each_ref().map(Vec::as_slice), 3);
         for (frame, expected) in (3..).zip(&frames) {
-            let shown = merged.iter().filter(|one| one.frames().contains(&frame));
-            assert!(shown.map(|one| one.shapes[0]).eq(expected), "frame {frame}");
+            let shown = merged
+                .iter()
+                .filter(|track| track.frames().contains(&frame));
+            assert!(
+                shown.map(|track| track.shapes[0]).eq(expected),
+                "frame {frame}"
+            );
         }
         assert!(merged.iter().any(|track| track.frames() == (3..9)));
     }

@@ -102,7 +102,7 @@ fn large_systems_fit_with_text_of_eleven_pixels() {
 }
 
 #[test]
-fn compact_nodes_keep_their_titles_and_only_trouble_has_a_tag() {
+fn compact_nodes_keep_their_titles_and_only_failing_calls_have_labels() {
     let mut system = tree(15, 2);
     system.frame.routes[3].failed = 0.5;
     let layout = layout(&system, Direction::Across, &[]);

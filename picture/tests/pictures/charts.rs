@@ -2,10 +2,10 @@
 
 use crate::samples;
 
-use crate::markup::{NAMES, sound, walk, words_stay};
-use crate::samples::courses;
+use crate::markup::{NAMES, assert_labels_fit, assert_well_formed, walk};
+use crate::samples::series;
 use crate::samples::stretches::stretches;
-use crate::samples::system::Chance;
+use crate::samples::system::Rng;
 use netsplit_core::summary::{Chart, Curve, FaultSpan, Histogram, Line};
 use netsplit_core::unit::Unit;
 use netsplit_picture::STYLE;
@@ -16,8 +16,8 @@ use netsplit_picture::timeline::{self, TimelineOptions};
 
 #[test]
 fn every_class_of_a_shape_is_in_the_style_sheet() {
-    let all = [samples::diagrams(), samples::charts(), stretches()].concat();
-    for (name, scene) in &all {
+    let scenes = [samples::diagrams(), samples::charts(), stretches()].concat();
+    for (name, scene) in &scenes {
         walk(&scene.elements, &mut |element| {
             if matches!(element.shape, Shape::Group(_)) {
                 return;
@@ -33,7 +33,7 @@ fn every_class_of_a_shape_is_in_the_style_sheet() {
 
 /// A chart with any values, NaN and infinities among them.
 fn any_chart(seed: u64) -> Chart {
-    let mut chance = Chance(seed);
+    let mut rng = Rng(seed);
     let units = [
         Unit::Share,
         Unit::Seconds,
@@ -42,15 +42,15 @@ fn any_chart(seed: u64) -> Chart {
         Unit::Times,
         Unit::Dollars,
     ];
-    let size = libm::pow(10.0, 12.0 * chance.share() - 6.0);
+    let size = libm::pow(10.0, 12.0 * rng.share() - 6.0);
     let mut line = || Line {
-        name: NAMES[chance.below(8) as usize].to_owned(),
-        values: (0..chance.below(9000))
-            .map(|_| match chance.below(40) {
+        name: NAMES[rng.below(8) as usize].to_owned(),
+        values: (0..rng.below(9000))
+            .map(|_| match rng.below(40) {
                 0 => f64::NAN,
                 1 => f64::INFINITY,
                 2 => -size,
-                _ => size * chance.share(),
+                _ => size * rng.share(),
             })
             .collect(),
     };
@@ -66,14 +66,14 @@ fn any_chart(seed: u64) -> Chart {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn every_chart_is_sound_and_keeps_its_words_on_the_sheet() {
+fn every_chart_is_well_formed_with_labels_in_bounds() {
     let long = FaultSpan {
         origin: 0,
         label: "a fault with a label that is rather long".to_owned(),
         from: f64::NEG_INFINITY,
         to: f64::NAN,
     };
-    let faults = [courses::faults(), vec![long]].concat();
+    let faults = [series::faults(), vec![long]].concat();
     for seed in 0..24 {
         let chart = any_chart(seed);
         for (width, height) in [(150.0, 60.0), (390.0, 160.0), (1200.0, 300.0)] {
@@ -94,8 +94,8 @@ fn every_chart_is_sound_and_keeps_its_words_on_the_sheet() {
                 chart::draw(&chart, &options),
                 chart::figure(&chart, &options),
             ] {
-                sound(&case, &scene);
-                words_stay(&case, &scene);
+                assert_well_formed(&case, &scene);
+                assert_labels_fit(&case, &scene);
             }
             let scene = timeline::draw(&TimelineOptions {
                 width,
@@ -107,29 +107,29 @@ fn every_chart_is_sound_and_keeps_its_words_on_the_sheet() {
                 evidence: &[2.0, f64::NAN],
                 window: options.window,
             });
-            sound(&case, &scene);
-            words_stay(&case, &scene);
+            assert_well_formed(&case, &scene);
+            assert_labels_fit(&case, &scene);
         }
     }
 }
 
 #[test]
-fn what_a_model_expects_is_drawn_beside_a_curve() {
+fn the_model_prediction_is_drawn_beside_a_curve() {
     let lines = |curve: &Curve| {
         let svg = svg::to_text(&chart::curve(curve, 390.0, 160.0));
         ["p-trace", "p-baseline"].map(|class| svg.matches(class).count())
     };
-    assert_eq!(lines(&courses::curve()), [2, 1]);
+    assert_eq!(lines(&series::curve()), [2, 1]);
     let measured = Curve {
         expected: None,
-        ..courses::curve()
+        ..series::curve()
     };
     assert_eq!(lines(&measured), [1, 0]);
 }
 
 #[test]
-fn distributions_keep_their_words_on_the_sheet() {
-    let (data, marks) = (courses::histogram(), courses::percentiles());
+fn distribution_labels_stay_in_bounds() {
+    let (data, marks) = (series::histogram(), series::percentiles());
     let wild = Curve {
         x: Unit::Count,
         unit: Unit::PerSecond,
@@ -139,7 +139,7 @@ fn distributions_keep_their_words_on_the_sheet() {
             (1e-9, f64::INFINITY),
             (1e12, -4.0),
         ],
-        ..courses::curve()
+        ..series::curve()
     };
     for width in [140.0, 390.0, 900.0] {
         for scene in [
@@ -149,11 +149,11 @@ fn distributions_keep_their_words_on_the_sheet() {
             chart::cdf(&Histogram::default(), Some(&data), width, 160.0, &marks),
             chart::histogram(&Histogram::default(), None, width, 160.0, &[]),
             chart::cdf(&Histogram::default(), None, width, 160.0, &marks),
-            chart::curve(&courses::curve(), width, 160.0),
+            chart::curve(&series::curve(), width, 160.0),
             chart::curve(&wild, width, 160.0),
         ] {
-            sound("distribution", &scene);
-            words_stay("distribution", &scene);
+            assert_well_formed("distribution", &scene);
+            assert_labels_fit("distribution", &scene);
         }
     }
 }

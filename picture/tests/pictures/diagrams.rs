@@ -4,8 +4,8 @@ use std::sync::LazyLock;
 
 use crate::samples;
 
-use crate::markup::{NAMES, sound, walk};
-use crate::samples::system::{Chance, System};
+use crate::markup::{NAMES, assert_well_formed, walk};
+use crate::samples::system::{Rng, System};
 use crate::samples::systems;
 use netsplit_core::topology::{RouteShape, Topology};
 use netsplit_picture::diagram::{self, Marks};
@@ -19,41 +19,41 @@ const KINDS: [&str; 5] = ["client", "balancer", "service", "store", "whatever"];
 
 /// A system of any shape: cycles, calls to itself, any number of replicas and zones.
 fn any_system(seed: u64) -> System {
-    let mut chance = Chance(seed);
+    let mut rng = Rng(seed);
     let mut system = System::default();
-    let count = 1 + chance.below(if seed.is_multiple_of(5) { 50 } else { 12 });
+    let count = 1 + rng.below(if seed.is_multiple_of(5) { 50 } else { 12 });
     for _ in 0..count {
-        let name = NAMES[chance.below(8) as usize];
-        let kind = KINDS[chance.below(5) as usize];
-        let replicas = [0, 1, 1, 2, 3, 5, 12, 13, 64, 200][chance.below(10) as usize];
-        system = system.node(name, kind, NAMES[chance.below(8) as usize], replicas);
+        let name = NAMES[rng.below(8) as usize];
+        let kind = KINDS[rng.below(5) as usize];
+        let replicas = [0, 1, 1, 2, 3, 5, 12, 13, 64, 200][rng.below(10) as usize];
+        system = system.node(name, kind, NAMES[rng.below(8) as usize], replicas);
     }
-    for _ in 0..chance.below(2 * count) {
-        let (from, to) = (chance.below(count) as u32, chance.below(count) as u32);
-        system = system.call(from, to, chance.share() * 1e6);
+    for _ in 0..rng.below(2 * count) {
+        let (from, to) = (rng.below(count) as u32, rng.below(count) as u32);
+        system = system.call(from, to, rng.share() * 1e6);
     }
-    if chance.below(3) == 0 {
+    if rng.below(3) == 0 {
         system = system.zones();
     }
-    if chance.below(4) == 0 {
+    if rng.below(4) == 0 {
         for node in 0..count as usize {
-            let (column, row) = (chance.below(5) as f64, chance.below(9) as f64 / 2.0);
+            let (column, row) = (rng.below(5) as f64, rng.below(9) as f64 / 2.0);
             system = system.place(node, column, row);
         }
     }
     for process in 0..system.topology.processes.len() {
-        let status = ["up", "up", "paused", "crashed", "host down", "?"][chance.below(6) as usize];
+        let status = ["up", "up", "paused", "crashed", "host down", "?"][rng.below(6) as usize];
         system = system.state(process, status);
-        system.frame.processes[process].queued = chance.below(100_000) as u32;
+        system.frame.processes[process].queued = rng.below(100_000) as u32;
     }
     for route in &mut system.frame.routes {
-        route.failed = chance.share();
-        route.cut = chance.share();
+        route.failed = rng.share();
+        route.cut = rng.share();
     }
     if system.topology.links.is_empty() {
         return system;
     }
-    system.messages(chance.below(400) as u32)
+    system.messages(rng.below(400) as u32)
 }
 
 /// Name of a case, its system, and its layout.
@@ -76,7 +76,7 @@ fn cases() -> impl Iterator<Item = &'static Case> {
     CASES.iter()
 }
 
-/// The calls of a system, each with its way. Only those between the processes of a node have none.
+/// The calls of a system, each with its wire. Only calls between a node's own processes have none.
 fn drawn<'a>(
     case: &str,
     system: &'a System,
@@ -106,21 +106,21 @@ fn marks() -> Marks {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn boxes_never_overlap_and_stay_on_the_sheet() {
+fn boxes_never_overlap_and_stay_in_bounds() {
     for (case, _, layout) in cases() {
         let sheet = Rect::new(0.0, 0.0, layout.width, layout.height).grown(0.01);
-        for (index, one) in layout.boxes.iter().enumerate() {
-            let corner = Point::new(one.rect.right(), one.rect.bottom());
+        for (index, node) in layout.boxes.iter().enumerate() {
+            let corner = Point::new(node.rect.right(), node.rect.bottom());
             assert!(sheet.holds(corner), "{case}: box {index} leaves the sheet");
             assert!(
-                sheet.holds(Point::new(one.rect.x, one.rect.y)),
+                sheet.holds(Point::new(node.rect.x, node.rect.y)),
                 "{case}: box {index}"
             );
             for other in &layout.boxes[index + 1..] {
                 assert!(
-                    !one.rect.overlaps(&other.rect),
+                    !node.rect.overlaps(&other.rect),
                     "{case}: {:?} {:?}",
-                    one.rect,
+                    node.rect,
                     other.rect
                 );
             }
@@ -130,7 +130,7 @@ fn boxes_never_overlap_and_stay_on_the_sheet() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn what_belongs_to_a_box_stays_in_it_and_apart() {
+fn box_contents_stay_inside_and_do_not_overlap() {
     for (case, _, layout) in cases() {
         for node in &layout.boxes {
             let room = node.rect.width - 24.0 + 0.01;
@@ -147,13 +147,13 @@ fn what_belongs_to_a_box_stays_in_it_and_apart() {
             );
             assert!(node.label.chars().count() <= 40, "{case}");
             let crowd = &node.crowd;
-            for (index, seat) in crowd.seats.iter().enumerate() {
+            for (index, position) in crowd.seats.iter().enumerate() {
                 assert!(
-                    node.rect.grown(-9.0).holds(seat.center),
+                    node.rect.grown(-9.0).holds(position.center),
                     "{case}: a process leaves its box"
                 );
                 for other in &crowd.seats[index + 1..] {
-                    let apart = seat.center.distance(other.center);
+                    let apart = position.center.distance(other.center);
                     assert!(apart >= 18.0, "{case}: processes overlap");
                 }
             }
@@ -201,7 +201,7 @@ fn calls_run_around_boxes() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn words_at_calls_collide_with_nothing() {
+fn call_labels_overlap_nothing() {
     for (case, _, layout) in cases() {
         let tags: Vec<Rect> = layout
             .wires
@@ -237,10 +237,10 @@ fn phones_get_narrow_pictures() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn every_diagram_is_sound_markup() {
+fn every_diagram_is_well_formed_markup() {
     for (case, system, layout) in cases() {
         let scene = diagram::draw(&system.topology, layout, &system.frame, &marks());
-        sound(case, &scene);
+        assert_well_formed(case, &scene);
         let again = diagram::draw(&system.topology, layout, &system.frame, &marks());
         assert_eq!(svg::to_text(&scene), svg::to_text(&again), "{case}");
     }
@@ -252,7 +252,7 @@ fn a_frame_of_another_topology_is_tolerated() {
     for (case, system, layout) in cases().take(40) {
         let other = any_system(999);
         for topology in [&system.topology, &Topology::default(), &other.topology] {
-            sound(
+            assert_well_formed(
                 case,
                 &diagram::draw(topology, layout, &other.frame, &marks()),
             );
@@ -262,7 +262,7 @@ fn a_frame_of_another_topology_is_tolerated() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn buttons_have_sentences_and_never_stand_in_buttons() {
+fn buttons_have_accessible_names_and_are_never_nested() {
     for (case, system, layout) in cases().take(60) {
         let scene = diagram::draw(&system.topology, layout, &system.frame, &marks());
         walk(&scene.elements, &mut |element| {
@@ -285,7 +285,7 @@ fn buttons_have_sentences_and_never_stand_in_buttons() {
 }
 
 #[test]
-fn at_most_so_many_messages_are_drawn_and_the_rest_is_told() {
+fn drawn_messages_are_capped_and_the_omission_is_noted() {
     let system = systems::crowd(60);
     let layout = Layout::of(&system.topology, Direction::Across);
     let text = svg::to_text(&diagram::draw(
@@ -299,7 +299,7 @@ fn at_most_so_many_messages_are_drawn_and_the_rest_is_told() {
 }
 
 #[test]
-fn keys_tell_siblings_apart() {
+fn sibling_elements_have_unique_keys() {
     for (name, scene) in samples::diagrams() {
         let mut groups = vec![scene.elements];
         while let Some(siblings) = groups.pop() {
@@ -315,7 +315,7 @@ fn keys_tell_siblings_apart() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn calls_arrive_from_outside() {
+fn wires_approach_their_callee_from_outside_its_box() {
     for (case, system, layout) in cases() {
         for (route, wire) in drawn(case, system, layout) {
             let target = &layout.boxes[route.to as usize].rect;

@@ -28,14 +28,14 @@ fn check(name: &str, scene: &Scene) -> Result<(), String> {
 }
 
 #[test]
-fn samples_are_drawn_as_before() {
-    let all = [
+fn samples_match_their_golden_files() {
+    let scenes = [
         samples::diagrams(),
         samples::charts(),
         samples::stretches::stretches(),
     ]
     .concat();
-    let wrong: Vec<String> = all
+    let wrong: Vec<String> = scenes
         .iter()
         .filter(|(name, _)| !TOO_LARGE.contains(name))
         .filter_map(|(name, scene)| check(name, scene).err())

@@ -1,14 +1,14 @@
-//! Properties of every picture of a stretch, whatever is in it and however narrow it is.
+//! Properties of every picture of a time range, for any content and width.
 
-use crate::markup::{sound, walk, words, words_stay};
-use crate::samples::{courses, stretches, systems};
+use crate::markup::{assert_labels_fit, assert_well_formed, walk, words};
+use crate::samples::{series, stretches, systems};
 use netsplit_core::summary::FaultSpan;
 use netsplit_picture::operations::{self, Highlight};
 use netsplit_picture::scene::{Scene, Shape};
 use netsplit_picture::stretch::StretchOptions;
 use netsplit_picture::{space_time, state_timelines};
 
-/// The stretches of all widths and places, also such that nothing of the sample is in them.
+/// Checks a picture at many widths and time ranges, including ranges without any sample data.
 fn every(draw: impl Fn(&StretchOptions<'_>) -> Scene) {
     let endless = FaultSpan {
         origin: 0,
@@ -16,7 +16,7 @@ fn every(draw: impl Fn(&StretchOptions<'_>) -> Scene) {
         from: f64::NEG_INFINITY,
         to: f64::INFINITY,
     };
-    let faults = [courses::faults(), vec![endless]].concat();
+    let faults = [series::faults(), vec![endless]].concat();
     for width in [150.0, 390.0, 860.0, 1600.0] {
         for (from, to) in [(12.4, 12.6), (12.431, 12.432), (0.0, 30.0), (29.0, 30.0)] {
             let options = StretchOptions {
@@ -29,14 +29,14 @@ fn every(draw: impl Fn(&StretchOptions<'_>) -> Scene) {
             };
             let scene = draw(&options);
             let case = format!("{width} px, {from} s to {to} s");
-            sound(&case, &scene);
-            words_stay(&case, &scene);
+            assert_well_formed(&case, &scene);
+            assert_labels_fit(&case, &scene);
         }
     }
 }
 
 #[test]
-fn operations_are_sound_and_keep_their_words_apart() {
+fn operations_are_well_formed_and_their_labels_do_not_overlap() {
     let few = stretches::operations();
     let highlight = Highlight {
         evidence: &[4, 5],
@@ -47,7 +47,7 @@ fn operations_are_sound_and_keep_their_words_apart() {
 
 #[test]
 fn messages_stay_within_the_plot() {
-    let proof = stretches::guilty();
+    let proof = stretches::process_evidence();
     let topology = systems::chain().topology;
     for chosen in [false, true] {
         let diagram = stretches::space_time(chosen);
@@ -68,16 +68,16 @@ fn messages_stay_within_the_plot() {
 }
 
 #[test]
-fn state_timelines_are_sound() {
+fn state_timelines_are_well_formed() {
     for width in [150.0, 390.0, 1600.0] {
         let scene = state_timelines::draw(
             &stretches::states(),
             width,
             30.0,
-            &courses::faults(),
+            &series::faults(),
             Some(3.0),
         );
-        sound("state_timelines", &scene);
+        assert_well_formed("state_timelines", &scene);
         assert!(
             words(&scene)
                 .iter()
@@ -87,7 +87,7 @@ fn state_timelines_are_sound() {
 }
 
 #[test]
-fn exactly_one_part_is_a_stop_for_the_keyboard() {
+fn exactly_one_part_is_a_tab_stop() {
     let topology = systems::chain().topology;
     let options = StretchOptions {
         width: 860.0,

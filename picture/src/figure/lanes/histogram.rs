@@ -1,6 +1,6 @@
 //! The succeeded and failed requests above the lanes.
 
-use netsplit_model::internal::drawing::{Drawing, Ink, Label};
+use netsplit_model::internal::drawing::{Drawing, Label, Style};
 
 use crate::figure::canvas::{Canvas, Paint, Path};
 use crate::geometry::Rect;
@@ -10,14 +10,14 @@ use crate::scene::Anchor;
 pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, rect: Rect, left: f64) {
     let (bins, em) = (&drawing.histogram, canvas.em);
     let Some(peak) = peak(bins) else { return };
-    let label = |ink, text: &str| Label {
-        ink,
+    let label = |style, text: &str| Label {
+        style,
         text: text.to_owned(),
     };
     let [name, highest] = drawing
         .histogram_labels
         .each_ref()
-        .map(|text| label(Ink::Plain, text));
+        .map(|text| label(Style::Plain, text));
     let gutter = Rect::new(left, rect.y, rect.x - left - 3.0, rect.height);
     canvas.name(&name, (gutter, Anchor::Start));
     let pitch = rect.width / bins.len() as f64;
@@ -39,19 +39,19 @@ pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, rect: Rect, left: f64
             }
         }
     }
-    // The top of the first column that has the most of something.
+    // The top of the first column that maximises `of`.
     let top = |of: fn(&(u32, u32)) -> u32| {
-        let most = (0..bins.len()).max_by_key(|index| (of(&bins[*index]), !*index));
-        let index = most.unwrap_or(0);
+        let highest = (0..bins.len()).max_by_key(|index| (of(&bins[*index]), !*index));
+        let index = highest.unwrap_or(0);
         let whole = column(index, 0, bins[index].0 + bins[index].1);
         Rect::new(whole.x, whole.y, whole.width, em)
     };
     canvas.path(Paint::Class("f-solid f-good f-calm"), good);
     if !bad.0.is_empty() {
         let sides = [(0.0, -1.0), (1.0, 0.0), (-1.0, 0.0)];
-        canvas.beside(&label(Ink::Bad, "failed"), top(|bin| bin.1), &sides);
+        canvas.beside(&label(Style::Bad, "failed"), top(|bin| bin.1), &sides);
     }
-    canvas.path(Paint::Solid(Ink::Bad), bad);
+    canvas.path(Paint::Solid(Style::Bad), bad);
     let sides = [(-1.0, 0.0), (1.0, 0.0), (1.0, 1.0)];
     canvas.beside(&highest, top(|bin| bin.0 + bin.1), &sides);
 }

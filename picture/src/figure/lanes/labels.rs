@@ -1,6 +1,6 @@
 //! Writes the labels of lanes in the order of their importance. A word is repeated only a few times.
 
-use netsplit_model::internal::drawing::{Bar, Drawing, Ink, Label};
+use netsplit_model::internal::drawing::{Bar, Drawing, Label, Style};
 
 use super::Plot;
 use crate::figure::canvas::Canvas;
@@ -49,7 +49,7 @@ pub(super) fn draw<'a>(
         .iter()
         .filter(|band| !band.label.text.is_empty())
     {
-        symbols::name_wall(writer.canvas, &[plot.bar(band, whole.center().y).center()]);
+        symbols::label_partition(writer.canvas, &[plot.bar(band, whole.center().y).center()]);
     }
     writer.marks_and_bars(false);
     if is_roomy && !tracks.is_empty() {
@@ -73,25 +73,27 @@ impl<'a> Writer<'a> {
     /// Writes a label with `place`, unless it has been written often enough.
     fn write(&mut self, label: &'a Label, place: impl FnOnce(&mut Self) -> bool) {
         let has_number = label.text.contains(|letter: char| letter.is_ascii_digit());
-        let most = if has_number {
+        let max_repeats = if has_number {
             8
         } else {
-            2 + usize::from(label.ink == Ink::Bad)
+            2 + usize::from(label.style == Style::Bad)
         };
-        if !label.text.is_empty() && self.times(label) < most && place(self) {
+        if !label.text.is_empty() && self.times(label) < max_repeats && place(self) {
             self.written.push(&label.text);
         }
     }
 
     fn marks_and_bars(&mut self, is_urgent: bool) {
         let plot = self.plot;
-        let is_due = |own: &(&Bar, f64)| {
-            matches!(own.0.label.ink, Ink::Bad | Ink::Waiting | Ink::Repeat) == is_urgent
+        let is_due = |&(bar, _): &(&Bar, f64)| {
+            matches!(bar.label.style, Style::Bad | Style::Waiting | Style::Repeat) == is_urgent
         };
         for (Bar { from, label, .. }, y) in plot.all(true).rev().filter(is_due) {
             let (center, size) = (Point::new(plot.x(*from), y), plot.radius * 2.0);
             let around = Rect::around(center, size, plot.thickness.max(size));
-            self.write(label, |own| own.canvas.beside(label, around, &own.sides));
+            self.write(label, |writer| {
+                writer.canvas.beside(label, around, &writer.sides)
+            });
         }
         for (bar, y) in plot.all(false).filter(is_due) {
             let (rect, label) = (plot.bar(bar, y), &bar.label);
@@ -103,11 +105,11 @@ impl<'a> Writer<'a> {
                 (clear, Anchor::Start),
                 (clear, Anchor::End),
             ];
-            self.write(label, |own| {
-                places.iter().any(|at| own.canvas.label(label, *at))
+            self.write(label, |writer| {
+                places.iter().any(|at| writer.canvas.label(label, *at))
                     || is_urgent
-                        && own.times(label) == 0
-                        && own.canvas.beside(label, rect, &own.sides)
+                        && writer.times(label) == 0
+                        && writer.canvas.beside(label, rect, &writer.sides)
             });
         }
     }
@@ -116,10 +118,10 @@ impl<'a> Writer<'a> {
         let places = [0.5, 0.25, 0.75, 0.12, 0.88]
             .map(|share| Rect::around(from.towards(to, share), 0.0, 0.0));
         let sides = [(0.0, 0.0), (1.0, 0.0), (-1.0, 0.0)];
-        self.write(label, |own| {
+        self.write(label, |writer| {
             places
                 .iter()
-                .any(|at| own.canvas.beside(label, *at, &sides))
+                .any(|at| writer.canvas.beside(label, *at, &sides))
         });
     }
 
@@ -132,9 +134,9 @@ impl<'a> Writer<'a> {
             for bar in bars.filter(|bar| bar.to - bar.from > 0.04) {
                 let around =
                     Rect::around(plot.bar(bar, *y).center(), 0.0, plot.pitch * 0.8 * below);
-                self.write(&bar.label, |own| {
-                    own.times(&bar.label) == 0
-                        && own.canvas.beside(&bar.label, around, &[(0.0, below)])
+                self.write(&bar.label, |writer| {
+                    writer.times(&bar.label) == 0
+                        && writer.canvas.beside(&bar.label, around, &[(0.0, below)])
                 });
             }
         }

@@ -1,9 +1,9 @@
-//! Draws lanes on a time axis. The whole picture is always there, and a veil over its future makes it draw itself.
+//! Draws lanes on a time axis. The whole picture is drawn, and an overlay dims the part after the cursor.
 
 mod histogram;
 mod labels;
 
-use netsplit_model::internal::drawing::{Bar, Drawing, Ink, Lane};
+use netsplit_model::internal::drawing::{Bar, Drawing, Lane, Style};
 
 use super::canvas::{Canvas, Layer, Paint, Path};
 use super::symbols;
@@ -13,21 +13,21 @@ use crate::scene::Anchor;
 /// With more marks, those without a label are small and share a path.
 const MAX_MARKS: usize = 40;
 
-const INKS: [Ink; 8] = [
-    Ink::Plain,
-    Ink::Idle,
-    Ink::Network,
-    Ink::Active,
-    Ink::Waiting,
-    Ink::Repeat,
-    Ink::Good,
-    Ink::Bad,
+const STYLES: [Style; 8] = [
+    Style::Plain,
+    Style::Idle,
+    Style::Network,
+    Style::Active,
+    Style::Waiting,
+    Style::Repeat,
+    Style::Good,
+    Style::Bad,
 ];
 
 /// The geometry of the lanes that fit.
 struct Plot<'a> {
     rect: Rect,
-    /// Each with its index in the drawing, and its middle.
+    /// Each lane with its index in the drawing and the y coordinate of its centre.
     lanes: Vec<(u32, &'a Lane, f64)>,
     pitch: f64,
     /// The height of a bar, and the radius of a mark.
@@ -41,7 +41,7 @@ impl Plot<'_> {
     }
 
     fn bar(&self, bar: &Bar, y: f64) -> Rect {
-        let width = (self.x(bar.to) - self.x(bar.from)).max(if bar.label.ink == Ink::Bad {
+        let width = (self.x(bar.to) - self.x(bar.from)).max(if bar.label.style == Style::Bad {
             7.0
         } else {
             2.0
@@ -56,11 +56,11 @@ impl Plot<'_> {
 
     /// The bars, or the marks, of all lanes.
     fn all(&self, marks: bool) -> impl DoubleEndedIterator<Item = (&Bar, f64)> {
-        let all = self
+        let bars = self
             .lanes
             .iter()
             .flat_map(|(_, lane, y)| lane.bars.iter().map(|bar| (bar, *y)));
-        all.filter(move |(bar, _)| (bar.to <= bar.from) == marks)
+        bars.filter(move |(bar, _)| (bar.to <= bar.from) == marks)
     }
 }
 
@@ -143,12 +143,14 @@ fn plot<'a>(canvas: &Canvas, drawing: &'a Drawing, rect: Rect) -> Plot<'a> {
         .iter()
         .flat_map(|lane| &lane.bars)
         .any(|bar| bar.to > bar.from && bar.label.text.len() > 11);
-    let most = if is_wordy && shown.len() <= 3 {
+    let max_pitch = if is_wordy && shown.len() <= 3 {
         4.4
     } else {
         2.6
     };
-    let thickness = (pitch * 0.46).clamp(em * 1.3, em * most).min(pitch * 0.84);
+    let thickness = (pitch * 0.46)
+        .clamp(em * 1.3, em * max_pitch)
+        .min(pitch * 0.84);
     let lanes = shown
         .iter()
         .zip(0..)
@@ -165,7 +167,7 @@ fn plot<'a>(canvas: &Canvas, drawing: &'a Drawing, rect: Rect) -> Plot<'a> {
 fn axis(canvas: &mut Canvas, drawing: &Drawing, plot: &Plot<'_>, whole: Rect) {
     canvas.layer = Layer::Wires;
     for band in &drawing.bands {
-        let class = if band.label.ink == Ink::Bad {
+        let class = if band.label.style == Style::Bad {
             "f-band is-bad"
         } else {
             "f-band"
@@ -180,7 +182,7 @@ fn axis(canvas: &mut Canvas, drawing: &Drawing, plot: &Plot<'_>, whole: Rect) {
             },
             4.0,
         );
-        if band.label.ink != Ink::Bad && plot.lanes.len() == 2 {
+        if band.label.style != Style::Bad && plot.lanes.len() == 2 {
             symbols::wall(
                 canvas,
                 &[rect.x, rect.right()].map(|x| Point::new(x, middle)),
@@ -191,7 +193,7 @@ fn axis(canvas: &mut Canvas, drawing: &Drawing, plot: &Plot<'_>, whole: Rect) {
     for (_, _, y) in &plot.lanes {
         lines.lines(&[plot.rect.x, plot.rect.right()].map(|x| Point::new(x, *y)));
     }
-    let (font, mut free) = (canvas.font(Ink::Plain), 0.0);
+    let (font, mut free) = (canvas.font(Style::Plain), 0.0);
     canvas.layer = Layer::Labels;
     for (position, text) in &drawing.ticks {
         let (foot, width) = (
@@ -217,7 +219,7 @@ fn axis(canvas: &mut Canvas, drawing: &Drawing, plot: &Plot<'_>, whole: Rect) {
 }
 
 fn bars(canvas: &mut Canvas, plot: &Plot<'_>) {
-    for ink in INKS {
+    for style in STYLES {
         let mut path = Path::default();
         for (_, lane, y) in &plot.lanes {
             let pitch = plot.pitch * 0.86 / lane.strands.len() as f64;
@@ -230,7 +232,7 @@ fn bars(canvas: &mut Canvas, plot: &Plot<'_>) {
                 };
                 for bar in strand
                     .iter()
-                    .filter(|bar| bar.label.ink == ink && bar.to - bar.from > 0.001)
+                    .filter(|bar| bar.label.style == style && bar.to - bar.from > 0.001)
                 {
                     path.rect(Rect {
                         y: middle - height / 2.0,
@@ -241,28 +243,29 @@ fn bars(canvas: &mut Canvas, plot: &Plot<'_>) {
             }
         }
         canvas.path(
-            if ink == Ink::Plain {
+            if style == Style::Plain {
                 Paint::Class("p-track")
             } else {
-                Paint::Solid(ink)
+                Paint::Solid(style)
             },
             path,
         );
     }
-    let is_thin = |own: &(&Bar, f64)| own.0.label.ink == Ink::Bad && own.0.to - own.0.from < 0.02;
+    let is_thin =
+        |&(bar, _): &(&Bar, f64)| bar.label.style == Style::Bad && bar.to - bar.from < 0.02;
     for (bar, y) in plot
         .all(false)
-        .filter(|own| !is_thin(own))
+        .filter(|placed_bar| !is_thin(placed_bar))
         .take(200)
         .chain(plot.all(false).filter(is_thin).take(100))
     {
         let rect = plot.bar(bar, y);
         let corner = (rect.height * 0.2).min(rect.width / 2.0);
-        if rect.width < canvas.em * 0.8 && bar.label.ink != Ink::Plain {
-            canvas.rect(Paint::Solid(bar.label.ink), rect, corner);
+        if rect.width < canvas.em * 0.8 && bar.label.style != Style::Plain {
+            canvas.rect(Paint::Solid(bar.label.style), rect, corner);
         } else {
             canvas.rect(Paint::Class("p-ground"), rect, corner);
-            canvas.rect(Paint::Tint(bar.label.ink), rect, corner);
+            canvas.rect(Paint::Tint(bar.label.style), rect, corner);
         }
     }
 }
@@ -282,8 +285,8 @@ fn arrows<'a>(
     plot: &Plot<'_>,
 ) -> Vec<(&'a Bar, [Point; 2])> {
     let mut tracks = Vec::new();
-    for own in drawing.arrows.iter().take(60) {
-        let [Some(from), Some(to)] = own
+    for message in drawing.arrows.iter().take(60) {
+        let [Some(from), Some(to)] = message
             .lanes
             .map(|index| plot.lanes.iter().find(|lane| lane.0 == index))
         else {
@@ -291,24 +294,24 @@ fn arrows<'a>(
         };
         let edge = plot.thickness / 2.0 * (to.2 - from.2).signum();
         let mut ends = [
-            Point::new(plot.x(own.bar.from), from.2 + edge),
-            Point::new(plot.x(own.bar.to), to.2 - edge),
+            Point::new(plot.x(message.bar.from), from.2 + edge),
+            Point::new(plot.x(message.bar.to), to.2 - edge),
         ];
         let (mut path, width) = (Path::default(), (canvas.em * 0.13).max(1.5));
-        if own.is_lost {
+        if message.is_lost {
             ends[1] = ends[1].towards(
                 ends[0],
                 (plot.pitch * 0.2 / ends[0].distance(ends[1]).max(1.0)).min(0.4),
             );
             canvas.stroke(
-                Paint::Dashed(own.bar.label.ink),
+                Paint::Dashed(message.bar.label.style),
                 Path::through(&ends),
                 width,
             );
-            symbols::disc(canvas, Ink::Bad, ends[1], plot.radius * 0.65);
+            symbols::disc(canvas, Style::Bad, ends[1], plot.radius * 0.65);
         } else {
             arrow(&mut path, ends, canvas.em * 0.55);
-            canvas.stroke(Paint::Line(own.bar.label.ink), path, width);
+            canvas.stroke(Paint::Line(message.bar.label.style), path, width);
         }
         if !from.1.id.is_empty() && !to.1.id.is_empty() {
             let (upper, lower) = if from.0 < to.0 {
@@ -322,7 +325,7 @@ fn arrows<'a>(
                 Path::through(&ends).0,
             );
         }
-        tracks.push((&own.bar, ends));
+        tracks.push((&message.bar, ends));
     }
     tracks
 }
@@ -332,23 +335,27 @@ fn marks(canvas: &mut Canvas, plot: &Plot<'_>) {
     let mut crosses = Path::default();
     for (mark, y) in plot.all(true) {
         let center = Point::new(plot.x(mark.from), y);
-        if is_crowded && mark.label.ink == Ink::Bad {
+        if is_crowded && mark.label.style == Style::Bad {
             crosses.cross(
                 center,
                 (plot.radius * 0.5).min(plot.rect.width / 160.0).max(2.0),
             );
-        } else if mark.label.ink != Ink::Plain {
+        } else if mark.label.style != Style::Plain {
             canvas.circle(Paint::Class("p-ground"), center, plot.radius + 1.5);
-            symbols::disc(canvas, mark.label.ink, center, plot.radius);
+            symbols::disc(canvas, mark.label.style, center, plot.radius);
             canvas
                 .taken
                 .push(Rect::around(center, plot.radius * 1.8, plot.radius * 1.8));
         }
     }
-    canvas.stroke(Paint::Line(Ink::Bad), crosses, (canvas.em * 0.14).max(1.5));
+    canvas.stroke(
+        Paint::Line(Style::Bad),
+        crosses,
+        (canvas.em * 0.14).max(1.5),
+    );
 }
 
-/// Veils the future and moves the messages. Once the picture is complete, rings spread from its last failure.
+/// Dims the time after the cursor and moves the messages. Once the picture is complete, rings highlight its last failure.
 fn playhead(
     canvas: &mut Canvas,
     drawing: &Drawing,
@@ -364,21 +371,21 @@ fn playhead(
             .chain(plot.all(false))
             .max_by_key(|(bar, _)| {
                 (
-                    bar.label.ink == Ink::Bad,
+                    bar.label.style == Style::Bad,
                     bar.to <= bar.from,
                     (bar.from * 1e3) as u32,
                 )
             });
-        let (ink, center) = key.map_or((Ink::Plain, whole.center()), |(bar, y)| {
+        let (style, center) = key.map_or((Style::Plain, whole.center()), |(bar, y)| {
             (
-                bar.label.ink,
+                bar.label.style,
                 Point::new(plot.x(f64::midpoint(bar.from, bar.to)), y),
             )
         });
         let phase = (now * 3.0).fract();
         let mut ring = Path::default();
         ring.arc(center, plot.radius * (1.15 + phase), 0.0, 1.0);
-        return canvas.stroke(Paint::Line(ink), ring, 3.5 * (1.0 - phase));
+        return canvas.stroke(Paint::Line(style), ring, 3.5 * (1.0 - phase));
     }
     canvas.rect(
         Paint::Class("f-veil"),
@@ -393,21 +400,21 @@ fn playhead(
     let is_now = |bar: &Bar| (bar.from..bar.to).contains(&now);
     for (bar, [from, to]) in tracks.iter().filter(|track| is_now(track.0)) {
         canvas.circle(
-            Paint::Solid(bar.label.ink),
+            Paint::Solid(bar.label.style),
             from.towards(*to, (now - bar.from) / (bar.to - bar.from)),
             plot.radius * 0.7,
         );
     }
     if let Some((bar, y)) = plot
         .all(false)
-        .rfind(|own| is_now(own.0))
+        .rfind(|&(bar, _)| is_now(bar))
         .filter(|_| tracks.is_empty() && drawing.histogram.is_empty())
     {
-        let ink = if bar.label.ink == Ink::Repeat {
-            Ink::Repeat
+        let style = if bar.label.style == Style::Repeat {
+            Style::Repeat
         } else {
-            Ink::Active
+            Style::Active
         };
-        canvas.circle(Paint::Solid(ink), Point::new(x, y), plot.radius);
+        canvas.circle(Paint::Solid(style), Point::new(x, y), plot.radius);
     }
 }

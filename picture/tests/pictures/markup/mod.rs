@@ -1,4 +1,4 @@
-//! A strict reader of the little XML that pictures are made of, and what else tests of scenes share.
+//! A strict parser for the XML subset that pictures use, and assertions that the scene tests share.
 
 use netsplit_picture::scene::{Anchor, Element, Scene, Shape};
 use netsplit_picture::svg;
@@ -119,8 +119,8 @@ fn entities(text: &str) -> Result<(), String> {
     Ok(())
 }
 
-/// Panics unless both forms of the scene are sound markup, and each element says all names of its attributes.
-pub(crate) fn sound(case: &str, scene: &Scene) {
+/// Panics unless both SVG forms of the scene are well-formed, and each element declares all its attribute names.
+pub(crate) fn assert_well_formed(case: &str, scene: &Scene) {
     walk(&scene.elements, &mut |element| {
         for (name, _) in element.attributes() {
             assert!(element.names().contains(&name), "{case}: {name}");
@@ -133,7 +133,7 @@ pub(crate) fn sound(case: &str, scene: &Scene) {
     }
 }
 
-/// Visits all elements, groups before what they hold.
+/// Visits all elements in preorder.
 pub(crate) fn walk(elements: &[Element], visit: &mut impl FnMut(&Element)) {
     for element in elements {
         visit(element);
@@ -153,9 +153,9 @@ pub(crate) const NAMES: [&str; 8] = [
     "store",
 ];
 
-/// The words of a scene: where they begin, where they end, their base line.
+/// The texts of a scene, each with its left edge, right edge and baseline.
 pub(crate) fn words(scene: &Scene) -> Vec<(f64, f64, f64, String)> {
-    let mut all = Vec::new();
+    let mut texts = Vec::new();
     walk(&scene.elements, &mut |element| {
         if let Shape::Text {
             at,
@@ -170,16 +170,16 @@ pub(crate) fn words(scene: &Scene) -> Vec<(f64, f64, f64, String)> {
                 Anchor::Middle => at.x - width / 2.0,
                 Anchor::End => at.x - width,
             };
-            all.push((start, start + width, at.y, content.clone()));
+            texts.push((start, start + width, at.y, content.clone()));
         }
     });
-    all
+    texts
 }
 
-/// No word leaves the sheet, and no two lie on each other.
-pub(crate) fn words_stay(case: &str, scene: &Scene) {
-    let all = words(scene);
-    for (index, (start, end, base, content)) in all.iter().enumerate() {
+/// Asserts that every text is within the scene and overlaps no other.
+pub(crate) fn assert_labels_fit(case: &str, scene: &Scene) {
+    let texts = words(scene);
+    for (index, (start, end, base, content)) in texts.iter().enumerate() {
         assert!(
             *start >= -0.5 && *end <= scene.width + 0.5,
             "{case}: {content} leaves the sheet"
@@ -188,7 +188,7 @@ pub(crate) fn words_stay(case: &str, scene: &Scene) {
             *base <= scene.height + 0.5,
             "{case}: {content} leaves the sheet"
         );
-        for (other_start, other_end, other_base, other) in &all[index + 1..] {
+        for (other_start, other_end, other_base, other) in &texts[index + 1..] {
             let apart = end <= other_start || other_end <= start || (base - other_base).abs() > 9.0;
             assert!(apart, "{case}: {content:?} and {other:?} collide");
         }

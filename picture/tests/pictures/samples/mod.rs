@@ -1,6 +1,6 @@
-//! Made-up systems and courses of values that the tests and the sample sheet draw.
+//! Synthetic systems and time series for the tests and the sample sheet.
 
-pub(crate) mod courses;
+pub(crate) mod series;
 pub(crate) mod stretches;
 pub(crate) mod system;
 pub(crate) mod systems;
@@ -15,7 +15,7 @@ use netsplit_picture::layout::Direction;
 use netsplit_picture::scene::Scene;
 use netsplit_picture::{sparkline, timeline};
 
-use courses::{answers, curve, faults, histogram, latency, options, percentiles};
+use series::{answers, curve, faults, histogram, latency, options, percentiles};
 use systems::{chain, crowd, cycle, fan_out, fifty, hostile, placed, ring, trouble, zones};
 
 /// Every diagram, by name.

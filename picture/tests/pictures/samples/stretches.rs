@@ -1,4 +1,4 @@
-//! Made-up stretches of a run: operations, messages between processes, and states over time.
+//! Synthetic time ranges of a run: operations, messages between processes, and states over time.
 
 use netsplit_core::panel::{StateTimeline, StateTimelineRow, StateTimelineSpan, Tone};
 use netsplit_core::summary::Evidence;
@@ -10,12 +10,12 @@ use netsplit_picture::scene::Scene;
 use netsplit_picture::stretch::StretchOptions;
 use netsplit_picture::{space_time, state_timelines};
 
-use super::courses::faults;
-use super::system::Chance;
+use super::series::faults;
+use super::system::Rng;
 use super::systems::chain;
 
-/// A process that proves a verdict.
-pub(crate) fn guilty() -> Evidence {
+/// Verdict evidence that cites one process.
+pub(crate) fn process_evidence() -> Evidence {
     Evidence {
         at: 12.5,
         requests: Vec::new(),
@@ -24,7 +24,7 @@ pub(crate) fn guilty() -> Evidence {
     }
 }
 
-/// Every picture of a stretch, by name.
+/// Every picture of a time range, by name.
 pub(crate) fn stretches() -> Vec<(&'static str, Scene)> {
     let faults = faults();
     let wide = StretchOptions {
@@ -54,7 +54,7 @@ pub(crate) fn stretches() -> Vec<(&'static str, Scene)> {
             .collect(),
         ..space_time(false)
     };
-    let guilty = guilty();
+    let guilty = process_evidence();
     let across = |diagram, options| space_time::draw(&topology, diagram, Some(&guilty), options);
     let states = states();
     let banded = |width| state_timelines::draw(&states, width, 30.0, &faults, Some(12.43));
@@ -71,19 +71,19 @@ pub(crate) fn stretches() -> Vec<(&'static str, Scene)> {
     ]
 }
 
-/// Three users and two lanes of strangers, with every outcome.
+/// Three users and two lanes of anonymous clients, with every outcome.
 pub(crate) fn operations() -> Operations {
-    let mut chance = Chance(17);
+    let mut rng = Rng(17);
     let mut request = 0;
     let mut lane = |node: &str, user: Option<u32>| {
-        let mut at = 12.38 + 0.02 * chance.share();
+        let mut at = 12.38 + 0.02 * rng.share();
         let mut bars = Vec::new();
         while at < 12.62 {
             request += 1;
-            let lasts = 0.004 + 0.04 * chance.share();
-            let bar = bar(request, at, lasts);
-            // An operation without an end leaves no room behind it.
-            at = bar.to.unwrap_or(f64::INFINITY) + 0.01 * chance.share();
+            let duration = 0.004 + 0.04 * rng.share();
+            let bar = bar(request, at, duration);
+            // No operation can follow an incomplete one in its lane.
+            at = bar.to.unwrap_or(f64::INFINITY) + 0.01 * rng.share();
             bars.push(bar);
         }
         let node = node.to_owned();
@@ -105,7 +105,7 @@ pub(crate) fn operations() -> Operations {
     }
 }
 
-fn bar(request: u32, from: f64, lasts: f64) -> Bar {
+fn bar(request: u32, from: f64, duration: f64) -> Bar {
     let key = request % 3;
     let (label, tone, open) = match request % 5 {
         0 => (format!("w k{key}={}", request * 37), Tone::Plain, false),
@@ -119,7 +119,7 @@ fn bar(request: u32, from: f64, lasts: f64) -> Bar {
         request,
         key,
         from,
-        to: ends.then_some(from + lasts),
+        to: ends.then_some(from + duration),
         open: open || !ends,
         says: format!("Request {request}: {label}"),
         label,
@@ -127,9 +127,9 @@ fn bar(request: u32, from: f64, lasts: f64) -> Bar {
     }
 }
 
-/// Messages along a chain of processes, with every fate.
+/// Messages along a chain of processes, with every delivery outcome.
 pub(crate) fn space_time(chosen: bool) -> SpaceTime {
-    let mut chance = Chance(23);
+    let mut rng = Rng(23);
     let kinds = [
         "read",
         "success",
@@ -148,12 +148,12 @@ pub(crate) fn space_time(chosen: bool) -> SpaceTime {
     };
     let messages = (0..40).map(|number| {
         let sent = 12.39 + 0.21 * f64::from(number) / 40.0;
-        let at = sent + 0.002 + 0.02 * chance.share();
-        let from = chance.below(6) as u32;
+        let at = sent + 0.002 + 0.02 * rng.share();
+        let from = rng.below(6) as u32;
         Arrow {
             number,
             from,
-            to: (from + 1 + chance.below(4) as u32) % 6,
+            to: (from + 1 + rng.below(4) as u32) % 6,
             sent,
             fate: match number % 8 {
                 3 => Fate::Lost { at },
@@ -193,7 +193,7 @@ pub(crate) fn space_time(chosen: bool) -> SpaceTime {
     }
 }
 
-/// One that began before the stretch, one within it, and one that is over.
+/// Three status spans: one that began before the time range, one within it, and one that has ended.
 fn statuses() -> Vec<StatusSpan> {
     let status = |process, from, to, status: &str| StatusSpan {
         process,

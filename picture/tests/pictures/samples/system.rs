@@ -1,4 +1,4 @@
-//! Builds made-up systems, and draws chance for them.
+//! A builder and a random number generator for synthetic systems.
 
 use netsplit_core::frame::{Flight, Frame, Impairment, Kind, ProcessFrame, RouteFrame};
 use netsplit_core::topology::{
@@ -8,10 +8,10 @@ use netsplit_picture::diagram::{self, Marks};
 use netsplit_picture::layout::{Direction, Layout};
 use netsplit_picture::scene::Scene;
 
-/// A small generator of numbers that look like chance (`SplitMix64`).
-pub(crate) struct Chance(pub(crate) u64);
+/// A small pseudorandom number generator (`SplitMix64`).
+pub(crate) struct Rng(pub(crate) u64);
 
-impl Chance {
+impl Rng {
     /// The next number.
     pub(crate) fn next(&mut self) -> u64 {
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
@@ -98,8 +98,8 @@ impl System {
             let node = &self.topology.nodes[index as usize];
             node.first..node.first + node.replicas
         };
-        for (one, other) in members(from).flat_map(|a| members(to).map(move |b| (a, b))) {
-            for (from, to) in [(one, other), (other, one)] {
+        for (caller, callee) in members(from).flat_map(|a| members(to).map(move |b| (a, b))) {
+            for (from, to) in [(caller, callee), (callee, caller)] {
                 self.topology.links.push(LinkShape { from, to, route });
             }
         }
@@ -121,7 +121,7 @@ impl System {
         self
     }
 
-    /// Gives a node a place.
+    /// Sets a node's column and row.
     pub(crate) fn place(mut self, node: usize, column: f64, row: f64) -> Self {
         self.topology.nodes[node].place = Some((column, row));
         self
@@ -137,17 +137,17 @@ impl System {
 
     /// Puts messages in flight.
     pub(crate) fn messages(mut self, count: u32) -> Self {
-        let mut chance = Chance(7);
+        let mut rng = Rng(7);
         for request in 0..count {
-            let link = chance.below(self.topology.links.len() as u64) as u32;
+            let link = rng.below(self.topology.links.len() as u64) as u32;
             let kind = if link.is_multiple_of(2) {
-                ["read", "write", "read"][chance.below(3) as usize]
+                ["read", "write", "read"][rng.below(3) as usize]
             } else {
-                ["success", "success", "success", "failure"][chance.below(4) as usize]
+                ["success", "success", "success", "failure"][rng.below(4) as usize]
             };
             self.frame.messages.push(Flight {
                 link,
-                progress: chance.share(),
+                progress: rng.share(),
                 kind: kind.to_owned(),
                 request,
                 attempt: 1,
@@ -157,7 +157,7 @@ impl System {
         self
     }
 
-    /// Its diagram.
+    /// Draws the system's architecture diagram.
     pub(crate) fn drawn(&self, direction: Direction, marks: &Marks) -> Scene {
         let layout = Layout::of(&self.topology, direction);
         diagram::draw(&self.topology, &layout, &self.frame, marks)

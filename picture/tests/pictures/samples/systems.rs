@@ -3,7 +3,7 @@
 use netsplit_core::frame::{Impairment, Kind};
 use netsplit_core::panel::{Mark, Tone};
 
-use super::system::{Chance, System};
+use super::system::{Rng, System};
 
 /// Clients, a balancer, a service with three replicas, a store.
 pub(crate) fn chain() -> System {
@@ -18,7 +18,7 @@ pub(crate) fn chain() -> System {
         .messages(24)
 }
 
-/// The same with every kind of trouble.
+/// The chain with every kind of fault.
 pub(crate) fn trouble() -> System {
     let mut system = System::default()
         .node("readers", "client", "320 /s, 16 users", 1)
@@ -105,7 +105,7 @@ pub(crate) fn fan_out() -> System {
 
 /// Fifty nodes in five layers.
 pub(crate) fn fifty() -> System {
-    let mut chance = Chance(11);
+    let mut rng = Rng(11);
     let mut system = System::default().node("clients", "client", "9,000 /s", 1);
     system = system
         .node("gateway", "balancer", "round robin", 1)
@@ -113,16 +113,16 @@ pub(crate) fn fifty() -> System {
     for index in 2..50 {
         let kind = if index >= 40 { "store" } else { "service" };
         let name = format!("{kind}-{index}");
-        system = system.node(&name, kind, "8 slots each", 1 + chance.below(4) as u32);
+        system = system.node(&name, kind, "8 slots each", 1 + rng.below(4) as u32);
     }
     for index in 2..50u32 {
         let caller = match index {
             2..12 => 1,
-            12..26 => 2 + chance.below(10) as u32,
-            26..40 => 12 + chance.below(14) as u32,
-            _ => 26 + chance.below(14) as u32,
+            12..26 => 2 + rng.below(10) as u32,
+            26..40 => 12 + rng.below(14) as u32,
+            _ => 26 + rng.below(14) as u32,
         };
-        system = system.call(caller, index, 10.0 + 900.0 * chance.share());
+        system = system.call(caller, index, 10.0 + 900.0 * rng.share());
     }
     system.call(3, 45, 77.0).call(14, 47, 12.0).messages(400)
 }
@@ -174,7 +174,7 @@ pub(crate) fn ring() -> System {
     system
 }
 
-/// Calls that go back, skip layers, stay in a layer, and stay at home.
+/// Back edges, calls that skip layers, calls within a layer, and self-calls.
 pub(crate) fn cycle() -> System {
     System::default()
         .node("clients", "client", "50 /s", 1)
@@ -193,7 +193,7 @@ pub(crate) fn cycle() -> System {
         .messages(30)
 }
 
-/// Places by the author, two nodes in the same column that call each other.
+/// Explicit positions, with two nodes in the same column that call each other.
 pub(crate) fn placed() -> System {
     System::default()
         .node("clients", "client", "50 /s", 1)
@@ -216,7 +216,7 @@ pub(crate) fn placed() -> System {
         .place(3, 2.0, 1.0)
 }
 
-/// Names that try to break out.
+/// Names that attempt markup injection.
 pub(crate) fn hostile() -> System {
     let long = "W".repeat(4000);
     System::default()

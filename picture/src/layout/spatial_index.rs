@@ -8,10 +8,10 @@ use crate::geometry::{Point, Rect};
 /// Side of a cell.
 const SIDE: f64 = 64.0;
 /// Maximum number of points stored per cell. A cell with that many is too crowded for labels.
-const CROWDED: usize = 96;
+const MAX_POINTS_PER_CELL: usize = 96;
 
 /// A spatial index of the canvas.
-pub(super) struct Room {
+pub(super) struct SpatialIndex {
     cells: SortedMap<(i32, i32), Cell>,
     /// The area available for labels.
     bounds: Rect,
@@ -26,7 +26,7 @@ struct Cell {
     taken: Vec<Rect>,
 }
 
-impl Room {
+impl SpatialIndex {
     /// An empty index that allows labels within `bounds`.
     pub(super) fn of(bounds: Rect) -> Self {
         Self {
@@ -39,7 +39,7 @@ impl Room {
     pub(super) fn run(&mut self, curve: usize, points: impl Iterator<Item = Point>) {
         for point in points {
             let cell = self.cells.entry(cell(point)).or_default();
-            if cell.points.len() < CROWDED {
+            if cell.points.len() < MAX_POINTS_PER_CELL {
                 cell.points.push((curve, point));
             }
         }
@@ -64,18 +64,20 @@ impl Room {
     pub(super) fn curves_near(&self, rect: &Rect, margin: f64) -> Vec<(usize, f64)> {
         let near = rect.grown(margin);
         let points = self.cells(&near).flat_map(|cell| &cell.points);
-        let mut found: Vec<(usize, f64)> = Vec::new();
+        let mut nearby: Vec<(usize, f64)> = Vec::new();
         for (curve, point) in points.filter(|(_, point)| near.holds(*point)) {
             // The points of a curve are adjacent within a cell, which leaves little to sort.
-            match found.last_mut() {
-                Some((last, least)) if last == curve => *least = least.min(rect.distance(*point)),
-                _ => found.push((*curve, rect.distance(*point))),
+            match nearby.last_mut() {
+                Some((last, min_distance)) if last == curve => {
+                    *min_distance = min_distance.min(rect.distance(*point))
+                }
+                _ => nearby.push((*curve, rect.distance(*point))),
             }
         }
-        sort::by(&mut found, |a, b| a.0.cmp(&b.0).then(a.1.total_cmp(&b.1)));
-        found.dedup_by_key(|(curve, _)| *curve);
-        found.retain(|(_, distance)| *distance < margin);
-        found
+        sort::by(&mut nearby, |a, b| a.0.cmp(&b.0).then(a.1.total_cmp(&b.1)));
+        nearby.dedup_by_key(|(curve, _)| *curve);
+        nearby.retain(|(_, distance)| *distance < margin);
+        nearby
     }
 
     fn cells(&self, rect: &Rect) -> impl Iterator<Item = &Cell> {
@@ -101,8 +103,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn words_find_what_is_near_them_and_nothing_else() {
-        let mut room = Room::of(Rect::new(0.0, 0.0, 500.0, 500.0));
+    fn a_query_returns_only_nearby_curves() {
+        let mut room = SpatialIndex::of(Rect::new(0.0, 0.0, 500.0, 500.0));
         let row = |y: f64| (0..50).map(move |step| Point::new(f64::from(step) * 10.0, y));
         room.run(0, row(100.0));
         room.run(1, row(130.0));
@@ -114,8 +116,8 @@ mod tests {
     }
 
     #[test]
-    fn a_place_is_free_until_it_is_taken_and_only_on_the_sheet() {
-        let mut room = Room::of(Rect::new(0.0, 0.0, 500.0, 500.0));
+    fn a_rectangle_is_free_if_unoccupied_and_within_bounds() {
+        let mut room = SpatialIndex::of(Rect::new(0.0, 0.0, 500.0, 500.0));
         let words = Rect::new(60.0, 60.0, 80.0, 20.0);
         assert!(room.is_free(&words));
         room.take(Rect::new(130.0, 70.0, 300.0, 200.0));

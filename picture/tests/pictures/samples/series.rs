@@ -1,10 +1,10 @@
-//! Made-up courses of values, latencies and faults.
+//! Synthetic time series, latencies and faults.
 
 use netsplit_core::summary::{Chart, Curve, Expected, FaultSpan, Histogram, Line};
 use netsplit_core::unit::Unit;
 use netsplit_picture::chart::ChartOptions;
 
-use super::system::Chance;
+use super::system::Rng;
 
 /// Two faults that follow each other, and one that overlaps both.
 pub(crate) fn faults() -> Vec<FaultSpan> {
@@ -24,13 +24,13 @@ pub(crate) fn faults() -> Vec<FaultSpan> {
 
 /// Latency over thirty seconds, with a hump and a gap.
 pub(crate) fn latency() -> Chart {
-    let mut chance = Chance(3);
+    let mut rng = Rng(3);
     let mut line = |name: &str, base: f64, hump: f64| {
         let mut values: Vec<f64> = (0..120)
             .map(|bin| {
                 let seconds = f64::from(bin) * 0.25;
                 let inside = (8.0..14.0).contains(&seconds);
-                base * (1.0 + 0.2 * chance.share()) + if inside { hump } else { 0.0 }
+                base * (1.0 + 0.2 * rng.share()) + if inside { hump } else { 0.0 }
             })
             .collect();
         values[70..76].fill(f64::NAN);
@@ -54,15 +54,15 @@ pub(crate) fn latency() -> Chart {
     }
 }
 
-/// Answers over thirty seconds.
+/// Responses over thirty seconds.
 pub(crate) fn answers() -> Chart {
-    let mut chance = Chance(5);
+    let mut rng = Rng(5);
     let mut line = |name: &str, base: f64, other: f64| Line {
         name: name.to_owned(),
         values: (0..120)
             .map(|bin| {
                 let inside = (32..56).contains(&bin);
-                (if inside { other } else { base }) * (0.9 + 0.2 * chance.share())
+                (if inside { other } else { base }) * (0.9 + 0.2 * rng.share())
             })
             .collect(),
     };
@@ -94,7 +94,7 @@ pub(crate) fn histogram() -> Histogram {
     Histogram { bounds, counts }
 }
 
-/// A share over ages, and an age of zero, which no logarithmic axis has.
+/// A ratio by age. It includes age zero, which a logarithmic axis cannot show.
 pub(crate) fn curve() -> Curve {
     Curve {
         id: "freshness".to_owned(),
