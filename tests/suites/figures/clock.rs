@@ -1,7 +1,7 @@
 //! A paused figure is the exact state at the cursor. The recording and the frame are the oracles.
 
 use netsplit_core::figures::Body;
-use netsplit_core::internal::drawing::{self, Ink};
+use netsplit_core::internal::drawing::{self, Style};
 use netsplit_core::internal::{Focus, Query, episode};
 use netsplit_core::presets;
 use netsplit_core::replay::Replay;
@@ -28,7 +28,7 @@ fn a_paused_system_has_the_requests_and_queues_of_that_instant() {
         for token in drawing
             .tokens
             .iter()
-            .filter(|token| token.label.ink == Ink::Active)
+            .filter(|token| token.label.style == Style::Active)
         {
             let request = &run.recording.operations[token.serial as usize];
             assert!(
@@ -69,13 +69,16 @@ fn no_failure_is_drawn_before_a_crash_or_after_the_restart() {
             .tokens
             .iter()
             .filter(|token| !token.is_on_wire && drawing.cards[token.place as usize].id == "app/2");
-        assert!(inside.all(|token| token.label.ink != Ink::Bad), "{seconds}");
-        assert_ne!(drawing.callout.ink, Ink::Bad, "{seconds}");
+        assert!(
+            inside.all(|token| token.label.style != Style::Bad),
+            "{seconds}"
+        );
+        assert_ne!(drawing.callout.style, Style::Bad, "{seconds}");
     }
 }
 
 #[test]
-fn raft_has_its_real_messages_and_logs() {
+fn the_raft_figure_matches_the_recorded_messages_and_logs() {
     let (run, replay) = lab("raft-replication", &[]);
     let (topology, mut total) = (&run.summary.topology, 0);
     for at in instants(1.0, 2.0).map(Instant::from_secs) {

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use netsplit_core::experiment::Run;
-use netsplit_core::internal::drawing::{self, Drawing, Ink, Stop};
+use netsplit_core::internal::drawing::{self, Drawing, Stop, Style};
 use netsplit_core::internal::{Query, opening_figure};
 use netsplit_core::presets;
 use netsplit_core::replay::Replay;
@@ -48,7 +48,7 @@ pub(super) fn playing(id: &str) -> String {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn followed_requests_end_as_they_did_and_in_fair_proportions() {
+fn animated_requests_have_their_recorded_outcomes_in_fair_proportions() {
     for id in [
         "start",
         "load-balancing",
@@ -57,7 +57,7 @@ fn followed_requests_end_as_they_did_and_in_fair_proportions() {
         "scaling-cost",
     ] {
         let (run, replay) = lab(id, &[]);
-        let all = &run.recording.operations;
+        let requests = &run.recording.operations;
         // By request: true if its token last rests at its client as a success.
         let mut ends = BTreeMap::new();
         for step in 0..1000 {
@@ -69,12 +69,12 @@ fn followed_requests_end_as_they_did_and_in_fair_proportions() {
             for token in drawing
                 .tokens
                 .iter()
-                .filter(|own| own.attempt > 0 && !own.is_on_wire)
+                .filter(|token| token.attempt > 0 && !token.is_on_wire)
             {
-                let is_home =
+                let is_at_client =
                     drawing.cards[token.place as usize].column == 0 && token.way == [Stop::Exit; 2];
-                if is_home && !matches!(token.label.ink, Ink::Active | Ink::Repeat) {
-                    ends.insert(token.serial, token.label.ink == Ink::Good);
+                if is_at_client && !matches!(token.label.style, Style::Active | Style::Repeat) {
+                    ends.insert(token.serial, token.label.style == Style::Good);
                 }
             }
         }
@@ -82,14 +82,15 @@ fn followed_requests_end_as_they_did_and_in_fair_proportions() {
         for (request, is_good) in &ends {
             assert_eq!(
                 *is_good,
-                all[*request as usize].is_success(),
+                requests[*request as usize].is_success(),
                 "{id}: {request}"
             );
         }
-        let ended = all.iter().filter(|own| own.outcome.is_some());
-        let real =
-            ended.clone().filter(|own| own.is_success()).count() as f64 / ended.count() as f64;
-        let shown = ends.values().filter(|own| **own).count() as f64 / ends.len() as f64;
+        let ended = requests.iter().filter(|request| request.outcome.is_some());
+        let real = ended.clone().filter(|request| request.is_success()).count() as f64
+            / ended.count() as f64;
+        let shown =
+            ends.values().filter(|succeeded| **succeeded).count() as f64 / ends.len() as f64;
         assert!((shown - real).abs() < 0.1, "{id}: {shown} against {real}");
     }
 }
@@ -124,7 +125,7 @@ fn the_callout_follows_the_run() {
 }
 
 #[test]
-fn a_spare_is_no_replica() {
+fn a_spare_is_not_drawn_as_a_replica() {
     let (_, replay) = lab("connection-stampede", &[]);
     let cards = drawn(&replay, "system", 60.0).cards;
     let pods = cards.iter().find(|card| card.id == "app").unwrap();
@@ -149,7 +150,7 @@ fn five_nodes() -> Document {
 }
 
 #[test]
-fn an_own_design_opens_with_its_requests() {
+fn a_custom_design_opens_with_the_system_figure() {
     let mut document = five_nodes();
     assert_eq!(opening_figure(&document), "system");
     document.set("story.figure", json!("diagram")).unwrap();
@@ -172,7 +173,7 @@ fn five_nodes_fit_a_blog_column_and_a_phone() {
         for node in &topology.nodes {
             let (_, rect) = texts
                 .iter()
-                .find(|own| own.0 == node.label)
+                .find(|text| text.0 == node.label)
                 .expect("a whole name");
             assert!(
                 rect.height * fitted.scale >= 11.0,

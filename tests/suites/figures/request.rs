@@ -24,9 +24,9 @@ fn replay(lab: &str, seed: u32) -> Replay {
     Replay::new(run.plan, run.recording)
 }
 
-struct Shown(Figure, RequestTrace);
+struct RequestFigure(Figure, RequestTrace);
 
-impl Shown {
+impl RequestFigure {
     fn at(replay: &Replay, id: &str, seconds: f64) -> Self {
         let figure = replay
             .figure(id, Instant::from_secs(seconds))
@@ -84,13 +84,13 @@ impl Shown {
     }
 }
 
-fn assert_near(found: f64, expected: f64) {
-    assert!((found - expected).abs() < 1e-6, "{found}, not {expected}");
+fn assert_near(actual: f64, expected: f64) {
+    assert!((actual - expected).abs() < 1e-6, "{actual}, not {expected}");
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn the_words_that_tell_the_story_are_drawn_on_a_phone_too() {
+fn key_labels_are_drawn_at_phone_width() {
     let labs: [(&str, &[&str]); 6] = [
         (
             "idempotency-keys",
@@ -109,10 +109,12 @@ fn the_words_that_tell_the_story_are_drawn_on_a_phone_too() {
         ("outbox", &["write committed", "never published"]),
     ];
     for (lab, words) in labs {
-        let shown = Shown::opening(lab, &[], "");
+        let shown = RequestFigure::opening(lab, &[], "");
         for (width, height) in [(340.0, 260.0), (700.0, 300.0)] {
             let scene = figure::draw(&shown.0, width, height);
-            let lines = texts(&scene.elements).into_iter().map(|own| own.0.trim());
+            let lines = texts(&scene.elements)
+                .into_iter()
+                .map(|(text, _)| text.trim());
             let drawn = lines.collect::<Vec<_>>().join(" ");
             for word in words {
                 assert!(drawn.contains(word), "{lab}, {width}: {word} in {drawn}");
@@ -123,20 +125,20 @@ fn the_words_that_tell_the_story_are_drawn_on_a_phone_too() {
 
 #[test]
 fn a_retry_commits_twice_unless_its_key_is_known() {
-    let shown = Shown::opening("idempotency-keys", &[], "Duplicate write");
+    let shown = RequestFigure::opening("idempotency-keys", &[], "Duplicate write");
     let first = shown.row("timeout");
     assert_near(first.to - first.from, 0.5);
     assert_near(shown.row("waits").to, shown.row("retry 1").from);
     assert_eq!(shown.rows("write committed").len(), 2);
     shown.row("committed again");
-    let fixed = Shown::changed("idempotency-keys", &[("keys", "on")], "Retry deduplicated");
+    let fixed = RequestFigure::changed("idempotency-keys", &[("keys", "on")], "Retry deduplicated");
     assert!(fixed.row("write committed").to <= fixed.row("key known").to);
 }
 
 #[test]
 fn a_lost_update_reads_the_same_value_twice() {
     let lab = "serializable-transfer";
-    let shown = Shown::opening(lab, &[], "Lost update");
+    let shown = RequestFigure::opening(lab, &[], "Lost update");
     let (reads, commits) = (shown.rows("read "), shown.rows("commit "));
     assert_eq!(
         (reads.len(), commits.len(), shown.1.requests.len()),
@@ -149,14 +151,14 @@ fn a_lost_update_reads_the_same_value_twice() {
             .any(|account| reads[0].text.contains(account))
     );
     assert!(reads[1].from < commits[0].to);
-    Shown::opening(lab, &[("isolation", "snapshot")], "Write skew");
-    Shown::opening(lab, &[("isolation", "serializable")], "Deadlock").row("aborted");
+    RequestFigure::opening(lab, &[("isolation", "snapshot")], "Write skew");
+    RequestFigure::opening(lab, &[("isolation", "serializable")], "Deadlock").row("aborted");
 }
 
 #[test]
 fn a_hedge_leaves_after_its_delay_for_another_replica() {
     for (after, seconds) in [("500ms", 0.5), ("20ms", 0.02)] {
-        let shown = Shown::opening("hedged-requests", &[("after", after)], "Hedged");
+        let shown = RequestFigure::opening("hedged-requests", &[("after", after)], "Hedged");
         let hedge = shown.row("hedge:");
         assert_near(hedge.from - shown.row("100 calls").from, seconds);
         assert_ne!(hedge.label, shown.row("cancelled").label);
@@ -165,14 +167,14 @@ fn a_hedge_leaves_after_its_delay_for_another_replica() {
 
 #[test]
 fn throttling_ends_once_per_period() {
-    let shown = Shown::opening("cpu-throttling", &[], "Throttled");
+    let shown = RequestFigure::opening("cpu-throttling", &[], "Throttled");
     assert!(shown.1.caption.reason.contains("25ms per 100ms"));
     let stops = &shown.row("throttled").segments;
     assert!(stops.len() > 1);
     for pair in stops.windows(2) {
         assert_near(pair[1].1 - pair[0].1, 0.1);
     }
-    let fixed = Shown::opening("cpu-throttling", &[("limit", "2")], "Response");
+    let fixed = RequestFigure::opening("cpu-throttling", &[("limit", "2")], "Response");
     assert!(fixed.rows("throttled").is_empty());
 }
 
@@ -183,7 +185,8 @@ fn a_stale_token_is_lower_and_is_rejected_only_with_fencing() {
         digits.parse().unwrap()
     };
     for (fencing, result) in [("false", "accepted"), ("true", "rejected")] {
-        let shown = Shown::changed("shard-coordinator", &[("fencing", fencing)], "Stale write");
+        let shown =
+            RequestFigure::changed("shard-coordinator", &[("fencing", fencing)], "Stale write");
         let (old, new) = (shown.row("lease expired"), shown.row("released"));
         assert_eq!(token(old), token(shown.row(result)));
         assert!(token(old) < token(new) && old.to < new.to);
@@ -193,10 +196,10 @@ fn a_stale_token_is_lower_and_is_rejected_only_with_fencing() {
 
 #[test]
 fn a_dual_write_loses_the_event_that_an_outbox_keeps() {
-    let shown = Shown::opening("outbox", &[], "Missing event");
+    let shown = RequestFigure::opening("outbox", &[], "Missing event");
     assert!(shown.row("write committed").to < shown.row("refused").from);
     shown.row("never published");
-    let fixed = Shown::changed(
+    let fixed = RequestFigure::changed(
         "outbox",
         &[("way", "a row with an outbox")],
         "Event relayed",
@@ -212,7 +215,7 @@ fn all_calls_of_a_chatty_page_are_drawn() {
         ("47, one by one", 47, 1),
         ("12, all at once", 12, 1),
     ] {
-        let shown = Shown::opening(
+        let shown = RequestFigure::opening(
             "chatty-services",
             &[("calls", calls)],
             &format!("{count} calls"),
@@ -220,8 +223,11 @@ fn all_calls_of_a_chatty_page_are_drawn() {
         let groups = shown.rows("calls");
         assert_eq!(groups.len(), rows);
         let call = &groups[0].calls[0];
-        let network = call.iter().filter(|own| own.2 == Spent::Travel);
-        assert!(network.map(|own| own.1 - own.0).sum::<f64>() > 0.5 * (call[0].1 - call[0].0));
+        let network = call.iter().filter(|&&(_, _, spent)| spent == Spent::Travel);
+        assert!(
+            network.map(|&(start, end, _)| end - start).sum::<f64>()
+                > 0.5 * (call[0].1 - call[0].0)
+        );
         assert_eq!(
             groups.iter().map(|lane| lane.calls.len()).sum::<usize>(),
             count
@@ -231,7 +237,7 @@ fn all_calls_of_a_chatty_page_are_drawn() {
 
 #[test]
 fn a_lost_packet_is_followed_by_its_retransmission() {
-    let Shown(_, trace) = Shown::opening("fallacies", &[], "");
+    let RequestFigure(_, trace) = RequestFigure::opening("fallacies", &[], "");
     let at = |text| {
         trace
             .lanes
@@ -243,7 +249,7 @@ fn a_lost_packet_is_followed_by_its_retransmission() {
     assert!(at("retransmitted") - at("lost") >= 0.2);
     let slow = [("reliable", "yes"), ("network.latency", "210ms")];
     assert!(
-        Shown::opening("fallacies", &slow, "")
+        RequestFigure::opening("fallacies", &slow, "")
             .rows("lost")
             .is_empty()
     );
@@ -261,22 +267,22 @@ fn every_example_is_reachable_and_agrees_with_the_recording() {
             "request:failed",
             "request:typical",
         ] {
-            let examples = Shown::at(&replay, id, 0.0).1.examples;
+            let examples = RequestFigure::at(&replay, id, 0.0).1.examples;
             let operations = &replay.recording().operations;
             let has_failure = operations
                 .iter()
-                .any(|own| own.outcome.is_some() && !own.is_success());
+                .any(|request| request.outcome.is_some() && !request.is_success());
             assert_eq!(examples.is_empty(), id == "request:failed" && !has_failure);
             for ((at, _), position) in examples.iter().zip(0..) {
-                let Shown(_, trace) = Shown::at(&replay, id, *at);
+                let RequestFigure(_, trace) = RequestFigure::at(&replay, id, *at);
                 assert_eq!(trace.position, position);
-                let own = operations[trace.requests[0] as usize];
+                let request = operations[trace.requests[0] as usize];
                 let first = trace.lanes.iter().find(|lane| lane.target.is_some());
-                assert_near(first.unwrap().from, own.arrived.as_secs());
+                assert_near(first.unwrap().from, request.arrived.as_secs());
                 if position == 3 {
                     assert_eq!(
                         trace,
-                        Shown::at(&replay.clone(), id, *at).1,
+                        RequestFigure::at(&replay.clone(), id, *at).1,
                         "a short rerun"
                     );
                 }
@@ -288,7 +294,8 @@ fn every_example_is_reachable_and_agrees_with_the_recording() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn two_leases_of_one_request_are_told_apart() {
-    let Shown(_, trace) = Shown::opening("double-spend", &[], "Stale write accepted");
+    let RequestFigure(_, trace) =
+        RequestFigure::opening("double-spend", &[], "Stale write accepted");
     let row = |text| {
         trace
             .lanes
@@ -298,5 +305,5 @@ fn two_leases_of_one_request_are_told_apart() {
     };
     let (token, _) = row("balance = -100").text.split_once(':').unwrap();
     assert!(row("lease expired").text.contains(token));
-    Shown::opening("double-spend", &[("how", "no lock")], "Invariant violated");
+    RequestFigure::opening("double-spend", &[("how", "no lock")], "Invariant violated");
 }

@@ -49,14 +49,22 @@ fn check_figure(shown: &Figure, summary: &Summary, place: &str) {
         "{place}"
     );
     let names = match &shown.body {
-        Body::Consensus(state) => state.members.iter().map(|one| &one.name).collect(),
-        Body::Replicas(state) => state.replicas.iter().map(|one| &one.name).collect(),
-        Body::Queue(state) => state.node.replicas.iter().map(|one| &one.label).collect(),
+        Body::Consensus(state) => state.members.iter().map(|member| &member.name).collect(),
+        Body::Replicas(state) => state.replicas.iter().map(|replica| &replica.name).collect(),
+        Body::Queue(state) => state
+            .node
+            .replicas
+            .iter()
+            .map(|replica| &replica.label)
+            .collect(),
         _ => Vec::new(),
     };
     for name in names {
         let mut processes = summary.topology.processes.iter();
-        assert!(processes.any(|one| one.label == *name), "{place}: {name}");
+        assert!(
+            processes.any(|process| process.label == *name),
+            "{place}: {name}"
+        );
     }
 }
 
@@ -65,17 +73,17 @@ fn check_run(document: &Document, place: &str) {
     let summary = &run.summary;
     let (events, cues) = (narration::events(summary), narration::cues(summary));
     assert!(
-        events.is_sorted_by(|one, next| one.from < next.from),
+        events.is_sorted_by(|event, next| event.from < next.from),
         "{place}"
     );
     assert!(cues.iter().all(|cue| events.contains(cue)), "{place}");
     assert!(
-        !events.iter().any(|one| has_impossible_count(&one.says)),
+        !events.iter().any(|event| has_impossible_count(&event.says)),
         "{place}"
     );
     let mut requests = run.recording.operations.iter();
-    let has_failures = requests.any(|one| one.outcome.is_some() && !one.is_success());
-    let tells = |words| events.iter().any(|one| one.says.contains(words));
+    let has_failures = requests.any(|request| request.outcome.is_some() && !request.is_success());
+    let tells = |words| events.iter().any(|event| event.says.contains(words));
     assert_eq!(
         tells(" requests fail ") || tells("One request fails"),
         has_failures,
@@ -95,13 +103,13 @@ fn check_run(document: &Document, place: &str) {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn texts_agree_with_the_runs_of_tries() {
+fn texts_agree_with_the_runs_of_story_steps() {
     presets::all().par_iter().for_each(|preset| {
         let lab = preset.document();
         let scenario = lab.scenario().expect("a lab is valid");
         let tries = scenario.story.tries.0.iter().enumerate();
-        for (index, one) in tries.take(if is_full() { usize::MAX } else { 1 }) {
-            let tried = changed(&lab, &one.set).expect("a try is valid");
+        for (index, step) in tries.take(if is_full() { usize::MAX } else { 1 }) {
+            let tried = changed(&lab, &step.set).expect("a try is valid");
             check_run(&tried, &format!("{}, try {index}", preset.id));
         }
     });
@@ -118,10 +126,21 @@ fn retried_attempts_are_not_failed_requests() {
         assert_eq!(queue.failures.unwrap().1, tone);
         assert_eq!(queue.traffic.contains("retries/s"), retries);
         assert_eq!(queue.retried.iter().any(|count| *count > 0), retries);
-        let mut messages = queue.node.replicas.iter().flat_map(|one| &one.messages);
-        assert_eq!(messages.any(|one| one.0 == Message::Retry), retries);
+        let mut messages = queue
+            .node
+            .replicas
+            .iter()
+            .flat_map(|replica| &replica.messages);
         assert_eq!(
-            replay.frame(at).routes.iter().any(|one| one.mark.is_some()),
+            messages.any(|&(message, _)| message == Message::Retry),
+            retries
+        );
+        assert_eq!(
+            replay
+                .frame(at)
+                .routes
+                .iter()
+                .any(|route| route.mark.is_some()),
             retries
         );
     }

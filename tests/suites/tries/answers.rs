@@ -4,7 +4,7 @@ use netsplit_core::scenario::{Shown, Try};
 use netsplit_core::summary::Summary;
 
 /// A number is treated as a quotation of a metric if it has the same unit and differs by less than this factor.
-const NEAR: f64 = 1.35;
+const MAX_QUOTE_RATIO: f64 = 1.35;
 
 /// Phrases that the check ignores, because their numbers are settings or predictions.
 const NOT_RESULTS: [&str; 9] = [
@@ -38,10 +38,10 @@ impl Quantity {
             "ms" => ("s", 1e-3),
             _ => ("", 1.0),
         };
-        let decimals = digits.split_once('.').map_or("", |(_, own)| own);
+        let decimals = digits.split_once('.').map_or("", |(_, decimals)| decimals);
         let tolerance = match before.to_lowercase().as_str() {
             "about" => value * 0.1,
-            "than" | "under" | "least" | "exceeds" => value * (NEAR - 1.0),
+            "than" | "under" | "least" | "exceeds" => value * (MAX_QUOTE_RATIO - 1.0),
             _ if word.ends_with(",000") => value * 0.01,
             _ => decimals.chars().fold(0.5, |half, _| half / 10.0),
         };
@@ -53,7 +53,8 @@ impl Quantity {
     }
 
     fn is_near(&self, other: &Self) -> bool {
-        self.unit == other.unit && (1.0 / NEAR..NEAR).contains(&(self.value / other.value))
+        self.unit == other.unit
+            && (1.0 / MAX_QUOTE_RATIO..MAX_QUOTE_RATIO).contains(&(self.value / other.value))
     }
 
     fn agrees_with(&self, other: &Self) -> bool {
@@ -76,10 +77,13 @@ fn misquotes(answer: &str, tiles: &str) -> bool {
     let strip = |text: String, phrase: &&str| text.replace(phrase, "");
     let quoted = quantities(&NOT_RESULTS.iter().fold(answer.to_owned(), strip));
     let tiles = quantities(tiles);
-    let is_stray = |own: &&Quantity| !tiles.iter().any(|tile| own.agrees_with(tile));
+    let is_stray = |quantity: &&Quantity| !tiles.iter().any(|tile| quantity.agrees_with(tile));
     tiles.iter().any(|tile| {
-        !quoted.iter().any(|own| own.agrees_with(tile))
-            && quoted.iter().filter(is_stray).any(|own| own.is_near(tile))
+        !quoted.iter().any(|quantity| quantity.agrees_with(tile))
+            && quoted
+                .iter()
+                .filter(is_stray)
+                .any(|quantity| quantity.is_near(tile))
     })
 }
 
@@ -101,7 +105,7 @@ pub(super) fn check(name: &str, step: &Try, summary: &Summary) {
 }
 
 #[test]
-fn a_figure_that_is_slightly_off_is_found() {
+fn a_slightly_misquoted_number_is_detected() {
     assert!(misquotes("The run leaks 1,195 reservations.", "1,197"));
     assert!(misquotes("It rises from 19 ms to about 130 ms.", "113 ms"));
     assert!(misquotes("31.5 % of reads are stale.", "8.97 s; 33.9 %"));

@@ -1,7 +1,7 @@
 //! One finding drives each screen: it has the cause that the step teaches, and its witness is drawn within the loop.
 
 use netsplit_core::experiment::Run;
-use netsplit_core::internal::drawing::{self, Drawing, Ink};
+use netsplit_core::internal::drawing::{self, Drawing, Style};
 use netsplit_core::internal::{Brief, Finder, Finding, Lesson, step_comparison};
 use netsplit_core::link::Link;
 use netsplit_core::presets;
@@ -133,7 +133,7 @@ impl Screen {
 fn lab_problems(id: &str, lab: &Document) -> Vec<String> {
     let mut finder = Finder::default();
     let opening = Screen::new(&mut finder, lab, None, None);
-    let mut all = vec![opening.problems()];
+    let mut by_step = vec![opening.problems()];
     for (step, index) in lab.scenario().expect("a lab").story.tries.0.iter().zip(0..) {
         let (screen, taught) = (
             Screen::of_step(&mut finder, lab, index),
@@ -155,9 +155,9 @@ fn lab_problems(id: &str, lab: &Document) -> Vec<String> {
                 finding.clip.range
             ));
         }
-        all.push(problems);
+        by_step.push(problems);
     }
-    let failed = all
+    let failed = by_step
         .iter()
         .enumerate()
         .filter(|(_, problems)| !problems.is_empty());
@@ -185,7 +185,7 @@ fn every_step_shows_a_witness_of_its_cause() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn a_cure_shows_the_same_request_succeeding() {
+fn a_fix_shows_the_same_request_succeeding() {
     let broken = Screen::new(
         &mut Finder::default(),
         &presets::find("quorum").unwrap().document(),
@@ -195,8 +195,8 @@ fn a_cure_shows_the_same_request_succeeding() {
     let cured = Screen::of_lab("quorum", 1);
     assert!(broken.still.callout.text.starts_with("Stale read") && cured.finding.is_cure);
     assert_eq!(
-        (cured.still.focus, cured.still.callout.ink),
-        (broken.still.focus, Ink::Good)
+        (cured.still.focus, cured.still.callout.style),
+        (broken.still.focus, Style::Good)
     );
 }
 
@@ -225,7 +225,7 @@ fn design(nodes: Value, rate: &str, slos: &[&str]) -> Document {
 }
 
 #[test]
-fn an_own_design_opens_on_its_failing_slo() {
+fn a_custom_design_opens_on_its_failing_slo() {
     let mut stale = design(
         json!({ "front": { "kind": "store", "replication": { "mode": "quorum", "replicas": 3, "read": 1, "write": 1 } } }),
         "40/s",
@@ -293,13 +293,13 @@ fn a_loop_stops_short_of_the_next_steps_event() {
         healthy
             .frames
             .iter()
-            .all(|frame| frame.callout.ink == Ink::Good)
+            .all(|frame| frame.callout.style == Style::Good)
     );
     assert!(
         down.draws_witness()
             && down
                 .frames
                 .iter()
-                .all(|frame| frame.callout.ink == Ink::Bad)
+                .all(|frame| frame.callout.style == Style::Bad)
     );
 }
