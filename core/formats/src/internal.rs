@@ -1,4 +1,4 @@
-//! Items that only other Netsplit crates need. They are no API, and any release may change them.
+//! Items that only other Netsplit crates need. They are not public API, and any release may change them.
 
 /// The YAML reader.
 pub mod yaml {

@@ -57,14 +57,14 @@ fn flatten<'a>(
     variants: &[Variant],
     out: &mut (Vec<Statement<'a>>, Issues),
 ) {
-    let names = || variants.iter().map(|one| one.name.as_str());
+    let names = || variants.iter().map(|variant| variant.name.as_str());
     match value {
         Value::Null if design.is_none() => {}
         Value::String(text) => {
             // In quotes, `Name: statement` is a string to YAML.
             let addressed = text
                 .rsplit_once(": ")
-                .filter(|(name, _)| design.is_none() && names().any(|one| one == *name));
+                .filter(|(name, _)| design.is_none() && names().any(|known| known == *name));
             let (design, text) =
                 addressed.map_or((design, text.as_str()), |(name, rest)| (Some(name), rest));
             out.0.push(Statement { design, text, path });
@@ -80,9 +80,9 @@ fn flatten<'a>(
             }
         }
         Value::Object(entries) if design.is_none() && !variants.is_empty() => {
-            for (name, own) in entries {
-                if names().any(|one| one == name) {
-                    flatten(own, (Some(name), path.child(name)), variants, out);
+            for (name, nested) in entries {
+                if names().any(|known| known == name) {
+                    flatten(nested, (Some(name), path.child(name)), variants, out);
                 } else {
                     out.1
                         .add(&path.child(name), unknown("design", name, names()));
@@ -107,9 +107,14 @@ impl Case {
         path: &Path,
         text: &Text,
     ) -> Result<Vec<Self>, Issues> {
-        let mut found = (Vec::new(), Issues::default());
-        flatten(expect, (None, path.child("expect")), variants, &mut found);
-        let statements = found.1.or(found.0)?;
+        let mut flattened = (Vec::new(), Issues::default());
+        flatten(
+            expect,
+            (None, path.child("expect")),
+            variants,
+            &mut flattened,
+        );
+        let statements = flattened.1.or(flattened.0)?;
         check_length(statements.len(), &path.child("expect"))?;
         if variants.is_empty() {
             return Ok(vec![Self::new(
@@ -120,10 +125,10 @@ impl Case {
                 text,
             )?]);
         }
-        let case = |one: &Variant| {
+        let case = |variant: &Variant| {
             Self::new(
-                one.apply(document)?,
-                Some(&one.name),
+                variant.apply(document)?,
+                Some(&variant.name),
                 &statements,
                 path,
                 text,
@@ -141,7 +146,8 @@ impl Case {
     ) -> Result<Self, Issues> {
         let (scenario, catalogue) = (document.scenario()?, runner::catalogue());
         let (mut expectations, mut issues) = (Vec::new(), Issues::default());
-        let applies = |one: &&Statement<'_>| one.design.is_none() || one.design == design;
+        let applies =
+            |statement: &&Statement<'_>| statement.design.is_none() || statement.design == design;
         for statement in statements.iter().filter(applies) {
             let path = &statement.path;
             let expectation = Expectation {
@@ -160,8 +166,8 @@ impl Case {
             }
         }
         issues.or(())?;
-        let own = scenario.objectives.iter().map(|slo| slo.want.as_str());
-        let slos = own.chain(expectations.iter().map(Expectation::slo));
+        let scenario_slos = scenario.objectives.iter().map(|slo| slo.want.as_str());
+        let slos = scenario_slos.chain(expectations.iter().map(Expectation::slo));
         let slos: Value = slos.map(|want| json!({ "want": want })).collect();
         document.set("objectives", slos)?;
         Ok(Self {
@@ -194,10 +200,15 @@ pub fn run_case(case: &Case, seed: u32, limits: RunLimits) -> (Summary, Vec<Cave
     let (plan, recording) = case.record(seed, limits);
     let facts = Facts::new(&plan, &recording);
     skip_fault_free_run(&facts);
-    let ((summary, of_run), all) = (evaluate(&facts), Caveats::of_slos(&facts));
-    let caveats = case.expectations.iter().map(|own| {
-        let index = plan.goals.iter().position(|(want, _)| *want == own.text);
-        index.map(|index| all[index].clone()).unwrap_or_default()
+    let ((summary, of_run), slo_caveats) = (evaluate(&facts), Caveats::of_slos(&facts));
+    let caveats = case.expectations.iter().map(|expectation| {
+        let index = plan
+            .goals
+            .iter()
+            .position(|(want, _)| *want == expectation.text);
+        index
+            .map(|index| slo_caveats[index].clone())
+            .unwrap_or_default()
     });
     (summary, of_run, caveats.collect())
 }
@@ -205,7 +216,7 @@ pub fn run_case(case: &Case, seed: u32, limits: RunLimits) -> (Summary, Vec<Cave
 /// A caveat if the limits of a browser tab truncate a case, which has run to its end with this summary.
 pub fn page_truncation(case: &Case, seed: u32, summary: &Summary) -> Option<Caveat> {
     let limits = RunLimits::default();
-    // No event records a kilobyte.
+    // Every event records less than a kilobyte, so a run with few events cannot reach the limit.
     if summary.truncated.is_some() || summary.events * 1000 < limits.memory.0 {
         return None;
     }

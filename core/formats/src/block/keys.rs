@@ -86,16 +86,18 @@ declare! {
 
 /// Splits a block into its own keys, its source and the keys of an inline scenario.
 pub(super) fn read(value: Value) -> Result<(Keys, Source, Value), Issues> {
-    let Value::Object(mut own) = value else {
+    let Value::Object(mut block_keys) = value else {
         return Err(no_source());
     };
-    let has_any = |keys: &[&str]| keys.iter().any(|key| own.contains_key(*key));
+    let has_any = |keys: &[&str]| keys.iter().any(|key| block_keys.contains_key(*key));
     let mut inline = Map::new();
     if has_any(&["v", "nodes", "workload"]) && !has_any(&["lab", "src"]) {
-        (own, inline) = own.into_iter().partition(|(key, value)| is_own(key, value));
+        (block_keys, inline) = block_keys
+            .into_iter()
+            .partition(|(key, value)| is_block_key(key, value));
     }
-    expand_short_forms(&mut own);
-    let keys: Keys = params::read(&own.into())?;
+    expand_short_forms(&mut block_keys);
+    let keys: Keys = params::read(&block_keys.into())?;
     let refuse = |path: &str, problem: String| {
         let path = path.to_owned();
         Err(Issue { path, problem }.into())
@@ -131,7 +133,7 @@ fn names() -> Vec<&'static str> {
 }
 
 /// True if a key beside an inline scenario belongs to the block. A scenario defines `controls`, and a block lists their names.
-fn is_own(key: &str, value: &Value) -> bool {
+fn is_block_key(key: &str, value: &Value) -> bool {
     match (key, value) {
         ("title", _) => false,
         ("controls", Value::Array(items)) => !items.iter().any(Value::is_object),
@@ -192,12 +194,12 @@ impl Keys {
     }
 }
 
-pub(super) fn check_length(found: usize, path: &Path) -> Result<(), Issues> {
+pub(super) fn check_length(length: usize, path: &Path) -> Result<(), Issues> {
     let mut issues = Issues::default();
-    if found > MAX_ITEMS {
+    if length > MAX_ITEMS {
         issues.add(
             path,
-            format!("expected at most {MAX_ITEMS} items, found {found}"),
+            format!("expected at most {MAX_ITEMS} items, found {length}"),
         );
     }
     issues.or(())

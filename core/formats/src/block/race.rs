@@ -57,7 +57,7 @@ pub(super) fn variants(block: &Block, document: &Document) -> Result<Vec<Variant
         );
         return Err(issues);
     }
-    let mut all = Vec::new();
+    let mut variants = Vec::new();
     for (name, set) in compare {
         if name.trim().is_empty() || name.chars().count() > LONGEST_NAME {
             let problem = format!(
@@ -72,27 +72,27 @@ pub(super) fn variants(block: &Block, document: &Document) -> Result<Vec<Variant
             fixed: set.keys().cloned().collect(),
         };
         match variant.apply(document) {
-            Ok(own) => variant.fixed.extend(changed_controls(&own, document)),
-            Err(own) => issues.0.extend(own.0),
+            Ok(applied) => variant.fixed.extend(changed_controls(&applied, document)),
+            Err(errors) => issues.0.extend(errors.0),
         }
-        all.push(variant);
+        variants.push(variant);
     }
-    sort::by_key(&mut all, |one| {
-        block.text.key_position("compare", &one.name)
+    sort::by_key(&mut variants, |variant| {
+        block.text.key_position("compare", &variant.name)
     });
-    issues.or(all)
+    issues.or(variants)
 }
 
 fn changed_controls(document: &Document, original: &Document) -> Vec<String> {
-    let mut all = controls(document, original);
-    all.extend(global_controls(document, original));
-    all.retain(netsplit_model::scenario::ControlState::is_changed);
-    all.into_iter().map(|control| control.name).collect()
+    let mut states = controls(document, original);
+    states.extend(global_controls(document, original));
+    states.retain(netsplit_model::scenario::ControlState::is_changed);
+    states.into_iter().map(|control| control.name).collect()
 }
 
 /// Refuses a slider or a step's setting that a design would override.
 pub(super) fn check_shared(variants: &[Variant], name: &String, path: &Path, issues: &mut Issues) {
-    if let Some(variant) = variants.iter().find(|one| one.fixed.contains(name)) {
+    if let Some(variant) = variants.iter().find(|variant| variant.fixed.contains(name)) {
         let design = &variant.name;
         let problem = format!(
             "expected a setting that all compared designs share, found `{name}`, which \"{design}\" sets"

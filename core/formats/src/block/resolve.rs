@@ -1,6 +1,6 @@
 //! Applies a block to its scenario. Every issue gets the path of the block's key that caused it.
 
-use netsplit_base::internal::COMPARISON_SIGNS;
+use netsplit_base::internal::{COMPARISON_SIGNS, NameSource};
 use netsplit_base::params::{Field, Issues, Path, unknown};
 use netsplit_base::time::Span;
 use netsplit_engine::plan::check_type;
@@ -50,27 +50,27 @@ pub(super) fn resolve(block: &Block, source: &str) -> Result<Resolved, Issues> {
         .and_then(|step| tries.get((step as usize).checked_sub(1)?));
     let opened = opening.map_or_else(
         || Ok(document.clone()),
-        |one| {
+        |step| {
             with_settings(
                 &document,
-                &as_settings(&one.set),
+                &as_settings(&step.set),
                 &root.child("step").child("set"),
             )
         },
     );
     let first =
         opened.and_then(|opened| Case::all(&opened, &variants, &keys.expect, &root, &block.text));
-    let others = steps.iter().enumerate().map(|(index, one)| {
+    let others = steps.iter().enumerate().map(|(index, step)| {
         let expect = listed
             .as_ref()
             .map_or(&Value::Null, |steps| &steps[index].expect);
-        step_cases(block, &document, &variants, (index, one), expect)
+        step_cases(block, &document, &variants, (index, step), expect)
     });
     let mut cases = Vec::new();
     for case in [first].into_iter().chain(others) {
         match case {
-            Ok(own) => cases.extend(own),
-            Err(own) => issues.0.extend(own.0.into_iter().take(issues.room())),
+            Ok(step_cases) => cases.extend(step_cases),
+            Err(errors) => issues.0.extend(errors.0.into_iter().take(issues.room())),
         }
     }
     issues.or(())?;
@@ -87,7 +87,7 @@ pub(super) fn resolve(block: &Block, source: &str) -> Result<Resolved, Issues> {
     })
 }
 
-/// A design that names no numbers opens on the one that its block expects something of.
+/// If the scenario names no key metrics, headlines the metric that the block has an expectation on.
 fn with_headline(keys: &Keys, document: &Document, cases: &[Case]) -> Result<Document, Issues> {
     let (scenario, mut shown) = (document.scenario()?, document.clone());
     let is_open = keys.lab.is_none() && keys.tiles.is_none() && scenario.story.tiles.is_empty();
@@ -97,16 +97,18 @@ fn with_headline(keys: &Keys, document: &Document, cases: &[Case]) -> Result<Doc
     Ok(shown)
 }
 
-/// The metric of the first bound that the block expects to fail, or else with `any` that of its first bound.
+/// The metric of the first SLO that the block expects to fail. With `any`, falls back to the metric of its first SLO.
 fn expected_metric(cases: &[Case], any: bool) -> Option<&str> {
     let catalogue = runner::catalogue();
-    let all = cases
+    let expectations = cases
         .iter()
         .flat_map(|case| &case.expectations)
         .map(|expectation| expectation.text.trim());
-    let failing = all.clone().filter_map(|text| text.strip_prefix("not "));
+    let failing = expectations
+        .clone()
+        .filter_map(|text| text.strip_prefix("not "));
     let mut ids = failing
-        .chain(all.filter(|_| any))
+        .chain(expectations.filter(|_| any))
         .filter_map(|bound| bound.split(COMPARISON_SIGNS).next())
         .map(str::trim);
     ids.find(|id| catalogue.unit_of(id).is_some())
@@ -156,7 +158,7 @@ pub(super) fn with_settings(
 
 fn to_try(step: &Step) -> Value {
     let step = step.clone();
-    let one = Try {
+    let lab_step = Try {
         says: step.text,
         answer: step.answer,
         figure: step.figure,
@@ -164,7 +166,7 @@ fn to_try(step: &Step) -> Value {
         at: step.at,
         shows: step.shows,
     };
-    one.write()
+    lab_step.write()
 }
 
 /// As on the page, a step's settings apply to the block's scenario, whichever steps came before.
@@ -194,7 +196,10 @@ fn step_cases(
         match shown {
             Shown::Metric(id) => check_metric(id, &scenario, &path, &mut issues),
             Shown::Verdict(id) if !verdicts.contains(&id.as_str()) => {
-                issues.add(&path, unknown("verdict", id, verdicts.iter().copied()));
+                issues.add(
+                    &path,
+                    NameSource::Metrics.unknown("verdict", id, verdicts.iter().copied()),
+                );
             }
             _ => {}
         }
@@ -222,11 +227,11 @@ fn check_options(
         check_metric(id, &scenario, &root.child("tiles"), issues);
     }
     let global = global_controls(document, document);
-    let own = scenario
+    let declared = scenario
         .controls
         .iter()
         .map(|control| control.name.as_str());
-    let known: Vec<_> = own
+    let known: Vec<_> = declared
         .chain(global.iter().map(|state| state.name.as_str()))
         .collect();
     let (key, names) = keys.listed_controls().unwrap_or_default();
@@ -276,7 +281,7 @@ fn check_metric(id: &str, scenario: &Scenario, path: &Path, issues: &mut Issues)
     } else if catalogue.unit_of(id).is_none() {
         issues.add(
             path,
-            unknown("metric", id, catalogue.metrics.iter().map(|(id, _)| *id)),
+            NameSource::Metrics.unknown("metric", id, catalogue.metrics.iter().map(|(id, _)| *id)),
         );
     }
 }
@@ -315,7 +320,7 @@ fn link(
         link.lab.clone_from(&keys.lab);
         link.original = original.clone();
     } else if !keys.set.is_empty() {
-        // The page would take these for descriptions of this run.
+        // These annotations describe the original run, and would mislead for the changed scenario.
         link.document.set("story.cues", Value::Null)?;
         if keys.lab.is_some() {
             link.document.set("story.claim", Value::Null)?;
@@ -327,9 +332,9 @@ fn link(
     let options = [
         (
             "controls",
-            keys.listed_controls().map(|(_, all)| all.join(",")),
+            keys.listed_controls().map(|(_, names)| names.join(",")),
         ),
-        ("tiles", keys.tiles.as_ref().map(|all| all.join(","))),
+        ("tiles", keys.tiles.as_ref().map(|names| names.join(","))),
         ("from", keys.from.map(|time| time.to_string())),
         ("to", keys.to.map(|time| time.to_string())),
         ("figure", keys.figure.clone()),

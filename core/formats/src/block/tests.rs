@@ -53,8 +53,11 @@ expect:
   - Twice: [availability >= 99%]
   - 'v1.0: not availability >= 99%'",
     );
-    let found = block.cases.iter().map(|case| {
-        let texts = case.expectations.iter().map(|one| one.text.as_str());
+    let actual = block.cases.iter().map(|case| {
+        let texts = case
+            .expectations
+            .iter()
+            .map(|expectation| expectation.text.as_str());
         format!(
             "{}: {}",
             case.design.as_ref().unwrap(),
@@ -62,7 +65,7 @@ expect:
         )
     });
     assert_eq!(
-        found.collect::<Vec<_>>(),
+        actual.collect::<Vec<_>>(),
         [
             "Twice: p99 <= 9s, availability >= 99%",
             "v1.0: p99 <= 9s, not availability >= 99%",
@@ -99,8 +102,8 @@ fn a_written_block_runs_the_design_of_its_link() {
     crashed
         .document
         .intervene(serde_json::json!({ "fault": "crash", "at": "2s", "target": "db" }));
-    let own = Link::to(lab.document.clone());
-    for (link, steps) in [(&lab, false), (&crashed, false), (&own, true)] {
+    let custom = Link::to(lab.document.clone());
+    for (link, steps) in [(&lab, false), (&crashed, false), (&custom, true)] {
         let block = resolve(&write::block_text(link));
         for path in ["nodes", "calls", "workload", "faults"] {
             assert_eq!(
@@ -117,19 +120,19 @@ fn a_written_block_runs_the_design_of_its_link() {
     let sizes = race
         .variants
         .iter()
-        .map(|one| (one.name.as_str(), one.settings.len()));
+        .map(|variant| (variant.name.as_str(), variant.settings.len()));
     assert_eq!(sizes.collect::<Vec<_>>(), [("A", 0), ("B", 2)]);
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn every_lab_can_be_written_as_an_own_design() {
+fn every_lab_can_be_written_as_an_inline_scenario() {
     for lab in presets::all() {
         let text = write::block_text(&Link::to(lab.document()));
         let block = Block::parse(&text).and_then(|block| block.resolve(""));
         let block = block.unwrap_or_else(|errors| panic!("{}: {}", lab.id, errors[0]));
-        let (found, expected) = (block.link.document.scenario(), lab.document().scenario());
-        assert_eq!(found.unwrap(), expected.unwrap(), "{}", lab.id);
+        let (actual, expected) = (block.link.document.scenario(), lab.document().scenario());
+        assert_eq!(actual.unwrap(), expected.unwrap(), "{}", lab.id);
     }
 }
 

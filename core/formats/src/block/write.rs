@@ -27,7 +27,7 @@ pub fn block_text(link: &Link) -> String {
     let pinned = baseline.as_ref().filter(|(_, seed)| *seed == link.seed);
     let pinned = pinned.and_then(|(document, _)| settings(base, document));
     let is_race = pinned.is_some();
-    let (mut text, mut own) = match &lab {
+    let (mut text, mut block_settings) = match &lab {
         Some((id, set)) => (entry("lab", id.as_str()), set.clone()),
         None => (scenario(link, !is_race), Map::new()),
     };
@@ -40,14 +40,17 @@ pub fn block_text(link: &Link) -> String {
         } else {
             names
         };
-        for (name, set) in names.into_iter().zip([pinned, std::mem::take(&mut own)]) {
+        for (name, set) in names
+            .into_iter()
+            .zip([pinned, std::mem::take(&mut block_settings)])
+        {
             text.extend(entry(name, set).lines().flat_map(|line| ["  ", line, "\n"]));
         }
     } else if baseline.is_some() {
         text += "# The pinned run is left out: `compare` needs designs that differ only in settings, on one seed.\n";
     }
-    if !own.is_empty() {
-        text += &entry("set", own);
+    if !block_settings.is_empty() {
+        text += &entry("set", block_settings);
     }
     if link.seed != DEFAULT_SEED {
         text += &entry("seed", link.seed);

@@ -166,8 +166,8 @@ fn detect(start: &[u8]) -> Result<Encoding, String> {
     };
     // Text in another script has fewer of them, so nearly all zero bytes must be on one side.
     let is_utf16 = |high: usize| {
-        let (own, other, total) = (ascii(high), ascii(1 - high), units().len());
-        2 * own > total || (4 * own >= total && own >= 8 * (other + 1))
+        let (this_side, other, total) = (ascii(high), ascii(1 - high), units().len());
+        2 * this_side > total || (4 * this_side >= total && this_side >= 8 * (other + 1))
     };
     Ok(match start {
         [0xff, 0xfe, ..] => Encoding::Utf16 { big_endian: false },

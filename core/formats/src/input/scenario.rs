@@ -47,9 +47,9 @@ pub fn scenario_json(text: &str) -> Result<String, Refusal> {
             if json.len() <= LONGEST {
                 return Ok(json);
             }
-            let found = json.len();
+            let size = json.len();
             format!(
-                "the scenario is too large: its JSON has {found} bytes, and the limit is {LONGEST}"
+                "the scenario is too large: its JSON has {size} bytes, and the limit is {LONGEST}"
             )
         }
         [_, second, ..] => format!(

@@ -156,7 +156,7 @@ fn number(text: &str) -> Option<Value> {
 }
 
 /// A list or a map whose end is still to come. The children of a map are its keys and values in turn.
-struct Open {
+struct OpenCollection {
     position: Position,
     anchor: usize,
     tag: Option<MergeTag>,
@@ -165,7 +165,7 @@ struct Open {
 
 #[derive(Default)]
 struct Builder {
-    open: Vec<Open>,
+    open: Vec<OpenCollection>,
     anchors: BTreeMap<usize, Node>,
     aliased: Size,
     documents: Vec<Node>,
@@ -299,7 +299,7 @@ impl Builder {
             }
             Event::SequenceStart(anchor, tag) | Event::MappingStart(anchor, tag) => {
                 self.check_depth(1, position)?;
-                self.open.push(Open {
+                self.open.push(OpenCollection {
                     position,
                     anchor,
                     tag: MergeTag::of(tag.as_ref()),

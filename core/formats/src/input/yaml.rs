@@ -56,7 +56,7 @@ pub(super) fn check_size(text: &str) -> Result<(), String> {
 }
 
 fn read_json(json: &str) -> Result<Value, String> {
-    Check { depth: 0 }
+    JsonValidator { depth: 0 }
         .deserialize(&mut serde_json::Deserializer::from_str(json))
         .and_then(|()| serde_json::from_str(json))
         .map_err(|error| {
@@ -71,11 +71,11 @@ fn read_json(json: &str) -> Result<Value, String> {
 
 /// Refuses duplicate keys, of which [`Value`] keeps the last, and deep nesting.
 #[derive(Clone, Copy)]
-struct Check {
+struct JsonValidator {
     depth: usize,
 }
 
-impl Check {
+impl JsonValidator {
     fn nested<E: Error>(self) -> Result<Self, E> {
         if self.depth == MAX_DEPTH {
             return Err(E::custom(tree::too_deep()));
@@ -86,7 +86,7 @@ impl Check {
     }
 }
 
-impl<'de> DeserializeSeed<'de> for Check {
+impl<'de> DeserializeSeed<'de> for JsonValidator {
     type Value = ();
 
     fn deserialize<D: Deserializer<'de>>(self, deserializer: D) -> Result<(), D::Error> {
@@ -94,7 +94,7 @@ impl<'de> DeserializeSeed<'de> for Check {
     }
 }
 
-impl<'de> Visitor<'de> for Check {
+impl<'de> Visitor<'de> for JsonValidator {
     type Value = ();
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

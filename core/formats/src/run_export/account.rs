@@ -12,15 +12,15 @@ pub fn account(summary: &Summary) -> Vec<(f64, String)> {
             .then(|| (fault.to, format!("Fault ended: {}.", fault.label)));
         [Some((fault.from, format!("{}.", fault.label))), over]
     });
-    let proofs = summary.verdicts.iter().filter_map(|verdict| {
+    let violations = summary.verdicts.iter().filter_map(|verdict| {
         let evidence = verdict.evidence.as_ref()?;
         let says = evidence.says.trim_end_matches('.');
         Some((evidence.at, format!("Failed: {}. {says}.", verdict.name)))
     });
     let worst = ["availability", "p99"].map(|id| worst(summary, summary.metric(id)?));
-    let mut all: Vec<_> = faults.chain(worst).flatten().chain(proofs).collect();
-    sort::by(&mut all, |one, other| one.0.total_cmp(&other.0));
-    all
+    let mut events: Vec<_> = faults.chain(worst).flatten().chain(violations).collect();
+    sort::by(&mut events, |(left, _), (right, _)| left.total_cmp(right));
+    events
 }
 
 /// The time and description of a metric's worst value; `None` if the metric is constant.
@@ -36,13 +36,15 @@ fn worst(summary: &Summary, metric: &Metric) -> Option<(f64, String)> {
         .iter()
         .enumerate()
         .filter(|(_, value)| !value.is_nan());
-    let (place, value) = values.clone().max_by(|one, other| {
-        let order = (sign * one.1).total_cmp(&(sign * other.1));
-        // Of equal ones the first.
-        order.then(other.0.cmp(&one.0))
-    })?;
+    let (index, value) = values
+        .clone()
+        .max_by(|(left_index, left), (right_index, right)| {
+            let order = (sign * *left).total_cmp(&(sign * *right));
+            // Ties go to the earliest value.
+            order.then(right_index.cmp(left_index))
+        })?;
     let differs = values.clone().any(|(_, other)| other != value);
     let (name, value) = (&metric.name, chart.unit.print(*value));
-    let at = (place as f64 * chart.bin).min(summary.duration);
+    let at = (index as f64 * chart.bin).min(summary.duration);
     differs.then(|| (at, format!("{name} reaches its worst value: {value}.")))
 }

@@ -57,8 +57,8 @@ pub(super) fn history(run: &Run, line: fn(&Event) -> String) -> Result<String, I
             "cannot export the history of a truncated run, because it could pass a check that the complete run would fail. {why}"
         )));
     }
-    let mut all = events(run, &calls, false);
-    if let Some(first) = all.first_mut() {
+    let mut history = events(run, &calls, false);
+    if let Some(first) = history.first_mut() {
         first.declares_order = true;
     }
     let seen = |call: &StoreCall| StoreCall {
@@ -66,11 +66,13 @@ pub(super) fn history(run: &Run, line: fn(&Event) -> String) -> Result<String, I
         attempts: 0,
         ..*call
     };
-    if let Some(requests) = requests.filter(|own| own.iter().map(seen).ne(calls.iter().map(seen))) {
-        all.extend(events(run, &requests, true));
+    if let Some(requests) =
+        requests.filter(|requests| requests.iter().map(seen).ne(calls.iter().map(seen)))
+    {
+        history.extend(events(run, &requests, true));
     }
-    sort::by_key(&mut all, |event| (event.at, event.kind != "invoke"));
-    Ok(all.iter().map(line).collect::<Vec<_>>().join("\n") + "\n")
+    sort::by_key(&mut history, |event| (event.at, event.kind != "invoke"));
+    Ok(history.iter().map(line).collect::<Vec<_>>().join("\n") + "\n")
 }
 
 fn events(run: &Run, calls: &[StoreCall], is_end_to_end: bool) -> Vec<Event> {
@@ -79,7 +81,7 @@ fn events(run: &Run, calls: &[StoreCall], is_end_to_end: bool) -> Vec<Event> {
     let (mut events, mut extra_processes) = (Vec::new(), BTreeMap::new());
     let mut lanes: BTreeMap<u32, Lanes> = BTreeMap::new();
     for (call, user) in calls.iter().zip(users) {
-        let end = end(call);
+        let end = completion_type(call);
         // Operations that touch at one instant are concurrent, so they need different processes.
         let until = if end == "info" || call.completed == Instant::NEVER {
             Instant::NEVER
@@ -104,13 +106,17 @@ fn events(run: &Run, calls: &[StoreCall], is_end_to_end: bool) -> Vec<Event> {
         };
         let asked = match call.kind {
             Verb::Read => Value::Null,
-            Verb::Write | Verb::Event => known(call.value),
-            Verb::CompareAndSet => json!([known(call.expected), known(call.value)]),
+            Verb::Write | Verb::Event => value_or_null(call.value),
+            Verb::CompareAndSet => json!([value_or_null(call.expected), value_or_null(call.value)]),
         };
         events.push(event(call.invoked, "invoke", asked.clone()));
         if call.completed < Instant::NEVER {
-            let found = (end, call.kind) == ("ok", Verb::Read);
-            let value = if found { known(call.value) } else { asked };
+            let is_successful_read = (end, call.kind) == ("ok", Verb::Read);
+            let value = if is_successful_read {
+                value_or_null(call.value)
+            } else {
+                asked
+            };
             let outcome = call
                 .outcome
                 .filter(|_| end == "fail" && !call.is_conflict());
@@ -132,7 +138,7 @@ fn function(kind: Verb) -> &'static str {
 }
 
 /// The completion type that the caller observed: `ok`, `fail` or `info`.
-fn end(call: &StoreCall) -> &'static str {
+fn completion_type(call: &StoreCall) -> &'static str {
     match completion(call) {
         Completion::Done | Completion::Returned(_) => "ok",
         Completion::Failed | Completion::Mismatch => "fail",
@@ -142,7 +148,7 @@ fn end(call: &StoreCall) -> &'static str {
 }
 
 /// A stored value as JSON; 0 means absent and becomes null.
-fn known(value: u32) -> Value {
+fn value_or_null(value: u32) -> Value {
     if value == 0 {
         Value::Null
     } else {
@@ -159,7 +165,7 @@ pub(super) fn edn(event: &Event) -> String {
         process,
         ..
     } = event;
-    let value = form(&event.value);
+    let value = edn_value(&event.value);
     let error = event.error.map(|why| format!(", :error \"{why}\""));
     let error = error.unwrap_or_default();
     let session = event.session.map(|first| format!(", :session {first}"));
@@ -180,12 +186,15 @@ pub(super) fn edn(event: &Event) -> String {
     line
 }
 
-/// A value as EDN writes it.
-fn form(value: &Value) -> String {
+/// Formats a JSON value as EDN.
+fn edn_value(value: &Value) -> String {
     match value {
         Value::Null => "nil".to_owned(),
         Value::Array(items) => {
-            format!("[{}]", items.iter().map(form).collect::<Vec<_>>().join(" "))
+            format!(
+                "[{}]",
+                items.iter().map(edn_value).collect::<Vec<_>>().join(" ")
+            )
         }
         other => other.to_string(),
     }

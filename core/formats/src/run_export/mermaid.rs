@@ -8,9 +8,13 @@ use netsplit_base::topology::{NodeShape, Topology};
 pub(super) fn flowchart(topology: &Topology) -> String {
     let mut text = "flowchart LR\n".to_owned();
     for (index, node) in topology.nodes.iter().enumerate() {
-        let (open, close) = form(node);
-        let words = format!("{}<br/>{}", quoted(&node.label), quoted(&node.detail));
-        // Writing to a text never fails.
+        let (open, close) = shape_brackets(node);
+        let words = format!(
+            "{}<br/>{}",
+            escape_label(&node.label),
+            escape_label(&node.detail)
+        );
+        // Writing to a `String` never fails.
         let _ = writeln!(text, "  n{index}{open}\"{words}\"{close}");
     }
     for route in &topology.routes {
@@ -20,7 +24,7 @@ pub(super) fn flowchart(topology: &Topology) -> String {
 }
 
 /// The Mermaid brackets for a node's shape: a cylinder for storage, a stadium for a client, otherwise a box.
-fn form(node: &NodeShape) -> (&'static str, &'static str) {
+fn shape_brackets(node: &NodeShape) -> (&'static str, &'static str) {
     match node.kind.as_str() {
         "store" | "database" | "event-store" | "table" => ("[(", ")]"),
         "client" => ("([", "])"),
@@ -29,7 +33,7 @@ fn form(node: &NodeShape) -> (&'static str, &'static str) {
 }
 
 /// Text for a quoted label. Characters that Mermaid reads as HTML, Markdown, maths, an icon or a directive become entity codes.
-fn quoted(text: &str) -> String {
+fn escape_label(text: &str) -> String {
     let mut label = String::new();
     for (index, letter) in text.char_indices() {
         let starts_directive = letter == '%' && text[index + 1..].starts_with('%');
@@ -49,11 +53,11 @@ mod tests {
     #[test]
     fn labels_stay_text() {
         assert_eq!(
-            super::quoted("`a` #7; <b>\n\"%%{"),
+            super::escape_label("`a` #7; <b>\n\"%%{"),
             "#96;a#96; #35;7; #60;b#62; #34;#37;%{"
         );
         assert_eq!(
-            super::quoted("3 replicas, 50% (east)"),
+            super::escape_label("3 replicas, 50% (east)"),
             "3 replicas, 50% (east)"
         );
     }

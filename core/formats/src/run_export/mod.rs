@@ -49,8 +49,8 @@ impl Format {
 
     /// The file extension.
     pub fn extension(self) -> &'static str {
-        let own = Self::ALL.iter().find(|(_, format, _)| *format == self);
-        own.map_or("txt", |(.., extension)| extension)
+        let entry = Self::ALL.iter().find(|(_, format, _)| *format == self);
+        entry.map_or("txt", |(.., extension)| extension)
     }
 
     /// Exports a run in this format.

@@ -9,10 +9,10 @@ use serde_json::{Value, json};
 
 /// The trace as JSON.
 pub(super) fn trace(run: &Run) -> String {
-    let mut events: Vec<Value> = names(run).collect();
+    let mut events: Vec<Value> = track_names(run).collect();
     events.extend(requests(run).flatten());
     events.extend(calls(run).flatten());
-    events.extend(load(run));
+    events.extend(load_counters(run));
     events.extend(faults(run));
     json!({ "displayTimeUnit": "ms", "traceEvents": events }).to_string()
 }
@@ -23,13 +23,13 @@ fn micros(at: Instant) -> f64 {
 }
 
 /// The track number of a node. The first track shows faults.
-fn row(node: usize) -> usize {
+fn track(node: usize) -> usize {
     node + 1
 }
 
-fn names(run: &Run) -> impl Iterator<Item = Value> {
+fn track_names(run: &Run) -> impl Iterator<Item = Value> {
     let nodes = run.summary.topology.nodes.iter().enumerate();
-    let rows = nodes.map(|(index, node)| (row(index), node.label.as_str()));
+    let rows = nodes.map(|(index, node)| (track(index), node.label.as_str()));
     std::iter::once((0, "Faults")).chain(rows).map(|(row, name)| json!({ "ph": "M", "name": "process_name", "pid": row, "args": { "name": name } }))
 }
 
@@ -42,13 +42,13 @@ fn span(
     (from, to): (Instant, Instant),
     end: Instant,
 ) -> [Value; 2] {
-    let event = |phase: &str, at: Instant| json!({ "ph": phase, "cat": group, "id": id, "pid": row(node), "tid": 0, "name": name, "ts": micros(at) });
+    let event = |phase: &str, at: Instant| json!({ "ph": phase, "cat": group, "id": id, "pid": track(node), "tid": 0, "name": name, "ts": micros(at) });
     [event("b", from), event("e", to.min(end))]
 }
 
 fn requests(run: &Run) -> impl Iterator<Item = [Value; 2]> {
-    let all = run.recording.operations.iter().enumerate();
-    all.map(|(number, request)| {
+    let requests = run.recording.operations.iter().enumerate();
+    requests.map(|(number, request)| {
         let outcome = request
             .outcome
             .map_or("in flight", |outcome| outcome.word());
@@ -65,8 +65,8 @@ fn requests(run: &Run) -> impl Iterator<Item = [Value; 2]> {
 }
 
 fn calls(run: &Run) -> impl Iterator<Item = [Value; 2]> {
-    let all = run.recording.store_calls.iter().enumerate();
-    all.map(|(number, call)| {
+    let calls = run.recording.store_calls.iter().enumerate();
+    calls.map(|(number, call)| {
         let name = format!(
             "{} {} for request {}",
             call.kind.word(),
@@ -85,7 +85,7 @@ fn calls(run: &Run) -> impl Iterator<Item = [Value; 2]> {
 }
 
 /// Busy and waiting requests of each process, as counters.
-fn load(run: &Run) -> impl Iterator<Item = Value> {
+fn load_counters(run: &Run) -> impl Iterator<Item = Value> {
     let topology = &run.summary.topology;
     run.recording.entries.iter().filter_map(|entry| {
         let What::Load { process, busy, queued } = entry.what else {
@@ -93,16 +93,16 @@ fn load(run: &Run) -> impl Iterator<Item = Value> {
         };
         let process = &topology.processes[process as usize];
         Some(json!({
-            "ph": "C", "pid": row(process.node as usize), "name": process.label, "ts": micros(entry.at), "args": { "busy": busy, "queued": queued }
+            "ph": "C", "pid": track(process.node as usize), "name": process.label, "ts": micros(entry.at), "args": { "busy": busy, "queued": queued }
         }))
     })
 }
 
 fn faults(run: &Run) -> impl Iterator<Item = Value> {
-    let all = run
+    let faults = run
         .summary
         .faults
         .iter()
         .filter(|fault| fault.is_ever_active());
-    all.map(|fault| json!({ "ph": "X", "pid": 0, "tid": fault.origin, "name": fault.label, "ts": fault.from * 1e6, "dur": (fault.to - fault.from) * 1e6 }))
+    faults.map(|fault| json!({ "ph": "X", "pid": 0, "tid": fault.origin, "name": fault.label, "ts": fault.from * 1e6, "dur": (fault.to - fault.from) * 1e6 }))
 }

@@ -8,7 +8,7 @@ use netsplit_base::summary::{Holds, Summary};
 use super::account;
 
 /// Characters that are markup inside a line of GitHub Flavored Markdown.
-const SPECIAL: [char; 12] = ['\\', '|', '*', '_', '`', '<', '[', ']', '#', '~', '&', '$'];
+const MARKUP_CHARACTERS: [char; 12] = ['\\', '|', '*', '_', '`', '<', '[', ']', '#', '~', '&', '$'];
 
 /// A Markdown report of a run's SLOs, metrics and notable events.
 pub fn report(title: &str, seed: u32, summary: &Summary) -> String {
@@ -17,13 +17,13 @@ pub fn report(title: &str, seed: u32, summary: &Summary) -> String {
         let _ = writeln!(text, "{}\n", markdown_text(why));
     }
     text += "| Result | SLO | Details |\n|---|---|---|\n";
-    for one in &summary.objectives {
-        let (mut mark, mut says) = (mark(one.holds), markdown_text(&one.says));
-        for warning in slo_warnings(summary, &one.want) {
+    for slo in &summary.objectives {
+        let (mut mark, mut says) = (mark(slo.holds), markdown_text(&slo.says));
+        for warning in slo_warnings(summary, &slo.want) {
             mark = "passed, with a **warning**";
             let _ = write!(says, " **Warning:** {}", markdown_text(warning));
         }
-        let want = markdown_text(&one.want);
+        let want = markdown_text(&slo.want);
         let _ = writeln!(text, "| {mark} | {want} | {says} |");
     }
     for notice in other_notices(summary) {
@@ -37,7 +37,7 @@ pub fn report(title: &str, seed: u32, summary: &Summary) -> String {
     }
     if let Some(note) = summary
         .metric("incident_cost")
-        .and_then(|own| own.note.as_ref())
+        .and_then(|metric| metric.note.as_ref())
     {
         let _ = writeln!(text, "\n{}", markdown_text(note));
     }
@@ -65,7 +65,7 @@ pub fn markdown_text(text: &str) -> String {
         .replace(['\n', '\r', '\t'], " ")
         .replace(char::is_control, "\u{fffd}");
     let escaped = one_line.chars().flat_map(|letter| {
-        let escape = SPECIAL.contains(&letter).then_some('\\');
+        let escape = MARKUP_CHARACTERS.contains(&letter).then_some('\\');
         escape.into_iter().chain([letter])
     });
     escaped.collect()

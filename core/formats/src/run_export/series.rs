@@ -18,7 +18,7 @@ pub(super) fn csv(summary: &Summary) -> String {
             for (index, value) in known {
                 // Simulated time is whole nanoseconds; further digits are rounding error.
                 let at = ((index as f64 * chart.bin * 1e9).round() / 1e9).min(summary.duration);
-                // Writing to a text never fails.
+                // Writing to a `String` never fails.
                 let _ = writeln!(
                     text,
                     "{at},{},{},{value}",

@@ -1,4 +1,4 @@
-//! Each format can be read again by whom it is for.
+//! Each export parses in its target format.
 
 use netsplit_base::summary::Holds;
 use netsplit_checker::history;
@@ -14,7 +14,7 @@ fn run(id: &str, seed: u32) -> Run {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn a_history_is_judged_as_the_run_is() {
+fn an_exported_history_gets_the_same_verdict_as_its_run() {
     let mut seen = Vec::new();
     for (id, seed) in [
         ("start", 1),
@@ -40,7 +40,7 @@ fn a_history_is_judged_as_the_run_is() {
 }
 
 #[test]
-fn charts_become_rows() {
+fn charts_export_as_csv_rows() {
     let csv = Format::Csv.write(&run("start", 1)).unwrap();
     let mut rows = csv.lines();
     assert_eq!(rows.next(), Some("seconds,chart,line,value"));
@@ -50,7 +50,7 @@ fn charts_become_rows() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn a_trace_has_spans_that_end() {
+fn every_perfetto_span_has_an_end_event() {
     let run = run("start", 1);
     let trace: serde_json::Value =
         serde_json::from_str(&Format::Perfetto.write(&run).unwrap()).unwrap();
@@ -73,7 +73,7 @@ fn an_architecture_is_a_flowchart() {
 }
 
 #[test]
-fn cells_are_not_formulas() {
+fn csv_cells_cannot_inject_formulas() {
     for (text, expected) in [
         ("=SUM(A1)", "'=SUM(A1)"),
         (" @x", "' @x"),

@@ -36,14 +36,14 @@ pub(super) fn size(value: &Value) -> usize {
 }
 
 /// The number of values that two trees have in common.
-fn shared(old: &Value, new: &Value) -> usize {
+fn shared_values(old: &Value, new: &Value) -> usize {
     match (old, new) {
         (Value::Object(old), Value::Object(new)) => {
-            let below = |(key, old)| new.get(key).map(|new| shared(old, new));
+            let below = |(key, old)| new.get(key).map(|new| shared_values(old, new));
             1 + old.iter().filter_map(below).sum::<usize>()
         }
         (Value::Array(old), Value::Array(new)) => {
-            let below = |(old, new)| shared(old, new);
+            let below = |(old, new)| shared_values(old, new);
             1 + old.iter().zip(new).map(below).sum::<usize>()
         }
         _ => usize::from(same(old, new)),
@@ -51,7 +51,7 @@ fn shared(old: &Value, new: &Value) -> usize {
 }
 
 fn similarity(old: &Value, new: &Value) -> usize {
-    EQUAL * shared(old, new) / size(old).max(size(new))
+    EQUAL * shared_values(old, new) / size(old).max(size(new))
 }
 
 /// Pairs removed keys with added keys that have a similar value. Similar names break ties, as between `a->b` and `b->c`.
@@ -126,8 +126,8 @@ pub(super) fn moves(old: &[Value], new: &[Value]) -> Vec<(usize, usize)> {
         .zip(new)
         .filter(|(origin, _)| origin.is_none())
     {
-        let found = free.iter().position(|index| same(&old[*index], item));
-        *origin = found.map(|at| free.remove(at));
+        let position = free.iter().position(|index| same(&old[*index], item));
+        *origin = position.map(|at| free.remove(at));
     }
     let mut places: Vec<_> = kept.iter().copied().flatten().collect();
     places.sort_unstable();
@@ -143,7 +143,7 @@ fn best_pairs(old: &[Value], new: &[Value]) -> Vec<Option<usize>> {
             .collect();
     }
     let score = |from: usize, to: usize| match similarity(&old[from], &new[to]) {
-        // An unchanged item outweighs two edited ones.
+        // An unchanged item outweighs two edited items.
         EQUAL => 2 * EQUAL + 1,
         partial => partial + 1,
     };

@@ -144,7 +144,7 @@ fn update_map(
             }
         }
     } else {
-        remove_some(
+        remove_alternate(
             editor,
             node,
             removed
@@ -155,8 +155,8 @@ fn update_map(
     }
 }
 
-/// Removes every second one of some entries, because neighbours share commas and blank lines.
-fn remove_some(editor: &mut Editor<'_>, node: &Node, mut indices: Vec<usize>) {
+/// Removes every second entry of `indices`. Adjacent entries share commas and blank lines, so the rest wait for a later pass.
+fn remove_alternate(editor: &mut Editor<'_>, node: &Node, mut indices: Vec<usize>) {
     indices.sort_unstable();
     for index in indices.into_iter().step_by(2) {
         editor.remove(node, index);
@@ -201,7 +201,7 @@ fn update_list(editor: &mut Editor<'_>, node: &Node, old: &[Value], new: &[Value
         editor.insert(node, previous.map_or(0, |index| index + 1), &items);
     } else if old.len() > new.len() {
         let is_removed = |index: &usize| origins.binary_search(&Some(*index)).is_err();
-        remove_some(editor, node, (0..old.len()).filter(is_removed).collect());
+        remove_alternate(editor, node, (0..old.len()).filter(is_removed).collect());
     } else {
         for (entry, (old, new)) in node.entries.iter().zip(old.iter().zip(new)) {
             update_entry(editor, node, entry, old, new);

@@ -18,7 +18,7 @@ const LEADING_KEYS: &str = "text kind fault mode loop name label want work call 
 pub(super) struct Place {
     /// The indentation of its entry.
     pub(super) indent: String,
-    /// It is inside brackets.
+    /// True inside a flow collection (brackets or braces).
     pub(super) in_flow: bool,
     pub(super) layout: Layout,
 }

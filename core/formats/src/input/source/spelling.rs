@@ -6,7 +6,7 @@ use serde_json::{Map, Value};
 
 use super::align::{origins, renames, same};
 
-/// A value that reads as `after`, with the aliases and shorthands of `written`, which reads as `before`.
+/// Rewrites `after` with the aliases and shorthands of `written`, the source form of `before`.
 pub(super) fn respell(written: &Value, before: &Value, after: &Value) -> Value {
     // New keys get the standard term, unless the text has older spellings and no alias.
     let standard = (written != before || standardized(before) == *before).then_some(after);
@@ -93,13 +93,14 @@ impl Speller<'_> {
             let renamed = renames.iter().find(|(_, to)| to == key);
             let old = renamed.map_or(key.as_str(), |(from, _)| from);
             // The keys of `provenance` and of a control's `set` are paths.
-            let is_alias = |(own, _): &(&String, &Value)| {
-                canonical_key(self.0, path, own) == old || canonical_path(self.0, own) == old
+            let is_alias = |(spelled, _): &(&String, &Value)| {
+                canonical_key(self.0, path, spelled) == old
+                    || canonical_path(self.0, spelled) == old
             };
-            let own = written
+            let written_entry = written
                 .get_key_value(old)
                 .or_else(|| written.iter().find(is_alias));
-            let Some(((spelling, written), before)) = own.zip(before.get(old)) else {
+            let Some(((spelling, written), before)) = written_entry.zip(before.get(old)) else {
                 return self.new_entry(path, key, new);
             };
             let key = if renamed.is_some() { key } else { spelling };

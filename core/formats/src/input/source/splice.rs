@@ -171,13 +171,13 @@ impl<'a> Editor<'a> {
         if place.layout == Layout::Inline || !self.source.ends_line(after) {
             return self.splice(end..end, format!(",{}{new}", self.style.space));
         }
-        let (own, added) = if comma.is_some() {
+        let (previous_comma, added) = if comma.is_some() {
             ("", ",")
         } else {
             (",", "")
         };
         let at = self.source.line_end(after);
-        self.splice(end..end, own);
+        self.splice(end..end, previous_comma);
         self.splice(at..at, format!("\n{}{new}{added}", place.indent));
     }
 
@@ -191,15 +191,15 @@ impl<'a> Editor<'a> {
         if parent.entries.len() == 1 && !self.has_comment(parent.range.clone()) {
             return self.splice(parent.range.start + 1..parent.range.end - 1, "");
         }
-        let own = self.comma_after(entry);
-        match own.or_else(|| self.comma_after(parent.entries[..index].last()?)) {
+        let trailing_comma = self.comma_after(entry);
+        match trailing_comma.or_else(|| self.comma_after(parent.entries[..index].last()?)) {
             Some(comma) if (end..source.line_end(end)).contains(&comma) => end = comma + 1,
             Some(comma) => self.splice(comma..comma + 1, ""),
             None => {}
         }
         let range = match (source.starts_line(start), source.ends_line(end)) {
             (true, true) => self.lines(start..end),
-            (false, ends_line) if ends_line || own.is_none() => {
+            (false, ends_line) if ends_line || trailing_comma.is_none() => {
                 source.text[..start].trim_end().len()..end
             }
             _ => start..self.after_spaces(end),

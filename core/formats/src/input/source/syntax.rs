@@ -105,7 +105,7 @@ impl<'a> Source<'a> {
         let comments = tokens.filter(|range| text[range.clone()].starts_with('/'));
         Some(Self {
             text,
-            code: blanked(text, comments),
+            code: blank_comments(text, comments),
             root: json_node(&parsed.value?),
             aliases: Vec::new(),
         })
@@ -114,9 +114,10 @@ impl<'a> Source<'a> {
     fn yaml(text: &'a str) -> Option<Self> {
         let tree = yaml_parser::parse(text).ok()?;
         let ranges = |kind| {
-            let all = tree.descendants_with_tokens();
-            all.filter(move |one| one.kind() == kind)
-                .map(|one| yaml_range(&one))
+            let elements = tree.descendants_with_tokens();
+            elements
+                .filter(move |element| element.kind() == kind)
+                .map(|element| yaml_range(&element))
         };
         let (mut anchors, mut aliases) = (BTreeMap::new(), Vec::new());
         for element in tree.descendants_with_tokens() {
@@ -131,7 +132,7 @@ impl<'a> Source<'a> {
         let is_map = |node: &SyntaxNode| matches!(node.kind(), Yaml::BLOCK_MAP | Yaml::FLOW_MAP);
         Some(Self {
             text,
-            code: blanked(text, ranges(Yaml::COMMENT)),
+            code: blank_comments(text, ranges(Yaml::COMMENT)),
             root: yaml_node(&tree.descendants().find(is_map)?.into()),
             aliases,
         })
@@ -178,7 +179,7 @@ impl<'a> Source<'a> {
     }
 }
 
-fn blanked(text: &str, comments: impl Iterator<Item = Range<usize>>) -> String {
+fn blank_comments(text: &str, comments: impl Iterator<Item = Range<usize>>) -> String {
     let mut code = text.to_owned();
     for range in comments {
         code.replace_range(range.clone(), &" ".repeat(range.len()));

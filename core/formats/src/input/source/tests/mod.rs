@@ -45,7 +45,7 @@ fn a_new_value_keeps_quotes_and_comments() {
 }
 
 #[test]
-fn entries_come_and_go_in_the_surrounding_style() {
+fn inserts_and_removals_follow_the_surrounding_style() {
     let yaml = [
         ("a: {b: 1} # c", "a: {b: 1, c: {d: 2}} # c"),
         ("a: [2]", "a: [1, 2, 3]"),
