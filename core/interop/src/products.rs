@@ -86,11 +86,11 @@ fn field_settings(
     // With one or two keys, a match could be a coincidence.
     let is_adjusted = |listed: &Value| {
         let keys = listed.as_object().zip(value.as_object());
-        keys.is_some_and(|(listed, own)| own.len() > 2 && listed.keys().eq(own.keys()))
+        keys.is_some_and(|(listed, given)| given.len() > 2 && listed.keys().eq(given.keys()))
     };
     let is_listed = |default: &NodeDefault| {
         (default.value == value || is_adjusted(&default.value))
-            && default.paths(node).iter().any(|own| own == part)
+            && default.paths(node).iter().any(|path| path == part)
     };
     // The mode decides which other fields exist.
     fields.sort_by_key(|(key, _)| *key != "mode");
@@ -142,9 +142,11 @@ impl Policy {
         let full =
             WholeCall::read(&call, &mut Issues::default()).map_or(Value::Null, |call| call.write());
         let mut names = self.part.split('.');
-        let own = names.try_fold(&full, |here, name| here.get(name));
-        let own = own.unwrap_or(&self.value);
-        own.as_str().map_or_else(|| own.to_string(), str::to_owned)
+        let completed = names.try_fold(&full, |here, name| here.get(name));
+        let completed = completed.unwrap_or(&self.value);
+        completed
+            .as_str()
+            .map_or_else(|| completed.to_string(), str::to_owned)
     }
 }
 
@@ -199,10 +201,10 @@ mod tests {
     }
 
     #[test]
-    fn each_is_a_policy_that_runs() {
-        let all = read::<Policy>(POLICIES).unwrap();
-        assert!(all.len() > 20);
-        for policy in all {
+    fn every_default_policy_is_valid_and_runs() {
+        let defaults = read::<Policy>(POLICIES).unwrap();
+        assert!(defaults.len() > 20);
+        for policy in defaults {
             let mut document = presets::first().document();
             document.set("duration", "3s".into()).unwrap();
             document.set("faults", Value::Null).unwrap();

@@ -4,7 +4,7 @@ use netsplit_base::params::{Issues, listed};
 use netsplit_model::scenario::Document;
 use serde_json::{Map, Value};
 
-const UNSTATED: &str = "This scenario was imported, so its default policies are assumed and are not exported. Merge this output with your existing configuration.";
+const ASSUMED_DEFAULTS_NOTE: &str = "This scenario was imported, so its default policies are assumed and are not exported. Merge this output with your existing configuration.";
 
 /// The scenario without the policies that contain an assumed value, and remarks on those of the selected calls.
 pub(super) fn remove(
@@ -12,7 +12,11 @@ pub(super) fn remove(
     is_selected: &dyn Fn(&str) -> bool,
 ) -> Result<(Document, Vec<String>), Issues> {
     let mut known = document.clone();
-    let mut remarks = Vec::from_iter(document.has_provenance().then(|| UNSTATED.to_owned()));
+    let mut remarks = Vec::from_iter(
+        document
+            .has_provenance()
+            .then(|| ASSUMED_DEFAULTS_NOTE.to_owned()),
+    );
     let keys = |path: &str| {
         document
             .get(path)
@@ -23,11 +27,15 @@ pub(super) fn remove(
     for call in keys("calls").filter(|call| is_selected(call)) {
         let path = format!("calls.{call}");
         for policy in keys(&path) {
-            let own = format!("{path}.{policy}");
-            let assumed = document.assumed_values(&own);
+            let policy_path = format!("{path}.{policy}");
+            let assumed = document.assumed_values(&policy_path);
             if !assumed.is_empty() {
-                known.set(&own, Value::Null)?;
-                let names = listed(assumed.iter().map(|(own, _)| &own[path.len() + 1..]));
+                known.set(&policy_path, Value::Null)?;
+                let names = listed(
+                    assumed
+                        .iter()
+                        .map(|(assumed_path, _)| &assumed_path[path.len() + 1..]),
+                );
                 remarks.push(format!(
                     "- {policy}: not exported until you set the assumed {names} ({call})"
                 ));

@@ -6,14 +6,15 @@ use netsplit_model::scenario::{Balance, Call, Failed, Fallback, Jitter, RetryHos
 use serde_json::{Value, json};
 
 use super::outliers::{
-    EJECTION, common_lb_config, has_two_panic_thresholds, health_checks, outliers,
+    EJECTION_DIFFERENCES, common_lb_config, has_two_panic_thresholds, health_checks, outliers,
 };
 use super::policies::{
-    Policies, backs_off, breaks_when_slow, bucket, heeds_retry_after, is_adaptive, is_retried,
-    only_attempt, queues, repeats_refusals, seconds, slides, statuses, waits_for_turn, whole,
+    Policies, backs_off, bucket, counts_slow_calls, has_bulkhead_queue, has_rate_limit_queue,
+    has_sliding_window, honours_retry_after, is_adaptive, is_retried, retries_local_rejections,
+    seconds, single_attempt_timeout, statuses, total_timeout,
 };
 use super::yaml::{Map, Yaml};
-use super::{BREAKERS, Difference, Export, Product, TIED};
+use super::{BREAKER_DIFFERENCES, Difference, Export, Product, TIED_HEDGING};
 
 pub(super) const PRODUCT: Product = Product {
     comment: Some("#"),
@@ -21,13 +22,18 @@ pub(super) const PRODUCT: Product = Product {
         "This configuration is for Envoy 1.36 and later (API v3). Omitted settings use Envoy's defaults.",
         "Each calling service has an Envoy listener that routes requests to upstream services by host name. Addresses and ports are placeholders.",
     ],
-    differences: &[PROXY, EJECTION, OWN, BREAKERS],
+    differences: &[
+        PROXY_DIFFERENCES,
+        EJECTION_DIFFERENCES,
+        DIFFERENCES,
+        BREAKER_DIFFERENCES,
+    ],
     has_extension,
     write,
 };
 
-/// Differences of all proxies that are Envoy inside.
-pub(super) const PROXY: &[Difference] = &[
+/// Differences that Envoy and Istio share.
+pub(super) const PROXY_DIFFERENCES: &[Difference] = &[
     (
         |call| call.connections.is_some(),
         "connections: no equivalent except for the pool size; Envoy opens connections on demand",
@@ -57,7 +63,7 @@ pub(super) const PROXY: &[Difference] = &[
         "breaker.probes, breaker.successes: no equivalent; an instance returns as soon as its ejection time ends",
     ),
     (
-        breaks_when_slow,
+        counts_slow_calls,
         "breaker.slow, breaker.rate.slow: no equivalent; slow responses do not count as failures",
     ),
     (
@@ -85,7 +91,7 @@ pub(super) const PROXY: &[Difference] = &[
         "retry.host: Envoy avoids instances that were already tried, but reuses them when no other is left",
     ),
     (
-        queues,
+        has_bulkhead_queue,
         "bulkhead.wait: no equivalent; a request can wait for a connection until it times out",
     ),
     (
@@ -101,7 +107,7 @@ pub(super) const PROXY: &[Difference] = &[
         "retry.tokens: no equivalent; the proxy's own retry limit applies",
     ),
     (
-        repeats_refusals,
+        retries_local_rejections,
         "retry.on: requests that the proxy itself rejects are not retried",
     ),
     (
@@ -145,17 +151,17 @@ pub(super) fn connect_timeout(
     limit: Option<Span>,
 ) -> (Option<Span>, &'static str) {
     match policies.connect_timeout {
-        Some(own) => (Some(own), "connections.connect_timeout"),
+        Some(timeout) => (Some(timeout), "connections.connect_timeout"),
         None => (limit, "bounded by the call's timeout or deadline"),
     }
 }
 
-const OWN: &[Difference] = &[
+const DIFFERENCES: &[Difference] = &[
     (
         |call| {
             call.health_check
                 .as_ref()
-                .is_some_and(|own| own.endpoint.is_some())
+                .is_some_and(|check| check.endpoint.is_some())
         },
         "health_check.endpoint: not exported; set the path of the health check",
     ),
@@ -169,7 +175,10 @@ const OWN: &[Difference] = &[
     ),
     (
         |call| {
-            let rate = call.breaker.as_ref().and_then(|own| own.rate.as_ref());
+            let rate = call
+                .breaker
+                .as_ref()
+                .and_then(|breaker| breaker.rate.as_ref());
             rate.is_some_and(|rate| rate.calls.is_some())
         },
         "breaker.rate.calls: no equivalent; failures are counted over the time window breaker.rate.window instead",
@@ -178,7 +187,7 @@ const OWN: &[Difference] = &[
         |call| call.hedge.is_some() && is_retried(call),
         "timeout: hedged calls have no per-attempt timeout",
     ),
-    TIED,
+    TIED_HEDGING,
     (
         |call| call.hedge.is_some(),
         "hedge.quantile: no equivalent; the fixed delay hedge.after is used",
@@ -192,11 +201,11 @@ const OWN: &[Difference] = &[
         "limit: no equivalent; the closest options are the adaptive_concurrency and admission_control filters",
     ),
     (
-        slides,
+        has_sliding_window,
         "limit: exported as a fixed window instead of a sliding window",
     ),
     (
-        waits_for_turn,
+        has_rate_limit_queue,
         "limit: calls over the rate limit are rejected instead of queued",
     ),
     (
@@ -205,26 +214,27 @@ const OWN: &[Difference] = &[
     ),
 ];
 
-const MANAGER: &str = "type.googleapis.com/envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager";
+const CONNECTION_MANAGER: &str = "type.googleapis.com/envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager";
 const ROUTER: &str = "type.googleapis.com/envoy.extensions.filters.http.router.v3.Router";
-const LIMIT: &str =
+const RATE_LIMIT_FILTER: &str =
     "type.googleapis.com/envoy.extensions.filters.http.local_ratelimit.v3.LocalRateLimit";
 const PREVIOUS_HOSTS: &str =
     "type.googleapis.com/envoy.extensions.retry.host.previous_hosts.v3.PreviousHostsPredicate";
 
-/// Why a proxy has room for one request that waits.
-pub(super) const QUEUE: &str = "bulkhead.queue; must be at least 1, or no connection can be opened";
+/// The comment that explains why the pending-request limit is at least 1.
+pub(super) const QUEUE_COMMENT: &str =
+    "bulkhead.queue; must be at least 1, or no connection can be opened";
 
 /// The shortest wait before a retry.
-const SOON: Span = Span::from_millis(1);
+const MIN_RETRY_DELAY: Span = Span::from_millis(1);
 
 /// Port of the first listener.
-const PORT: usize = 10_000;
+const FIRST_PORT: usize = 10_000;
 
-fn write(all: &[Policies]) -> Export {
-    let callers = all.chunk_by(|one, next| one.caller == next.caller);
+fn write(calls: &[Policies]) -> Export {
+    let callers = calls.chunk_by(|previous, next| previous.caller == next.caller);
     let listeners: Yaml = callers.enumerate().map(listener).collect();
-    let clusters: Yaml = all.iter().map(cluster).collect();
+    let clusters: Yaml = calls.iter().map(cluster).collect();
     let resources = Map::default()
         .with("clusters", clusters)
         .with("listeners", listeners);
@@ -237,21 +247,21 @@ fn write(all: &[Policies]) -> Export {
 fn cluster(policies: &Policies) -> Map {
     let Policies { name, call, .. } = policies;
     let (time, _) = if call.hedge.is_some() {
-        whole(call)
+        total_timeout(call)
     } else {
-        only_attempt(call)
+        single_attempt_timeout(call)
     };
     let (time, why) = connect_timeout(policies, time);
     Map::default()
         .with("name", name.as_str())
         .with("type", "STRICT_DNS")
-        .with("load_assignment", assignment(policies))
-        .because(
+        .with("load_assignment", load_assignment(policies))
+        .with_comment(
             "lb_policy",
             policies.knows("balance").then(|| balance(call)),
             "balance",
         )
-        .because("connect_timeout", time.map(seconds), why)
+        .with_comment("connect_timeout", time.map(seconds), why)
         .with(
             "circuit_breakers",
             thresholds(call, policies.knows("bulkhead")),
@@ -261,13 +271,13 @@ fn cluster(policies: &Policies) -> Map {
         .with("common_lb_config", common_lb_config(call))
 }
 
-fn assignment(Policies { name, callee, .. }: &Policies) -> Value {
+fn load_assignment(Policies { name, callee, .. }: &Policies) -> Value {
     let address = json!({ "socket_address": { "address": callee, "port_value": 80 } });
     let endpoint = json!({ "endpoint": { "address": address } });
     json!({ "cluster_name": name, "endpoints": [{ "lb_endpoints": [endpoint] }] })
 }
 
-/// The policy of balancing, by the name that Envoy and Istio have for it.
+/// The load-balancing algorithm, as Envoy and Istio name it.
 pub(super) fn balance(call: &Call) -> &'static str {
     match call.balance {
         Balance::Random => "RANDOM",
@@ -283,12 +293,12 @@ fn thresholds(call: &Call, lifts_limits: bool) -> Map {
     let limits = [
         (
             "max_requests",
-            bulkhead.map(|own| (own.permits, "bulkhead.permits")),
+            bulkhead.map(|bulkhead| (bulkhead.permits, "bulkhead.permits")),
         ),
         ("max_connections", max_connections(call)),
         (
             "max_pending_requests",
-            bulkhead.map(|own| (own.queue.max(1), QUEUE)),
+            bulkhead.map(|bulkhead| (bulkhead.queue.max(1), QUEUE_COMMENT)),
         ),
     ];
     let thresholds = limits
@@ -296,7 +306,7 @@ fn thresholds(call: &Call, lifts_limits: bool) -> Map {
         .filter(|(_, limit)| lifts_limits || limit.is_some())
         .fold(Map::default(), |map, (key, limit)| {
             let (limit, why) = limit.unwrap_or((u32::MAX, "no limit; Envoy's default is 1024"));
-            map.because(key, limit, why)
+            map.with_comment(key, limit, why)
         });
     let budget = retry_budget(call);
     let (max_retries, why) = match call.retry.tokens {
@@ -306,19 +316,19 @@ fn thresholds(call: &Call, lifts_limits: bool) -> Map {
         ),
         None => (u32::MAX, "no limit; Envoy's default is 3"),
     };
-    let max_retries = (number(call).is_some() && budget.is_empty()).then_some(max_retries);
+    let max_retries = (retry_count(call).is_some() && budget.is_empty()).then_some(max_retries);
     let thresholds =
         thresholds
             .with("retry_budget", budget)
-            .because("max_retries", max_retries, why);
-    listed("thresholds", thresholds)
+            .with_comment("max_retries", max_retries, why);
+    singleton_list("thresholds", thresholds)
 }
 
 /// The connection limit, and the policy that it comes from.
 pub(super) fn max_connections(call: &Call) -> Option<(u32, &'static str)> {
     let pool = call.connections.as_ref();
-    let pool = pool.map(|own| (own.size, "connections.size"));
-    let permits = call.bulkhead.as_ref().map(|own| own.permits);
+    let pool = pool.map(|pool| (pool.size, "connections.size"));
+    let permits = call.bulkhead.as_ref().map(|bulkhead| bulkhead.permits);
     let permits = permits.map(|permits| (permits, "the same concurrency limit, for HTTP/1.1"));
     pool.into_iter()
         .chain(permits)
@@ -328,13 +338,13 @@ pub(super) fn max_connections(call: &Call) -> Option<(u32, &'static str)> {
 /// The number of concurrent retries that a retry budget always allows, and its source.
 pub(super) fn min_retry_concurrency(call: &Call) -> (u32, &'static str) {
     let active = call.retry.active.as_ref();
-    active.map_or((3, "the default"), |own| {
-        (own.minimum, "retry.active.minimum")
+    active.map_or((3, "the default"), |active| {
+        (active.minimum, "retry.active.minimum")
     })
 }
 
-/// A list of one map, unless that is empty.
-fn listed(key: &str, map: Map) -> Map {
+/// `key` with `map` as its only list item; empty if `map` is empty.
+fn singleton_list(key: &str, map: Map) -> Map {
     let maps = Some(map).filter(|map| !map.is_empty()).into_iter();
     Map::default().with(key, maps.collect::<Yaml>())
 }
@@ -357,21 +367,21 @@ fn retry_budget(call: &Call) -> Map {
     };
     let (minimum, source) = min_retry_concurrency(call);
     Map::default()
-        .because("budget_percent", json!({ "value": percent(share) }), why)
-        .because("min_retry_concurrency", minimum, source)
+        .with_comment("budget_percent", json!({ "value": percent(share) }), why)
+        .with_comment("min_retry_concurrency", minimum, source)
 }
 
-/// A share in percent, without the rounding of the multiplication.
+/// A ratio as a percentage, without floating-point noise.
 pub(super) fn percent(share: Share) -> f64 {
     f64::from(share.thousandths()) / 10.0
 }
 
-fn listener((place, calls): (usize, &[Policies])) -> Map {
-    let caller = calls.first().map(|one| one.caller.as_str());
-    let address = json!({ "address": "127.0.0.1", "port_value": PORT + place });
+fn listener((index, calls): (usize, &[Policies])) -> Map {
+    let caller = calls.first().map(|policies| policies.caller.as_str());
+    let address = json!({ "address": "127.0.0.1", "port_value": FIRST_PORT + index });
     let hosts: Yaml = calls.iter().map(virtual_host).collect();
     let manager = Map::default()
-        .with("@type", MANAGER)
+        .with("@type", CONNECTION_MANAGER)
         .with("stat_prefix", caller)
         .with("http_filters", filters(calls))
         .with("route_config", Map::default().with("virtual_hosts", hosts));
@@ -381,18 +391,23 @@ fn listener((place, calls): (usize, &[Policies])) -> Map {
     Map::default()
         .with("name", caller)
         .with("address", json!({ "socket_address": address }))
-        .with("filter_chains", Yaml::List(vec![listed("filters", filter)]))
+        .with(
+            "filter_chains",
+            Yaml::List(vec![singleton_list("filters", filter)]),
+        )
 }
 
-/// The filters of a listener: one for limits, if there are any, and the router.
+/// A listener's HTTP filters: the rate limiter, if needed, and the router.
 fn filters(calls: &[Policies]) -> Value {
     let router =
         json!({ "name": "envoy.filters.http.router", "typed_config": { "@type": ROUTER } });
     let limiter = json!({
         "name": "envoy.filters.http.local_ratelimit",
-        "typed_config": { "@type": LIMIT, "stat_prefix": "limit" }
+        "typed_config": { "@type": RATE_LIMIT_FILTER, "stat_prefix": "limit" }
     });
-    let is_limited = calls.iter().any(|one| bucket(&one.call).is_some());
+    let is_limited = calls
+        .iter()
+        .any(|policies| bucket(&policies.call).is_some());
     is_limited
         .then_some(limiter)
         .into_iter()
@@ -413,7 +428,7 @@ fn virtual_host(policies: &Policies) -> Map {
 
 fn route(policies: &Policies) -> Map {
     let Policies { name, call, .. } = policies;
-    let (time, why) = match whole(call) {
+    let (time, why) = match total_timeout(call) {
         (None, _) => (
             policies.knows("deadline").then_some(Span::ZERO),
             "no limit; Envoy's default is 15 s",
@@ -424,14 +439,14 @@ fn route(policies: &Policies) -> Map {
     let hedge = hedge.map(|_| json!({ "hedge_on_per_try_timeout": true }));
     Map::default()
         .with("cluster", name.as_str())
-        .because("timeout", time.map(seconds), why)
+        .with_comment("timeout", time.map(seconds), why)
         .with("retry_policy", retries(call))
-        .because("hedge_policy", hedge, "hedge")
+        .with_comment("hedge_policy", hedge, "hedge")
 }
 
-/// Retries, and second attempts, which are retries to Envoy.
+/// The retry policy. Envoy treats hedged requests as retries.
 fn retries(call: &Call) -> Map {
-    let Some((retries, why)) = number(call) else {
+    let Some((retries, why)) = retry_count(call) else {
         return Map::default();
     };
     let on = conditions(call).join(",");
@@ -446,11 +461,11 @@ fn retries(call: &Call) -> Map {
     }]);
     let avoids = avoids_failed_host(call);
     Map::default()
-        .because("num_retries", retries, why)
-        .because("retry_on", on, "retry.on")
+        .with_comment("num_retries", retries, why)
+        .with_comment("retry_on", on, "retry.on")
         .with("retriable_status_codes", statuses)
-        .because("per_try_timeout", time.map(seconds), waits_for)
-        .because(
+        .with_comment("per_try_timeout", time.map(seconds), waits_for)
+        .with_comment(
             "retry_host_predicate",
             avoids.then_some(previous_hosts),
             "retry.host: each new attempt avoids the instances already tried",
@@ -458,9 +473,9 @@ fn retries(call: &Call) -> Map {
         .with("host_selection_retry_max_attempts", avoids.then_some(10))
         .with("retry_back_off", backoff(call))
         .with("rate_limited_retry_back_off", retry_after(call))
-        .because(
+        .with_comment(
             "retriable_request_headers",
-            reads(call),
+            read_only_headers(call),
             "retry.idempotent_only",
         )
 }
@@ -470,7 +485,7 @@ pub(super) fn avoids_failed_host(call: &Call) -> bool {
 }
 
 /// Number of retries, and the policies that it comes from; none if there are no retries.
-fn number(call: &Call) -> Option<(u32, &'static str)> {
+fn retry_count(call: &Call) -> Option<(u32, &'static str)> {
     let retries = call.retry.attempts - 1;
     match (is_retried(call), call.hedge.is_some()) {
         (false, false) => None,
@@ -483,7 +498,7 @@ fn number(call: &Call) -> Option<(u32, &'static str)> {
     }
 }
 
-/// Conditions of a retry; statuses are said beside them.
+/// The `retry_on` conditions. HTTP statuses are listed separately.
 pub(super) fn conditions(call: &Call) -> Vec<&'static str> {
     let on = |failed| retries_on(call, failed);
     let connection = on(Failed::Refused).then_some(["connect-failure", "refused-stream"]);
@@ -503,24 +518,24 @@ fn backoff(call: &Call) -> Map {
         ),
         (true, true) => (base, cap, "retry.base, retry.backoff"),
         (true, false) => (
-            SOON,
-            SOON,
+            MIN_RETRY_DELAY,
+            MIN_RETRY_DELAY,
             "retry.backoff: the shortest backoff that Envoy allows",
         ),
     };
     Map::default()
-        .because("base_interval", seconds(base), why)
-        .because("max_interval", seconds(cap), "retry.cap")
+        .with_comment("base_interval", seconds(base), why)
+        .with_comment("max_interval", seconds(cap), "retry.cap")
 }
 
 fn retry_after(call: &Call) -> Map {
     let header = json!({ "name": "Retry-After", "format": "SECONDS" });
-    let headers = heeds_retry_after(call).then(|| json!([header]));
-    Map::default().because("reset_headers", headers, "retry.retry_after")
+    let headers = honours_retry_after(call).then(|| json!([header]));
+    Map::default().with_comment("reset_headers", headers, "retry.retry_after")
 }
 
-/// Headers of requests that may be retried, if not all may.
-fn reads(call: &Call) -> Option<Value> {
+/// The header matchers that restrict retries to reads; `None` if every request may be retried.
+fn read_only_headers(call: &Call) -> Option<Value> {
     let is_read = |method| json!({ "name": ":method", "string_match": { "exact": method } });
     let only_reads = is_retried(call) && call.retry.idempotent_only;
     only_reads.then(|| ["GET", "HEAD"].map(is_read).into_iter().collect())
@@ -531,12 +546,12 @@ fn limit(call: &Call) -> Map {
         return Map::default();
     };
     let tokens = Map::default()
-        .because("max_tokens", bucket.most, "limit")
+        .with_comment("max_tokens", bucket.capacity, "limit")
         .with("tokens_per_fill", bucket.tokens)
-        .with("fill_interval", seconds(bucket.every));
+        .with("fill_interval", seconds(bucket.interval));
     let always = json!({ "default_value": { "numerator": 100 } });
     let limit = Map::default()
-        .with("@type", LIMIT)
+        .with("@type", RATE_LIMIT_FILTER)
         .with("stat_prefix", "limit")
         .with("token_bucket", tokens)
         .with("filter_enabled", always.clone())

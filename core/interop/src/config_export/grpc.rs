@@ -1,4 +1,4 @@
-//! gRPC: a service config for each channel. JSON has no comments, so they stand beside it.
+//! gRPC: a service config for each channel. JSON has no comments, so the comments become notes.
 
 use std::collections::BTreeSet;
 
@@ -6,9 +6,11 @@ use netsplit_base::time::Span;
 use netsplit_model::scenario::{Balance, Call, Failed, Fallback, Hedge, RetryHost};
 use serde_json::{Value, json};
 
-use super::policies::{Policies, backs_off, heeds_retry_after, is_retried, only_attempt, seconds};
+use super::policies::{
+    Policies, backs_off, honours_retry_after, is_retried, seconds, single_attempt_timeout,
+};
 use super::yaml::{Map, Yaml};
-use super::{Difference, Export, INSIDE, Product, TIED};
+use super::{Difference, Export, IN_PROCESS_DIFFERENCES, Product, TIED_HEDGING};
 
 pub(super) const PRODUCT: Product = Product {
     comment: None,
@@ -16,7 +18,7 @@ pub(super) const PRODUCT: Product = Product {
         "This file has one gRPC service config per channel, keyed by call name. Retries follow the gRPC retry design (gRFC A6) and were tested with gRPC 1.86.",
         "To extract the service config of one call, run: jq '.\"shop->db\"'",
     ],
-    differences: &[DIFFERENCES, INSIDE],
+    differences: &[DIFFERENCES, IN_PROCESS_DIFFERENCES],
     has_extension: |_, path| path == "retry.wait_for_deadline",
     write,
 };
@@ -28,7 +30,7 @@ const DIFFERENCES: &[Difference] = &[
     ),
     (
         |call| {
-            whole(call)
+            total_timeout(call)
                 .0
                 .is_some_and(|time| time <= Span::from_millis(1000))
         },
@@ -36,7 +38,7 @@ const DIFFERENCES: &[Difference] = &[
     ),
     (
         |call| {
-            whole(call)
+            total_timeout(call)
                 .0
                 .is_some_and(|time| time > Span::from_millis(1000))
         },
@@ -68,7 +70,7 @@ const DIFFERENCES: &[Difference] = &[
         "cancel: gRPC always propagates cancellation to the callee",
     ),
     (
-        |call| call.retry.attempts > MOST,
+        |call| call.retry.attempts > MAX_ATTEMPTS,
         "retry.attempts: capped at 5 unless the channel raises the limit",
     ),
     (
@@ -80,7 +82,7 @@ const DIFFERENCES: &[Difference] = &[
         "retry.on: calls that exceed their deadline are not retried",
     ),
     (
-        |call| is_retried(call) && codes(call).is_empty(),
+        |call| is_retried(call) && retryable_codes(call).is_empty(),
         "retry: no equivalent, because no outcome in retry.on maps to a gRPC status code",
     ),
     (
@@ -88,7 +90,7 @@ const DIFFERENCES: &[Difference] = &[
         "retry.idempotent_only: no equivalent; list only idempotent methods in the config",
     ),
     (
-        heeds_retry_after,
+        honours_retry_after,
         "retry.retry_after: servers set the retry delay with the grpc-retry-pushback-ms trailer",
     ),
     (
@@ -107,7 +109,7 @@ const DIFFERENCES: &[Difference] = &[
         |call| call.reconnect.is_none(),
         "reconnect: a channel always skips broken connections and reconnects with backoff; set reconnect to simulate that",
     ),
-    TIED,
+    TIED_HEDGING,
     (
         |call| call.hedge.is_some(),
         "hedge: not all gRPC implementations support hedging",
@@ -144,11 +146,11 @@ const DIFFERENCES: &[Difference] = &[
     ),
 ];
 
-/// The most attempts that a channel makes of its own accord.
-const MOST: u32 = 5;
+/// A channel's default cap on attempts per call.
+const MAX_ATTEMPTS: u32 = 5;
 
-fn write(all: &[Policies]) -> Export {
-    let channels = all.iter().fold(Map::default(), |channels, policies| {
+fn write(calls: &[Policies]) -> Export {
+    let channels = calls.iter().fold(Map::default(), |channels, policies| {
         channels.with(&policies.called, channel(policies))
     });
     Export {
@@ -160,7 +162,7 @@ fn write(all: &[Policies]) -> Export {
 fn channel(policies: &Policies) -> Map {
     let call = &policies.call;
     Map::default()
-        .because(
+        .with_comment(
             "loadBalancingConfig",
             policies.knows("balance").then(|| balancers(call)),
             "balance",
@@ -174,11 +176,11 @@ fn throttling(call: &Call) -> Map {
         return Map::default();
     };
     Map::default()
-        .because("maxTokens", tokens.most, "retry.tokens.most")
-        .because("tokenRatio", tokens.ratio, "retry.tokens.ratio")
+        .with_comment("maxTokens", tokens.most, "retry.tokens.most")
+        .with_comment("tokenRatio", tokens.ratio, "retry.tokens.ratio")
 }
 
-/// Balancers, the best first: clients take the first that they have.
+/// Load-balancing policies in order of preference. A client uses the first that it supports.
 fn balancers(call: &Call) -> Value {
     let turns = json!({ "round_robin": {} });
     match call.balance {
@@ -194,72 +196,70 @@ fn balancers(call: &Call) -> Value {
 }
 
 fn method(call: &Call) -> Map {
-    let (time, why) = whole(call);
+    let (time, why) = total_timeout(call);
     let (hedging, retries) = match &call.hedge {
         Some(hedge) => (hedging(hedge), Map::default()),
         None => (Map::default(), retries(call)),
     };
-    // A name without a service is every method.
+    // A name without a service matches every method.
     Map::default()
         .with("name", json!([{}]))
-        .because("timeout", time.map(seconds), why)
+        .with_comment("timeout", time.map(seconds), why)
         .with("hedgingPolicy", hedging)
         .with("retryPolicy", retries)
 }
 
-/// The time of a call with all its attempts.
-fn whole(call: &Call) -> (Option<Span>, &'static str) {
-    let all = |timeout| timeout * u64::from(call.retry.attempts);
+/// The timeout for all attempts together, and the policies that it comes from.
+fn total_timeout(call: &Call) -> (Option<Span>, &'static str) {
+    let for_all_attempts = |timeout| timeout * u64::from(call.retry.attempts);
     match call.deadline {
         None if is_retried(call) => (
-            call.timeout.map(all),
+            call.timeout.map(for_all_attempts),
             "total timeout for all retry.attempts",
         ),
         Some(deadline) if is_retried(call) => (Some(deadline), "deadline"),
-        _ => only_attempt(call),
+        _ => single_attempt_timeout(call),
     }
 }
 
 fn hedging(hedge: &Hedge) -> Map {
-    Map::default().because("maxAttempts", 2, "hedge").because(
-        "hedgingDelay",
-        seconds(hedge.after),
-        "hedge.after",
-    )
+    Map::default()
+        .with_comment("maxAttempts", 2, "hedge")
+        .with_comment("hedgingDelay", seconds(hedge.after), "hedge.after")
 }
 
 fn retries(call: &Call) -> Map {
-    let codes = codes(call);
+    let codes = retryable_codes(call);
     if !is_retried(call) || codes.is_empty() {
         return Map::default();
     }
-    let attempts = call.retry.attempts.min(MOST);
+    let attempts = call.retry.attempts.min(MAX_ATTEMPTS);
     Map::default()
-        .because("maxAttempts", attempts, "retry.attempts")
-        .because("retryableStatusCodes", codes, "retry.on")
-        .and(waits(call))
+        .with_comment("maxAttempts", attempts, "retry.attempts")
+        .with_comment("retryableStatusCodes", codes, "retry.on")
+        .and(backoff(call))
 }
 
-fn waits(call: &Call) -> Map {
+fn backoff(call: &Call) -> Map {
     let retry = &call.retry;
     if !backs_off(call) {
         let why = "retry.backoff: the shortest backoff that gRPC allows";
         return Map::default()
-            .because("initialBackoff", "0.001s", why)
+            .with_comment("initialBackoff", "0.001s", why)
             .with("maxBackoff", "0.001s")
             .with("backoffMultiplier", 1);
     }
     let base = seconds(retry.base);
     Map::default()
-        .because("initialBackoff", base, "retry.base, retry.backoff")
-        .because("maxBackoff", seconds(retry.cap), "retry.cap")
-        .because("backoffMultiplier", retry.factor, "retry.factor")
+        .with_comment("initialBackoff", base, "retry.base, retry.backoff")
+        .with_comment("maxBackoff", seconds(retry.cap), "retry.cap")
+        .with_comment("backoffMultiplier", retry.factor, "retry.factor")
 }
 
-/// Status codes that are worth another attempt.
-fn codes(call: &Call) -> Vec<&'static str> {
-    let all: BTreeSet<_> = call.retry.on.iter().copied().filter_map(code).collect();
-    all.into_iter().collect()
+/// The retryable status codes.
+fn retryable_codes(call: &Call) -> Vec<&'static str> {
+    let codes: BTreeSet<_> = call.retry.on.iter().copied().filter_map(code).collect();
+    codes.into_iter().collect()
 }
 
 fn code(failed: Failed) -> Option<&'static str> {

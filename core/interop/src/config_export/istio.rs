@@ -7,17 +7,19 @@ use netsplit_model::scenario::{Call, Eject};
 use serde_json::{Value, json};
 
 use super::envoy::{
-    PROXY, QUEUE, avoids_failed_host, balance, conditions, connect_timeout, has_extension,
-    max_connections, min_retry_concurrency, percent,
+    PROXY_DIFFERENCES, QUEUE_COMMENT, avoids_failed_host, balance, conditions, connect_timeout,
+    has_extension, max_connections, min_retry_concurrency, percent,
 };
 use super::outliers::{
-    EJECTION, EXPIRY, counts_errors, expiry_interval, panic_threshold, sweep_interval,
+    EJECTION_DIFFERENCES, EXPIRY_COMMENT, counts_errors, expiry_interval, panic_threshold,
+    sweep_interval,
 };
 use super::policies::{
-    Policies, backs_off, heeds_retry_after, is_retried, only_attempt, seconds, statuses, whole,
+    Policies, backs_off, honours_retry_after, is_retried, seconds, single_attempt_timeout,
+    statuses, total_timeout,
 };
 use super::yaml::{Map, Yaml};
-use super::{BREAKERS, Difference, Export, Product};
+use super::{BREAKER_DIFFERENCES, Difference, Export, Product};
 
 pub(super) const PRODUCT: Product = Product {
     comment: Some("#"),
@@ -25,22 +27,27 @@ pub(super) const PRODUCT: Product = Product {
         "This configuration is for Istio 1.27 and later (networking.istio.io/v1). Omitted settings use Istio's defaults.",
         "The resources select workloads by their `app` label, and assume that all services are in the same namespace.",
     ],
-    differences: &[PROXY, EJECTION, OWN, BREAKERS],
+    differences: &[
+        PROXY_DIFFERENCES,
+        EJECTION_DIFFERENCES,
+        DIFFERENCES,
+        BREAKER_DIFFERENCES,
+    ],
     has_extension,
     write,
 };
 
-const OWN: &[Difference] = &[
+const DIFFERENCES: &[Difference] = &[
     (
-        breaks_by_share,
+        trips_on_failure_rate,
         "breaker: no equivalent for the failure rate threshold in breaker.rate, so the breaker is not exported",
     ),
     (
-        |call| call.breaker.is_some() && !breaks_by_share(call),
+        |call| call.breaker.is_some() && !trips_on_failure_rate(call),
         "breaker.open: the ejection time grows each time the same instance is ejected",
     ),
     (
-        |call| call.eject.as_ref().is_some_and(|own| own.always_one),
+        |call| call.eject.as_ref().is_some_and(|eject| eject.always_one),
         "eject.most: Istio ejects nothing if ejecting one instance would exceed maxEjectionPercent; raise that percentage if you deploy fewer replicas than you simulated",
     ),
     (
@@ -68,11 +75,13 @@ const OWN: &[Difference] = &[
         |call| is_retried(call) && call.retry.idempotent_only,
         "retry.idempotent_only: no equivalent; non-idempotent requests are retried too",
     ),
-    (heeds_retry_after, "retry.retry_after: no equivalent"),
+    (honours_retry_after, "retry.retry_after: no equivalent"),
 ];
 
-fn breaks_by_share(call: &Call) -> bool {
-    call.breaker.as_ref().is_some_and(|own| own.rate.is_some())
+fn trips_on_failure_rate(call: &Call) -> bool {
+    call.breaker
+        .as_ref()
+        .is_some_and(|breaker| breaker.rate.is_some())
 }
 
 fn write(all: &[Policies]) -> Export {
@@ -80,8 +89,10 @@ fn write(all: &[Policies]) -> Export {
     for policies in all {
         callees.entry(&policies.callee).or_default().push(policies);
     }
-    let services = callees.iter().map(|(callee, calls)| service(callee, calls));
-    let resources = all.iter().filter_map(rule).chain(services);
+    let services = callees
+        .iter()
+        .map(|(callee, calls)| virtual_service(callee, calls));
+    let resources = all.iter().filter_map(destination_rule).chain(services);
     let texts: Vec<_> = resources.map(|resource| resource.text()).collect();
     Export {
         text: texts.join("---\n"),
@@ -97,14 +108,14 @@ fn resource(kind: &str, name: &str, spec: Map) -> Map {
         .with("spec", spec)
 }
 
-/// Times of Istio are a millisecond at least.
-fn time(span: Span) -> String {
+/// Formats a duration. Istio requires at least 1 ms.
+fn duration(span: Span) -> String {
     seconds(span.max(Span::from_millis(1)))
 }
 
-fn rule(policies: &Policies) -> Option<Map> {
+fn destination_rule(policies: &Policies) -> Option<Map> {
     let call = &policies.call;
-    let simple = Map::default().because(
+    let simple = Map::default().with_comment(
         "simple",
         policies.knows("balance").then(|| balance(call)),
         "balance",
@@ -128,34 +139,34 @@ fn rule(policies: &Policies) -> Option<Map> {
 fn pool(policies: &Policies) -> Map {
     let call = &policies.call;
     let bulkhead = call.bulkhead.as_ref();
-    let permits = bulkhead.map(|own| own.permits);
+    let permits = bulkhead.map(|bulkhead| bulkhead.permits);
     let (connections, source) = max_connections(call).unzip();
     let (queue, why) = match bulkhead {
-        Some(own) => (Some(own.queue.max(1)), QUEUE),
+        Some(bulkhead) => (Some(bulkhead.queue.max(1)), QUEUE_COMMENT),
         None => (connections.map(|_| u32::MAX / 2), "no limit"),
     };
-    let (connect, reason) = connect_timeout(policies, only_attempt(call).0);
+    let (connect, reason) = connect_timeout(policies, single_attempt_timeout(call).0);
     let tcp = Map::default()
-        .because("connectTimeout", connect.map(time), reason)
-        .because("maxConnections", connections, source.unwrap_or_default());
+        .with_comment("connectTimeout", connect.map(duration), reason)
+        .with_comment("maxConnections", connections, source.unwrap_or_default());
     let http = Map::default()
-        .because("http2MaxRequests", permits, "bulkhead.permits")
-        .because("http1MaxPendingRequests", queue, why);
+        .with_comment("http2MaxRequests", permits, "bulkhead.permits")
+        .with_comment("http1MaxPendingRequests", queue, why);
     Map::default().with("http", http).with("tcp", tcp)
 }
 
 /// Istio never sets Envoy's `always_eject_one_host`, so the percentage must cover one instance. Zero would mean the default.
 fn max_ejection_percent(eject: &Eject, replicas: Option<u64>) -> (u64, &'static str) {
-    let own = (percent(eject.most) as u64).max(1);
+    let configured = (percent(eject.most) as u64).max(1);
     match replicas
         .filter(|count| *count > 1 && eject.always_one)
         .map(|count| 100_u64.div_ceil(count))
     {
-        Some(one) if one > own => (
-            one,
+        Some(per_instance) if per_instance > configured => (
+            per_instance,
             "eject.most, raised so that one instance can be ejected",
         ),
-        _ => (own, "eject.most"),
+        _ => (configured, "eject.most"),
     }
 }
 
@@ -165,25 +176,33 @@ fn outliers(Policies { call, replicas, .. }: &Policies) -> Map {
         let (interval, interval_source) = sweep_interval(eject);
         let (panic, panic_source) = panic_threshold(eject);
         let threshold = if counts_errors(eject) {
-            Map::default().because("consecutive5xxErrors", eject.failures, "eject.failures")
+            Map::default().with_comment("consecutive5xxErrors", eject.failures, "eject.failures")
         } else {
             Map::default()
-                .because("consecutiveGatewayErrors", eject.failures, "eject.failures")
-                .because("consecutive5xxErrors", 0, "eject.on")
+                .with_comment("consecutiveGatewayErrors", eject.failures, "eject.failures")
+                .with_comment("consecutive5xxErrors", 0, "eject.on")
         };
         return threshold
-            .because("baseEjectionTime", time(eject.lasts), "eject.lasts")
-            .because("interval", time(interval), interval_source)
-            .because("minHealthPercent", panic as u32, panic_source)
-            .because("maxEjectionPercent", max_percent, why);
+            .with_comment("baseEjectionTime", duration(eject.lasts), "eject.lasts")
+            .with_comment("interval", duration(interval), interval_source)
+            .with_comment("minHealthPercent", panic as u32, panic_source)
+            .with_comment("maxEjectionPercent", max_percent, why);
     }
-    let Some(breaker) = call.breaker.as_ref().filter(|own| own.rate.is_none()) else {
+    let Some(breaker) = call
+        .breaker
+        .as_ref()
+        .filter(|breaker| breaker.rate.is_none())
+    else {
         return Map::default();
     };
     Map::default()
-        .because("consecutive5xxErrors", breaker.failures, "breaker.failures")
-        .because("interval", time(expiry_interval(breaker.open)), EXPIRY)
-        .because("baseEjectionTime", time(breaker.open), "breaker.open")
+        .with_comment("consecutive5xxErrors", breaker.failures, "breaker.failures")
+        .with_comment(
+            "interval",
+            duration(expiry_interval(breaker.open)),
+            EXPIRY_COMMENT,
+        )
+        .with_comment("baseEjectionTime", duration(breaker.open), "breaker.open")
         .with("maxEjectionPercent", 100)
 }
 
@@ -202,14 +221,14 @@ fn retry_budget(call: &Call) -> Map {
         other => other,
     };
     Map::default()
-        .because("percent", percent(share), why)
-        .because("minRetryConcurrency", minimum, source)
+        .with_comment("percent", percent(share), why)
+        .with_comment("minRetryConcurrency", minimum, source)
 }
 
-fn service(callee: &str, calls: &[&Policies]) -> Map {
-    let others = Map::default().because(
+fn virtual_service(callee: &str, calls: &[&Policies]) -> Map {
+    let others = Map::default().with_comment(
         "route",
-        to(callee),
+        destination(callee),
         "default route for callers without policies",
     );
     let is_imported = calls.iter().any(|policies| policies.unknown.is_some());
@@ -222,25 +241,25 @@ fn service(callee: &str, calls: &[&Policies]) -> Map {
     resource("VirtualService", callee, spec)
 }
 
-fn to(callee: &str) -> Value {
+fn destination(callee: &str) -> Value {
     json!([{ "destination": { "host": callee } }])
 }
 
 fn route(policies: &Policies) -> Map {
     let call = &policies.call;
-    let (whole, why) = whole(call);
+    let (whole, why) = total_timeout(call);
     let caller = json!([{ "sourceLabels": { "app": policies.caller } }]);
     Map::default()
         .with("name", policies.name.as_str())
         .with("match", caller)
-        .with("route", to(&policies.callee))
-        .because("timeout", whole.map(time), why)
+        .with("route", destination(&policies.callee))
+        .with_comment("timeout", whole.map(duration), why)
         .with("retries", retries(call, policies.knows("retry")))
 }
 
 fn retries(call: &Call, is_known: bool) -> Map {
     if !is_retried(call) {
-        return Map::default().because(
+        return Map::default().with_comment(
             "attempts",
             is_known.then_some(0),
             "no retries; Istio's default is 2",
@@ -248,17 +267,17 @@ fn retries(call: &Call, is_known: bool) -> Map {
     }
     let retry = &call.retry;
     let base = Some(retry.base).filter(|_| backs_off(call));
-    let base = time(base.unwrap_or(Span::ZERO));
+    let base = duration(base.unwrap_or(Span::ZERO));
     Map::default()
-        .because(
+        .with_comment(
             "attempts",
             retry.attempts - 1,
             "retry.attempts, excluding the first attempt",
         )
-        .because("retryOn", conditions_and_statuses(call), "retry.on")
-        .because("perTryTimeout", call.timeout.map(time), "timeout")
-        .because("backoff", base, "retry.base, retry.backoff")
-        .because(
+        .with_comment("retryOn", conditions_and_statuses(call), "retry.on")
+        .with_comment("perTryTimeout", call.timeout.map(duration), "timeout")
+        .with_comment("backoff", base, "retry.base, retry.backoff")
+        .with_comment(
             "retryIgnorePreviousHosts",
             (!avoids_failed_host(call)).then_some(false),
             "retry.host",

@@ -50,37 +50,41 @@ pub struct Export {
     pub notes: Vec<String>,
 }
 
-/// A policy that a product takes in another sense, or does not have: true for calls that it matters to, and a sentence.
+/// A policy that a product lacks or interprets differently: a predicate for the affected calls, and the note to print.
 type Difference = (fn(&Call) -> bool, &'static str);
 
-/// Parts of breakers that no product has in this form.
-const BREAKERS: &[Difference] = &[
+/// Circuit breaker settings that no product supports.
+const BREAKER_DIFFERENCES: &[Difference] = &[
     (
-        |call| call.breaker.as_ref().is_some_and(|own| own.growth > 1.0),
+        |call| {
+            call.breaker
+                .as_ref()
+                .is_some_and(|breaker| breaker.growth > 1.0)
+        },
         "breaker.growth, breaker.longest: not exported; the breaker always stays open for the same duration",
     ),
     (
         |call| {
             call.breaker
                 .as_ref()
-                .is_some_and(|own| own.failed_probes > 1)
+                .is_some_and(|breaker| breaker.failed_probes > 1)
         },
         "breaker.failed_probes: not exported",
     ),
 ];
 
-/// No product that hedges ties attempts.
-const TIED: Difference = (
+/// No product supports tied hedged requests.
+const TIED_HEDGING: Difference = (
     |call| call.hedge.as_ref().is_some_and(|hedge| hedge.tied),
     "hedge.tied: no equivalent; the callee processes both attempts",
 );
 
-/// Differences of every product.
+/// Differences that apply to every product.
 const ALL_PRODUCTS: &[Difference] = &[
     (
         |call| {
             let breaker = call.breaker.as_ref();
-            breaker.is_some_and(|own| own.counts == Counted::Calls)
+            breaker.is_some_and(|breaker| breaker.counts == Counted::Calls)
         },
         "breaker.counts: not exported; the breaker counts each attempt",
     ),
@@ -110,8 +114,8 @@ const ALL_PRODUCTS: &[Difference] = &[
     ),
 ];
 
-/// For products inside the caller, which know neither its connections nor single processes of the callee.
-const INSIDE: &[Difference] = &[
+/// Differences of in-process libraries, which see neither connections nor the callee's instances.
+const IN_PROCESS_DIFFERENCES: &[Difference] = &[
     (
         |call| call.eject.is_some(),
         "eject: no equivalent; configure outlier detection in a proxy",
@@ -127,18 +131,18 @@ const INSIDE: &[Difference] = &[
 ];
 
 /// For libraries that wrap a call without picking the instance.
-const LIBRARIES: &[Difference] = &[(
+const LIBRARY_DIFFERENCES: &[Difference] = &[(
     |call| call.retry.host != RetryHost::Other,
     "retry.host: no equivalent; the client's load balancer picks the instance",
 )];
 
-/// How a product is written.
+/// The exporter for one product.
 struct Product {
-    /// Beginning of a comment, if there are comments.
+    /// The comment prefix; `None` if the format has no comments.
     comment: Option<&'static str>,
-    /// Version, and how to use the file.
+    /// Header lines: the product version, and how to use the file.
     about: &'static [&'static str],
-    /// Lists of differences.
+    /// The product's differences from the simulation.
     differences: &'static [&'static [Difference]],
     /// Whether the export of a call has the effect of the extension key at a path.
     has_extension: fn(&Call, &str) -> bool,
@@ -149,7 +153,7 @@ struct Product {
 /// The policies whose defaults an export writes out, because a product has other defaults.
 const OVERRIDES: [&str; 4] = ["balance", "bulkhead", "deadline", "retry"];
 
-const NOTHING: &str = "This scenario has no policies on its calls (timeouts, retries, limits or circuit breakers), so there is nothing to export.";
+const NO_POLICIES_NOTE: &str = "This scenario has no policies on its calls (timeouts, retries, limits or circuit breakers), so there is nothing to export.";
 
 /// Exports the policies (timeouts, retries and so on) of all of a scenario's calls in `format`. Policies that the importer guessed are omitted.
 ///
@@ -171,23 +175,23 @@ pub fn export_selected(
     is_selected: &dyn Fn(&str) -> bool,
 ) -> Result<Export, Issues> {
     let (known, omitted) = assumed::remove(document, is_selected)?;
-    let mut all = policies::of(&*known.scenario()?);
-    all.retain(|one| is_selected(&one.called));
-    for one in all.iter_mut().filter(|_| known.has_provenance()) {
+    let mut calls = policies::of(&*known.scenario()?);
+    calls.retain(|policies| is_selected(&policies.called));
+    for policies in calls.iter_mut().filter(|_| known.has_provenance()) {
         let is_unknown = |key: &&str| {
-            let path = format!("calls.{}.{key}", one.called);
+            let path = format!("calls.{}.{key}", policies.called);
             known.get(&path).is_none() && known.is_assumed(&path)
         };
-        one.unknown = Some(OVERRIDES.into_iter().filter(is_unknown).collect());
+        policies.unknown = Some(OVERRIDES.into_iter().filter(is_unknown).collect());
     }
-    Ok(format.product().written(&all, omitted))
+    Ok(format.product().export(&calls, omitted))
 }
 
 /// Exports the policies (timeouts, retries and so on) of one call in `format`.
 pub fn export_call(called: &str, call: &Call, format: Format) -> Export {
     format
         .product()
-        .written(&policies::of_call(called, call), Vec::new())
+        .export(&policies::of_call(called, call), Vec::new())
 }
 
 impl Format {
@@ -231,49 +235,52 @@ impl FromStr for Format {
 }
 
 impl Product {
-    /// The policies, with remarks before them or beside them.
-    fn written(&self, all: &[Policies], omitted: Vec<String>) -> Export {
-        let mut said = self.remarks(all);
-        said.extend(omitted);
-        let Export { text, notes } = (self.write)(all);
+    /// Exports the policies. Remarks become header comments, or notes if the format has no comments.
+    fn export(&self, calls: &[Policies], omitted: Vec<String>) -> Export {
+        let mut remarks = self.remarks(calls);
+        remarks.extend(omitted);
+        let Export { text, notes } = (self.write)(calls);
         let Some(mark) = self.comment else {
-            said.extend(notes);
-            return Export { text, notes: said };
+            remarks.extend(notes);
+            return Export {
+                text,
+                notes: remarks,
+            };
         };
         let comment = |line: &String| format!("{mark} {line}\n");
-        let text = said.iter().map(comment).collect::<String>() + &text;
+        let text = remarks.iter().map(comment).collect::<String>() + &text;
         Export { text, notes }
     }
 
-    /// Remarks on the whole file: version, use, and what differs from the simulation.
-    fn remarks(&self, all: &[Policies]) -> Vec<String> {
-        if all.is_empty() {
-            return vec![NOTHING.to_owned()];
+    /// Remarks on the whole file: the version, usage, and differences from the simulation.
+    fn remarks(&self, calls: &[Policies]) -> Vec<String> {
+        if calls.is_empty() {
+            return vec![NO_POLICIES_NOTE.to_owned()];
         }
-        let mut said: Vec<_> = self.about.iter().map(|line| (*line).to_owned()).collect();
+        let mut remarks: Vec<_> = self.about.iter().map(|line| (*line).to_owned()).collect();
         let differences = self.differences.iter().copied().flatten();
         let differences = differences.chain(ALL_PRODUCTS);
-        let extensions = all.iter().filter_map(|one| {
-            let mut paths = one.extensions.clone();
-            paths.retain(|path| !(self.has_extension)(&one.call, path));
+        let extensions = calls.iter().filter_map(|policies| {
+            let mut paths = policies.extensions.clone();
+            paths.retain(|path| !(self.has_extension)(&policies.call, path));
             (!paths.is_empty())
-                .then(|| format!("- {}: not exported ({})", paths.join(", "), one.called))
+                .then(|| format!("- {}: not exported ({})", paths.join(", "), policies.called))
         });
-        let mut told = differences
-            .filter_map(|one| told(one, all))
+        let mut sentences = differences
+            .filter_map(|difference| describe_difference(difference, calls))
             .chain(extensions)
             .peekable();
-        if told.peek().is_some() {
-            said.push("Differences from the simulation:".to_owned());
+        if sentences.peek().is_some() {
+            remarks.push("Differences from the simulation:".to_owned());
         }
-        said.extend(told);
-        said
+        remarks.extend(sentences);
+        remarks
     }
 }
 
-/// A difference, with the calls that it matters to.
-fn told((matters, sentence): &Difference, all: &[Policies]) -> Option<String> {
-    let calls = all.iter().filter(|one| matters(&one.call));
-    let names: Vec<_> = calls.map(|one| one.called.as_str()).collect();
+/// Describes a difference and names the affected calls; `None` if there are none.
+fn describe_difference((affects, sentence): &Difference, all_calls: &[Policies]) -> Option<String> {
+    let calls = all_calls.iter().filter(|policies| affects(&policies.call));
+    let names: Vec<_> = calls.map(|policies| policies.called.as_str()).collect();
     (!names.is_empty()).then(|| format!("- {sentence} ({})", names.join(", ")))
 }

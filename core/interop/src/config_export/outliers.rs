@@ -11,23 +11,23 @@ use super::policies::seconds;
 use super::yaml::{Map, Yaml};
 
 /// The parts of `eject` that neither Envoy nor Istio has.
-pub(super) const EJECTION: &[Difference] = &[
+pub(super) const EJECTION_DIFFERENCES: &[Difference] = &[
     (
         |call| call.eject.as_ref().is_some_and(counts_other_failures),
         "eject.on: outlier detection counts either all 5xx responses or only 502, 503 and 504 as failures; timeouts and connection failures always count",
     ),
     (
-        |call| (call.eject.as_ref()).is_some_and(|own| own.window > Span::ZERO),
+        |call| (call.eject.as_ref()).is_some_and(|eject| eject.window > Span::ZERO),
         "eject.window: no equivalent; only consecutive failures count",
     ),
     (
-        |call| call.eject.as_ref().is_some_and(|own| own.half_open),
+        |call| call.eject.as_ref().is_some_and(|eject| eject.half_open),
         "eject.half_open: no equivalent; an instance returns as soon as its ejection time ends",
     ),
 ];
 
 /// The failures that both products count as gateway errors.
-const GATEWAY: [Failed; 8] = [
+const GATEWAY_FAILURES: [Failed; 8] = [
     Failed::Rejected,
     Failed::Refused,
     Failed::Timeout,
@@ -39,8 +39,12 @@ const GATEWAY: [Failed; 8] = [
 ];
 
 fn counts_other_failures(eject: &Eject) -> bool {
-    let is_known = |one: &Failed| GATEWAY.contains(one) || *one == Failed::Error;
-    !eject.on.iter().all(is_known) || !GATEWAY.iter().all(|one| eject.on.contains(one))
+    let is_known =
+        |failure: &Failed| GATEWAY_FAILURES.contains(failure) || *failure == Failed::Error;
+    !eject.on.iter().all(is_known)
+        || !GATEWAY_FAILURES
+            .iter()
+            .all(|failure| eject.on.contains(failure))
 }
 
 /// Whether HTTP 500 counts, and not only gateway errors.
@@ -60,7 +64,10 @@ pub(super) fn panic_threshold(eject: &Eject) -> (f64, &'static str) {
 pub(super) fn sweep_interval(eject: &Eject) -> (Span, &'static str) {
     match eject.interval {
         Some(interval) => (interval, "eject.interval"),
-        None => (expiry_interval(eject.lasts.min(eject.longest)), EXPIRY),
+        None => (
+            expiry_interval(eject.lasts.min(eject.longest)),
+            EXPIRY_COMMENT,
+        ),
     }
 }
 
@@ -76,8 +83,8 @@ pub(super) fn common_lb_config(call: &Call) -> Map {
         (None, None, None) => return Map::default(),
     };
     Map::default()
-        .because("healthy_panic_threshold", json!({ "value": panic }), why)
-        .because(
+        .with_comment("healthy_panic_threshold", json!({ "value": panic }), why)
+        .with_comment(
             "update_merge_window",
             "0s",
             "ejections take effect immediately",
@@ -86,7 +93,7 @@ pub(super) fn common_lb_config(call: &Call) -> Map {
 
 /// Whether the health check needs another panic threshold than outlier detection.
 pub(super) fn has_two_panic_thresholds(call: &Call) -> bool {
-    let of_eject = call.eject.as_ref().map(|own| own.panic);
+    let of_eject = call.eject.as_ref().map(|eject| eject.panic);
     let exported = of_eject.or(call.breaker.as_ref().map(|_| Some(Share(0.0))));
     let mut both = call.health_check.iter().zip(exported);
     both.any(|(check, exported)| exported != Some(check.panic))
@@ -101,50 +108,50 @@ pub(super) fn health_checks(call: &Call) -> Yaml {
         };
         let timeout = seconds(check.check_timeout.unwrap_or(check.interval));
         Map::default()
-            .because("interval", seconds(check.interval), "health_check.interval")
+            .with_comment("interval", seconds(check.interval), "health_check.interval")
             .with("no_traffic_interval", seconds(check.interval))
-            .because("timeout", timeout, "health_check.check_timeout")
-            .because("healthy_threshold", check.rise, "health_check.rise")
-            .because("unhealthy_threshold", check.fall, "health_check.fall")
-            .because(key, settings, "health_check.check")
+            .with_comment("timeout", timeout, "health_check.check_timeout")
+            .with_comment("healthy_threshold", check.rise, "health_check.rise")
+            .with_comment("unhealthy_threshold", check.fall, "health_check.fall")
+            .with_comment(key, settings, "health_check.check")
     });
     checks.collect()
 }
 
 fn ejection(eject: &Eject) -> Map {
     let threshold = if counts_errors(eject) {
-        Map::default().because("consecutive_5xx", eject.failures, "eject.failures")
+        Map::default().with_comment("consecutive_5xx", eject.failures, "eject.failures")
     } else {
         Map::default()
-            .because(
+            .with_comment(
                 "consecutive_gateway_failure",
                 eject.failures,
                 "eject.failures",
             )
-            .because("enforcing_consecutive_gateway_failure", 100, "eject.on")
+            .with_comment("enforcing_consecutive_gateway_failure", 100, "eject.on")
             .with("enforcing_consecutive_5xx", 0)
     };
     // Envoy rejects a base above the maximum.
     let base = eject.lasts.min(eject.longest);
     let (interval, why) = sweep_interval(eject);
     threshold
-        .because("base_ejection_time", seconds(base), "eject.lasts")
-        .because("max_ejection_time", seconds(eject.longest), "eject.longest")
-        .because(
+        .with_comment("base_ejection_time", seconds(base), "eject.lasts")
+        .with_comment("max_ejection_time", seconds(eject.longest), "eject.longest")
+        .with_comment(
             "max_ejection_percent",
             percent(eject.most) as u32,
             "eject.most",
         )
-        .because(
+        .with_comment(
             "always_eject_one_host",
             eject.always_one,
             "eject.always_one",
         )
-        .because("interval", seconds(interval), why)
+        .with_comment("interval", seconds(interval), why)
 }
 
 pub(super) fn outliers(call: &Call) -> Map {
-    let no_success_rate = Map::default().because(
+    let no_success_rate = Map::default().with_comment(
         "enforcing_success_rate",
         0,
         "disables success rate ejection",
@@ -156,45 +163,45 @@ pub(super) fn outliers(call: &Call) -> Map {
         return Map::default();
     };
     let open = seconds(breaker.open);
-    opening(call)
-        .because("base_ejection_time", open.as_str(), "breaker.open")
-        .because("max_ejection_time", open, "constant ejection time")
+    trip_condition(call)
+        .with_comment("base_ejection_time", open.as_str(), "breaker.open")
+        .with_comment("max_ejection_time", open, "constant ejection time")
         .with("max_ejection_percent", 100)
         .and(no_success_rate)
 }
 
-/// How a breaker opens: by failures in a row, or by their share.
-fn opening(call: &Call) -> Map {
+/// The breaker's trip condition: consecutive failures, or a failure rate.
+fn trip_condition(call: &Call) -> Map {
     let Some(breaker) = &call.breaker else {
         return Map::default();
     };
     let Some(rate) = &breaker.rate else {
         let interval = seconds(expiry_interval(breaker.open));
         return Map::default()
-            .because("consecutive_5xx", breaker.failures, "breaker.failures")
-            .because("interval", interval, EXPIRY);
+            .with_comment("consecutive_5xx", breaker.failures, "breaker.failures")
+            .with_comment("interval", interval, EXPIRY_COMMENT);
     };
     let share = percent(rate.failures).max(1.0) as u32;
-    let least = rate.minimum;
+    let min_requests = rate.minimum;
     Map::default()
         .with("enforcing_consecutive_5xx", 0)
         .with("enforcing_failure_percentage", 100)
         .with("failure_percentage_minimum_hosts", 1)
-        .because(
+        .with_comment(
             "failure_percentage_threshold",
             share,
             "breaker.rate.failures",
         )
-        .because(
+        .with_comment(
             "failure_percentage_request_volume",
-            least,
+            min_requests,
             "breaker.rate.minimum",
         )
-        .because("interval", seconds(rate.window), "breaker.rate.window")
+        .with_comment("interval", seconds(rate.window), "breaker.rate.window")
 }
 
 /// The comment on an [`expiry_interval`].
-pub(super) const EXPIRY: &str = "how often ejections are checked for expiry";
+pub(super) const EXPIRY_COMMENT: &str = "how often ejections are checked for expiry";
 
 /// The interval between checks for expired ejections.
 pub(super) fn expiry_interval(open: Span) -> Span {

@@ -14,13 +14,13 @@ pub(super) struct Policies {
     pub(super) called: String,
     /// Name that every product accepts: `shop-to-db`.
     pub(super) name: String,
-    /// The caller, as a host.
+    /// The caller's host name.
     pub(super) caller: String,
-    /// The callee, as a host.
+    /// The callee's host name.
     pub(super) callee: String,
     /// Number of the callee's instances, if known.
     pub(super) replicas: Option<u64>,
-    /// The policies, without those that do nothing.
+    /// The policies that have an effect.
     pub(super) call: Call,
     /// The paths of the extension keys that the call sets.
     pub(super) extensions: Vec<String>,
@@ -35,7 +35,7 @@ impl Policies {
     pub(super) fn knows(&self, policy: &str) -> bool {
         self.unknown
             .as_ref()
-            .is_none_or(|all| !all.contains(&policy))
+            .is_none_or(|unknown| !unknown.contains(&policy))
     }
 }
 
@@ -43,25 +43,29 @@ impl Policies {
 pub(super) fn of(scenario: &Scenario) -> Vec<Policies> {
     let nodes: Vec<_> = scenario.nodes.keys().map(String::as_str).collect();
     let calls = scenario.calls.iter();
-    let mut all = listed(&nodes, calls.map(|(called, call)| (called.as_str(), call)));
+    let mut named_calls =
+        named_policies(&nodes, calls.map(|(called, call)| (called.as_str(), call)));
     let written = scenario.write();
-    for policies in &mut all {
+    for policies in &mut named_calls {
         let (_, callee) = policies.called.split_once("->").unwrap_or_default();
         policies.replicas = written["nodes"][callee]["replicas"].as_u64();
         let whole = WholeCall::of(scenario, &policies.called);
         policies.extensions = whole.extension_paths();
         policies.connect_timeout = whole.keys.connections.connect_timeout;
     }
-    all
+    named_calls
 }
 
 /// One call, if it has policies.
 pub(super) fn of_call(called: &str, call: &Call) -> Vec<Policies> {
     let nodes: Vec<_> = called.split("->").collect();
-    listed(&nodes, iter::once((called, call)))
+    named_policies(&nodes, iter::once((called, call)))
 }
 
-fn listed<'a>(nodes: &[&str], calls: impl Iterator<Item = (&'a str, &'a Call)>) -> Vec<Policies> {
+fn named_policies<'a>(
+    nodes: &[&str],
+    calls: impl Iterator<Item = (&'a str, &'a Call)>,
+) -> Vec<Policies> {
     let hosts = hosts(nodes);
     let mut taken = BTreeSet::new();
     let policies = calls.filter_map(|(called, call)| {
@@ -70,7 +74,7 @@ fn listed<'a>(nodes: &[&str], calls: impl Iterator<Item = (&'a str, &'a Call)>) 
         let call = Some(effective(call)).filter(|call| *call != Call::default())?;
         Some(Policies {
             called: called.to_owned(),
-            name: unique(&format!("{caller}-to-{callee}"), &mut taken),
+            name: unique_name(&format!("{caller}-to-{callee}"), &mut taken),
             caller,
             callee,
             replicas: None,
@@ -83,7 +87,7 @@ fn listed<'a>(nodes: &[&str], calls: impl Iterator<Item = (&'a str, &'a Call)>) 
     policies.collect()
 }
 
-/// The call without policies that are switched off, and without sizes, which are none.
+/// The call without disabled policies and without message sizes, which are not policies.
 fn effective(call: &Call) -> Call {
     let Call {
         request_size,
@@ -109,63 +113,70 @@ fn hosts<'a>(names: &[&'a str]) -> BTreeMap<&'a str, String> {
     let host = |name: &str| {
         let plain = name.replace('_', "-");
         let plain = plain.trim_matches('-');
-        unique(if plain.is_empty() { "node" } else { plain }, &mut taken)
+        unique_name(if plain.is_empty() { "node" } else { plain }, &mut taken)
     };
     let hosts: Vec<_> = names.iter().copied().map(host).collect();
     names.iter().copied().zip(hosts).collect()
 }
 
-/// The name, with a number behind it if another has it.
-fn unique(name: &str, taken: &mut BTreeSet<String>) -> String {
+/// Appends a number to the name if it is already taken.
+fn unique_name(name: &str, taken: &mut BTreeSet<String>) -> String {
     let numbered = (2..).map(|number: u32| format!("{name}-{number}"));
     let mut names = iter::once(name.to_owned()).chain(numbered);
     let free = names.find(|name| taken.insert(name.clone()));
     free.unwrap_or_default()
 }
 
-/// True if failed attempts are repeated.
+/// True if failed attempts are retried.
 pub(super) fn is_retried(call: &Call) -> bool {
     call.retry.attempts > 1
 }
 
-/// True if the waits before attempts grow.
+/// True if retries use exponential backoff.
 pub(super) fn backs_off(call: &Call) -> bool {
     is_retried(call) && call.retry.backoff == Growth::Exponential
 }
 
-/// True if what the caller's own breaker, bulkhead or pool refuses is tried again.
-pub(super) fn repeats_refusals(call: &Call) -> bool {
-    let own = [
+/// True if rejections by the caller's own breaker, bulkhead or pool are retried.
+pub(super) fn retries_local_rejections(call: &Call) -> bool {
+    let local_rejections = [
         Failed::BreakerOpen,
         Failed::BulkheadFull,
         Failed::NoConnection,
     ];
-    is_retried(call) && own.iter().any(|failed| call.retry.on.contains(failed))
+    is_retried(call)
+        && local_rejections
+            .iter()
+            .any(|failed| call.retry.on.contains(failed))
 }
 
-/// True if waits may follow from the answer to a call that was one too many.
-pub(super) fn heeds_retry_after(call: &Call) -> bool {
+/// True if a retry honours the `Retry-After` of a rate-limited response.
+pub(super) fn honours_retry_after(call: &Call) -> bool {
     is_retried(call) && call.retry.retry_after && call.retry.on.contains(&Failed::TooManyRequests)
 }
 
-/// True if a breaker looks at how long answers take.
-pub(super) fn breaks_when_slow(call: &Call) -> bool {
-    call.breaker.as_ref().is_some_and(|own| own.slow.is_some())
+/// True if the circuit breaker counts slow calls.
+pub(super) fn counts_slow_calls(call: &Call) -> bool {
+    call.breaker
+        .as_ref()
+        .is_some_and(|breaker| breaker.slow.is_some())
 }
 
-/// True if a breaker wants more than one probe, or allows several at once.
-pub(super) fn probes_more(call: &Call) -> bool {
+/// True if a half-open breaker needs several successful probes, or allows concurrent probes.
+pub(super) fn has_multiple_probes(call: &Call) -> bool {
     let breaker = call.breaker.as_ref();
-    breaker.is_some_and(|own| (own.probes, own.successes) != (1, 1))
+    breaker.is_some_and(|breaker| (breaker.probes, breaker.successes) != (1, 1))
 }
 
 /// True if attempts may wait for a permit.
-pub(super) fn queues(call: &Call) -> bool {
-    call.bulkhead.as_ref().is_some_and(|own| own.queue > 0)
+pub(super) fn has_bulkhead_queue(call: &Call) -> bool {
+    call.bulkhead
+        .as_ref()
+        .is_some_and(|bulkhead| bulkhead.queue > 0)
 }
 
-/// The time of a call that is made once, and the policies that it comes from.
-pub(super) fn only_attempt(call: &Call) -> (Option<Span>, &'static str) {
+/// The timeout of a call without retries, and the policies that it comes from.
+pub(super) fn single_attempt_timeout(call: &Call) -> (Option<Span>, &'static str) {
     match (call.timeout, call.deadline) {
         (Some(timeout), Some(deadline)) => (
             Some(timeout.min(deadline)),
@@ -176,31 +187,31 @@ pub(super) fn only_attempt(call: &Call) -> (Option<Span>, &'static str) {
     }
 }
 
-/// The time of a whole call with all its attempts, and the policies that it comes from.
-pub(super) fn whole(call: &Call) -> (Option<Span>, &'static str) {
+/// The timeout for all attempts together, and the policies that it comes from.
+pub(super) fn total_timeout(call: &Call) -> (Option<Span>, &'static str) {
     if is_retried(call) {
         (call.deadline, "deadline")
     } else {
-        only_attempt(call)
+        single_attempt_timeout(call)
     }
 }
 
-/// The time of each attempt, and the policies that it comes from.
-pub(super) fn each_attempt(call: &Call) -> (Option<Span>, &'static str) {
+/// The per-attempt timeout, and the policies that it comes from.
+pub(super) fn per_attempt_timeout(call: &Call) -> (Option<Span>, &'static str) {
     if is_retried(call) {
         (call.timeout, "timeout")
     } else {
-        only_attempt(call)
+        single_attempt_timeout(call)
     }
 }
 
-/// HTTP statuses that are worth another attempt, in ascending order.
+/// The retryable HTTP statuses, in ascending order.
 pub(super) fn statuses(call: &Call) -> Vec<u16> {
-    let all: BTreeSet<_> = call.retry.on.iter().copied().filter_map(status).collect();
-    all.into_iter().collect()
+    let statuses: BTreeSet<_> = call.retry.on.iter().copied().filter_map(status).collect();
+    statuses.into_iter().collect()
 }
 
-/// HTTP status of a failure that is an answer.
+/// The HTTP status of a failure; `None` if there is no response.
 fn status(failed: Failed) -> Option<u16> {
     match failed {
         Failed::BadRequest => Some(400),
@@ -225,71 +236,73 @@ fn status(failed: Failed) -> Option<u16> {
     }
 }
 
-/// A limit as a bucket that is filled at intervals.
+/// A rate limit as a token bucket that is refilled at intervals.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub(super) struct Bucket {
-    /// The most tokens there can be.
-    pub(super) most: u32,
-    /// Tokens that come at once.
+    /// Maximum number of tokens.
+    pub(super) capacity: u32,
+    /// Tokens added per refill.
     pub(super) tokens: u32,
-    /// Time between two fills.
-    pub(super) every: Span,
+    /// Time between refills.
+    pub(super) interval: Span,
     /// Calls that may wait for a token.
     pub(super) queue: u32,
 }
 
 /// The shortest interval that products allow, in seconds.
-const SHORTEST: f64 = 0.05;
+const MIN_REFILL_SECONDS: f64 = 0.05;
 
-/// The limit of a call as a bucket, if it is one by rate or by window.
+/// The call's limit as a token bucket, if it is a rate or window limit.
 pub(super) fn bucket(call: &Call) -> Option<Bucket> {
     match call.limit.as_ref()? {
-        Limit::TokenBucket(own) => {
-            let queue = (own.wait.as_secs() * own.rate.0) as u32;
-            Some(filled(own.burst, 1, 1.0 / own.rate.0, queue))
+        Limit::TokenBucket(limit) => {
+            let queue = (limit.wait.as_secs() * limit.rate.0) as u32;
+            Some(token_bucket(limit.burst, 1, 1.0 / limit.rate.0, queue))
         }
-        Limit::LeakyBucket(own) => Some(filled(1, 1, 1.0 / own.rate.0, own.queue)),
-        Limit::FixedWindow(own) | Limit::SlidingLog(own) | Limit::SlidingWindow(own) => {
-            Some(filled(own.limit, own.limit, own.window.as_secs(), 0))
-        }
+        Limit::LeakyBucket(limit) => Some(token_bucket(1, 1, 1.0 / limit.rate.0, limit.queue)),
+        Limit::FixedWindow(limit) | Limit::SlidingLog(limit) | Limit::SlidingWindow(limit) => Some(
+            token_bucket(limit.limit, limit.limit, limit.window.as_secs(), 0),
+        ),
         Limit::Aimd(_) | Limit::Gradient(_) | Limit::Throttle(_) => None,
     }
 }
 
-/// A bucket that gets so many tokens in so many seconds, at intervals that are long enough and whole milliseconds if possible.
-fn filled(most: u32, tokens: u32, seconds: f64, queue: u32) -> Bucket {
-    let least = (SHORTEST / seconds).ceil().max(1.0) as u32;
-    let every = |times: u32| Span::from_secs(seconds * f64::from(times));
-    let is_round = |times: &u32| every(*times).0.is_multiple_of(1_000_000);
-    let times = (least..least * 4).find(is_round).unwrap_or(least);
+/// A bucket that gains `tokens` every `seconds`. The refill interval is scaled up to the minimum, and to whole milliseconds if possible.
+fn token_bucket(capacity: u32, tokens: u32, seconds: f64, queue: u32) -> Bucket {
+    let min_multiple = (MIN_REFILL_SECONDS / seconds).ceil().max(1.0) as u32;
+    let interval = |times: u32| Span::from_secs(seconds * f64::from(times));
+    let is_round = |times: &u32| interval(*times).0.is_multiple_of(1_000_000);
+    let times = (min_multiple..min_multiple * 4)
+        .find(is_round)
+        .unwrap_or(min_multiple);
     let tokens = tokens.saturating_mul(times);
     Bucket {
-        most: most.max(tokens),
+        capacity: capacity.max(tokens),
         tokens,
-        every: every(times),
+        interval: interval(times),
         queue,
     }
 }
 
-/// True if calls may wait for their turn.
-pub(super) fn waits_for_turn(call: &Call) -> bool {
+/// True if the rate limiter queues calls.
+pub(super) fn has_rate_limit_queue(call: &Call) -> bool {
     bucket(call).is_some_and(|bucket| bucket.queue > 0)
 }
 
-/// True if a limit follows how the callee does: products have no such limit, or another.
+/// True for an adaptive limit, which products lack or implement differently.
 pub(super) fn is_adaptive(call: &Call) -> bool {
     call.limit.is_some() && bucket(call).is_none()
 }
 
-/// True if calls are counted in windows that slide.
-pub(super) fn slides(call: &Call) -> bool {
+/// True for a sliding-window rate limit.
+pub(super) fn has_sliding_window(call: &Call) -> bool {
     matches!(
         call.limit,
         Some(Limit::SlidingLog(_) | Limit::SlidingWindow(_))
     )
 }
 
-/// A time as Protocol Buffers write it: `0.25s`.
+/// Formats a Protocol Buffers duration, such as `0.25s`.
 pub(super) fn seconds(span: Span) -> String {
     let text = format!("{}.{:09}", span.0 / SECOND, span.0 % SECOND);
     let text = text.trim_end_matches('0').trim_end_matches('.');

@@ -6,10 +6,13 @@ use netsplit_base::time::Span;
 use netsplit_model::scenario::{Balance, Call, Failed, Fallback, Jitter, Limit};
 
 use super::policies::{
-    Policies, backs_off, breaks_when_slow, bucket, heeds_retry_after, is_adaptive, is_retried,
-    probes_more, queues, slides, statuses,
+    Policies, backs_off, bucket, counts_slow_calls, has_bulkhead_queue, has_multiple_probes,
+    has_sliding_window, honours_retry_after, is_adaptive, is_retried, statuses,
 };
-use super::{BREAKERS, Difference, Export, INSIDE, LIBRARIES, Product, TIED};
+use super::{
+    BREAKER_DIFFERENCES, Difference, Export, IN_PROCESS_DIFFERENCES, LIBRARY_DIFFERENCES, Product,
+    TIED_HEDGING,
+};
 
 pub(super) const PRODUCT: Product = Product {
     comment: Some("//"),
@@ -17,7 +20,12 @@ pub(super) const PRODUCT: Product = Product {
         "This code is for Polly 8.7. Install the NuGet packages Polly.Core and Polly.RateLimiting to compile it.",
         "Run a call with await pipelines.GetPipeline<HttpResponseMessage>(\"shop->db\").ExecuteAsync(...), and create a new request for each attempt.",
     ],
-    differences: &[DIFFERENCES, BREAKERS, INSIDE, LIBRARIES],
+    differences: &[
+        DIFFERENCES,
+        BREAKER_DIFFERENCES,
+        IN_PROCESS_DIFFERENCES,
+        LIBRARY_DIFFERENCES,
+    ],
     has_extension: |_, path| path == "retry.wait_for_deadline",
     write,
 };
@@ -52,12 +60,12 @@ const DIFFERENCES: &[Difference] = &[
         |call| call.retry.active.is_some(),
         "retry.active: no equivalent",
     ),
-    TIED,
+    TIED_HEDGING,
     (
         |call| {
             call.breaker
                 .as_ref()
-                .and_then(|own| own.rate.as_ref())
+                .and_then(|breaker| breaker.rate.as_ref())
                 .is_some_and(|rate| rate.calls.is_some())
         },
         "breaker.rate.calls: no equivalent for a count-based window; exported as the time window breaker.rate.window",
@@ -84,23 +92,27 @@ const DIFFERENCES: &[Difference] = &[
     ),
     (is_adaptive, "limit: no equivalent for adaptive limits"),
     (
-        slides,
+        has_sliding_window,
         "limit: exported as a fixed window instead of a sliding window",
     ),
     (
-        queues,
+        has_bulkhead_queue,
         "bulkhead.wait: no equivalent; a queued call can wait until it times out",
     ),
     (
-        |call| call.breaker.as_ref().is_some_and(|own| own.rate.is_none()),
+        |call| {
+            call.breaker
+                .as_ref()
+                .is_some_and(|breaker| breaker.rate.is_none())
+        },
         "breaker.failures: Polly does not count consecutive failures; the breaker opens when a 30-second window has at least breaker.failures calls (minimum 2) and all of them fail",
     ),
     (
-        probes_more,
+        has_multiple_probes,
         "breaker.probes, breaker.successes: no equivalent; a single half-open probe closes or reopens the breaker",
     ),
     (
-        breaks_when_slow,
+        counts_slow_calls,
         "breaker.slow, breaker.rate.slow: no equivalent; slow responses do not count as failures",
     ),
     (
@@ -113,9 +125,9 @@ const DIFFERENCES: &[Difference] = &[
 fn is_below_minimum(call: &Call) -> bool {
     let mut timeouts = call.timeout.into_iter().chain(call.deadline);
     timeouts.any(|time| time < MIN_TIMEOUT)
-        || call.breaker.as_ref().is_some_and(|own| {
-            let rate = own.rate.as_ref();
-            own.open < MIN_BREAK
+        || call.breaker.as_ref().is_some_and(|breaker| {
+            let rate = breaker.rate.as_ref();
+            breaker.open < MIN_BREAK
                 || rate.is_some_and(|rate| rate.window < MIN_BREAK || rate.minimum < 2)
         })
 }
@@ -123,7 +135,7 @@ fn is_below_minimum(call: &Call) -> bool {
 const MIN_TIMEOUT: Span = Span::from_millis(10);
 const MIN_BREAK: Span = Span::from_millis(500);
 
-const BEGINNING: &str = "\
+const PREAMBLE: &str = "\
 using System;
 using System.Net;
 using System.Net.Http;
@@ -145,7 +157,7 @@ var failed = new PredicateBuilder<HttpResponseMessage>()
 var pipelines = new ResiliencePipelineRegistry<string>();
 ";
 
-/// The wait that an answer asks for, if it does.
+/// C# that reads the delay from a response's `Retry-After` header.
 const RETRY_AFTER: &str =
     "args => new ValueTask<TimeSpan?>(args.Outcome.Result?.Headers.RetryAfter?.Delta)";
 
@@ -158,21 +170,21 @@ impl Properties {
         Self(self.0 + &format!("        {name} = {value}, // {why}\n"))
     }
 
-    /// The properties of a strategy, in the call that adds it.
+    /// The builder call that adds a strategy with these properties.
     fn strategy(&self, name: &str) -> String {
         let options = format!("new {name}StrategyOptions<HttpResponseMessage>");
         format!("    .Add{name}({options}\n    {{\n{}    }})\n", self.0)
     }
 }
 
-/// Strategies, the outermost first: an attempt passes the last ones each time.
+/// The strategies, outermost first. Those after the retry apply to each attempt.
 const STRATEGIES: [fn(&Call) -> Option<String>; 8] = [
     fallback, deadline, retry, hedging, limiter, bulkhead, breaker, timeout,
 ];
 
-fn write(all: &[Policies]) -> Export {
-    let pipelines: String = all.iter().filter_map(pipeline).collect();
-    let beginning = if pipelines.is_empty() { "" } else { BEGINNING };
+fn write(calls: &[Policies]) -> Export {
+    let pipelines: String = calls.iter().filter_map(pipeline).collect();
+    let beginning = if pipelines.is_empty() { "" } else { PREAMBLE };
     Export {
         text: format!("{beginning}{pipelines}"),
         notes: Vec::new(),
@@ -194,18 +206,18 @@ fn time(span: Span) -> String {
     format!("TimeSpan.FromMilliseconds({})", span.as_millis())
 }
 
-/// A limit of time; less than ten milliseconds are refused.
-fn limited(span: Option<Span>, why: &str) -> Option<String> {
+/// A timeout strategy. Polly rejects timeouts below 10 ms.
+fn timeout_strategy(span: Option<Span>, why: &str) -> Option<String> {
     let time = time(span?.max(MIN_TIMEOUT));
     Some(format!("    .AddTimeout({time}) // {why}\n"))
 }
 
 fn deadline(call: &Call) -> Option<String> {
-    limited(call.deadline, "deadline")
+    timeout_strategy(call.deadline, "deadline")
 }
 
 fn timeout(call: &Call) -> Option<String> {
-    limited(call.timeout, "timeout")
+    timeout_strategy(call.timeout, "timeout")
 }
 
 fn fallback(call: &Call) -> Option<String> {
@@ -223,17 +235,17 @@ fn fallback(call: &Call) -> Option<String> {
 fn retry(call: &Call) -> Option<String> {
     let retries = call.retry.attempts - 1;
     let options = Properties::default()
-        .with("ShouldHandle", repeated(call), "retry.on")
+        .with("ShouldHandle", retry_predicate(call), "retry.on")
         .with(
             "MaxRetryAttempts",
             retries,
             "retry.attempts, excluding the first attempt",
         );
-    let options = waits(options, call);
+    let options = with_backoff(options, call);
     is_retried(call).then(|| options.strategy("Retry"))
 }
 
-fn waits(options: Properties, call: &Call) -> Properties {
+fn with_backoff(options: Properties, call: &Call) -> Properties {
     let retry = &call.retry;
     let options = if backs_off(call) {
         let is_spread = retry.jitter != Jitter::None;
@@ -254,14 +266,14 @@ fn waits(options: Properties, call: &Call) -> Properties {
     } else {
         options.with("Delay", "TimeSpan.Zero", "retry.backoff: none")
     };
-    if heeds_retry_after(call) {
+    if honours_retry_after(call) {
         options.with("DelayGenerator", RETRY_AFTER, "retry.retry_after")
     } else {
         options
     }
 }
 
-/// Failures that are no answers.
+/// The failures that Polly sees as exceptions, not responses.
 const EXCEPTIONS: [(Failed, &str); 4] = [
     (Failed::Refused, "HttpRequestException"),
     (Failed::Timeout, "TimeoutRejectedException"),
@@ -269,8 +281,8 @@ const EXCEPTIONS: [(Failed, &str); 4] = [
     (Failed::BulkheadFull, "RateLimiterRejectedException"),
 ];
 
-/// The failures that are worth another attempt.
-fn repeated(call: &Call) -> String {
+/// The C# predicate that selects the retryable failures.
+fn retry_predicate(call: &Call) -> String {
     let caught = EXCEPTIONS
         .iter()
         .filter(|(failed, _)| call.retry.on.contains(failed));
@@ -295,9 +307,9 @@ fn hedging(call: &Call) -> Option<String> {
 fn limiter(call: &Call) -> Option<String> {
     let bucket = bucket(call)?;
     let Properties(options) = Properties::default()
-        .with("TokenLimit", bucket.most, "limit")
+        .with("TokenLimit", bucket.capacity, "limit")
         .with("TokensPerPeriod", bucket.tokens, "limit")
-        .with("ReplenishmentPeriod", time(bucket.every), "limit")
+        .with("ReplenishmentPeriod", time(bucket.interval), "limit")
         .with("QueueLimit", bucket.queue, "limit");
     let limiter = "new TokenBucketRateLimiter(new TokenBucketRateLimiterOptions";
     Some(format!(
@@ -306,26 +318,33 @@ fn limiter(call: &Call) -> Option<String> {
 }
 
 fn bulkhead(call: &Call) -> Option<String> {
-    let own = call.bulkhead.as_ref()?;
-    let limiter = format!("    .AddConcurrencyLimiter({}, {})", own.permits, own.queue);
+    let bulkhead = call.bulkhead.as_ref()?;
+    let limiter = format!(
+        "    .AddConcurrencyLimiter({}, {})",
+        bulkhead.permits, bulkhead.queue
+    );
     Some(limiter + " // bulkhead.permits, bulkhead.queue\n")
 }
 
 fn breaker(call: &Call) -> Option<String> {
-    let own = call.breaker.as_ref()?;
-    // Less than half a second is refused, and so is a single call.
+    let breaker = call.breaker.as_ref()?;
+    // Polly rejects durations below 500 ms, and a minimum throughput of one call.
     let time = |span: Span| time(span.max(MIN_BREAK));
     let options = Properties::default()
         .with("ShouldHandle", "failed", "any failure")
-        .with("BreakDuration", time(own.open), "breaker.open");
-    let options = match &own.rate {
+        .with("BreakDuration", time(breaker.open), "breaker.open");
+    let options = match &breaker.rate {
         None => options
             .with(
                 "FailureRatio",
                 1,
                 "the breaker opens only if every call in the window fails",
             )
-            .with("MinimumThroughput", own.failures.max(2), "breaker.failures"),
+            .with(
+                "MinimumThroughput",
+                breaker.failures.max(2),
+                "breaker.failures",
+            ),
         Some(rate) => options
             .with("FailureRatio", rate.failures.0, "breaker.rate.failures")
             .with(

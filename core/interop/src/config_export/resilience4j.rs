@@ -6,11 +6,11 @@ use netsplit_model::scenario::{Balance, Call, Fallback, Jitter, Limit, Retry};
 
 use super::envoy::percent;
 use super::policies::{
-    Policies, backs_off, breaks_when_slow, bucket, each_attempt, heeds_retry_after, is_adaptive,
-    is_retried, probes_more, queues, slides,
+    Policies, backs_off, bucket, counts_slow_calls, has_bulkhead_queue, has_multiple_probes,
+    has_sliding_window, honours_retry_after, is_adaptive, is_retried, per_attempt_timeout,
 };
 use super::yaml::Map;
-use super::{Difference, Export, INSIDE, LIBRARIES, Product};
+use super::{Difference, Export, IN_PROCESS_DIFFERENCES, LIBRARY_DIFFERENCES, Product};
 
 pub(super) const PRODUCT: Product = Product {
     comment: Some("#"),
@@ -18,7 +18,7 @@ pub(super) const PRODUCT: Product = Product {
         "This application.yaml is for resilience4j 2.4 with Spring Boot. Omitted settings use the resilience4j defaults.",
         "To apply a policy, name its resilience4j instance in an annotation, such as @Retry(name = \"shop-to-db\").",
     ],
-    differences: &[DIFFERENCES, INSIDE, LIBRARIES],
+    differences: &[DIFFERENCES, IN_PROCESS_DIFFERENCES, LIBRARY_DIFFERENCES],
     has_extension: |_, _| false,
     write,
 };
@@ -37,7 +37,7 @@ const DIFFERENCES: &[Difference] = &[
         |call| is_retried(call) && call.retry.idempotent_only,
         "retry.idempotent_only: no equivalent; annotate only idempotent methods",
     ),
-    (heeds_retry_after, "retry.retry_after: no equivalent"),
+    (honours_retry_after, "retry.retry_after: no equivalent"),
     (
         |call| call.retry.budget.is_some(),
         "retry.budget: no equivalent",
@@ -60,20 +60,20 @@ const DIFFERENCES: &[Difference] = &[
     ),
     (is_adaptive, "limit: no equivalent for adaptive limits"),
     (
-        slides,
+        has_sliding_window,
         "limit: exported as a fixed window instead of a sliding window",
     ),
     (
-        queues,
+        has_bulkhead_queue,
         "bulkhead.queue: no equivalent; the number of waiting calls is unbounded",
     ),
     (
         |call| {
-            probes_more(call)
+            has_multiple_probes(call)
                 || call
                     .breaker
                     .as_ref()
-                    .is_some_and(|own| own.failed_probes > 1)
+                    .is_some_and(|breaker| breaker.failed_probes > 1)
         },
         "breaker.probes, breaker.successes, breaker.failed_probes: all half-open probes can be in flight at the same time, and the breaker reopens if their failure rate reaches failureRateThreshold",
     ),
@@ -103,7 +103,7 @@ const DIFFERENCES: &[Difference] = &[
         "limit: exported as a fixed window with the same average rate",
     ),
     (
-        breaks_when_slow,
+        counts_slow_calls,
         "breaker.slow: slow calls are counted separately from failed calls",
     ),
     (
@@ -130,14 +130,14 @@ const MODULES: [(&str, Module); 5] = [
     ("circuitbreaker", breaker),
     ("retry", retry),
     ("ratelimiter", limiter),
-    ("timelimiter", time),
+    ("timelimiter", time_limiter),
     ("bulkhead", bulkhead),
 ];
 
-fn write(all: &[Policies]) -> Export {
+fn write(calls: &[Policies]) -> Export {
     let instances = |module: Module| {
-        let add = |map: Map, one: &Policies| map.with(&one.name, module(&one.call));
-        Map::default().with("instances", all.iter().fold(Map::default(), add))
+        let add = |map: Map, policies: &Policies| map.with(&policies.name, module(&policies.call));
+        Map::default().with("instances", calls.iter().fold(Map::default(), add))
     };
     let modules = MODULES
         .iter()
@@ -150,65 +150,69 @@ fn write(all: &[Policies]) -> Export {
     }
 }
 
-/// A time as Spring reads it: a whole number and a unit.
-fn written(span: Span) -> String {
+/// Formats a Spring duration: a whole number and a unit.
+fn spring_duration(span: Span) -> String {
     let units = [("s", SECOND), ("ms", 1_000_000), ("us", 1000), ("ns", 1)];
     let fitting = |(_, size): &&(&str, u64)| span.0.is_multiple_of(*size);
     let (name, size) = units.iter().find(fitting).unwrap_or(&("ns", 1));
     format!("{}{name}", span.0 / size)
 }
 
-/// A time in whole milliseconds, and one at least.
+/// Formats a duration in whole milliseconds, at least 1 ms.
 fn millis(span: Span) -> String {
-    written(Span::from_millis(span.as_millis().round().max(1.0) as u64))
+    spring_duration(Span::from_millis(span.as_millis().round().max(1.0) as u64))
 }
 
-/// A share in percent; nothing below 1 is allowed.
+/// A ratio as a percentage. resilience4j requires at least 1.
 fn threshold(share: Share) -> f64 {
     percent(share).max(1.0)
 }
 
 fn breaker(call: &Call) -> Map {
-    let Some(own) = &call.breaker else {
+    let Some(breaker) = &call.breaker else {
         return Map::default();
     };
-    let rate = own.rate.as_ref();
+    let rate = breaker.rate.as_ref();
     let slow = rate.map_or(Share(1.0), |rate| rate.slow.unwrap_or(rate.failures));
-    let slow = own.slow.map(|_| threshold(slow));
-    let longest = own.slow.map(written);
-    let probes = own.successes + own.failed_probes - 1;
-    let growth = Some(own.growth).filter(|growth| *growth > 1.0);
-    opening(call)
-        .because("slowCallDurationThreshold", longest, "breaker.slow")
-        .because(
+    let slow = breaker.slow.map(|_| threshold(slow));
+    let longest = breaker.slow.map(spring_duration);
+    let probes = breaker.successes + breaker.failed_probes - 1;
+    let growth = Some(breaker.growth).filter(|growth| *growth > 1.0);
+    trip_condition(call)
+        .with_comment("slowCallDurationThreshold", longest, "breaker.slow")
+        .with_comment(
             "slowCallRateThreshold",
             slow,
             "breaker.rate.slow, or 100 % if unset",
         )
-        .because("waitDurationInOpenState", millis(own.open), "breaker.open")
-        .because(
+        .with_comment(
+            "waitDurationInOpenState",
+            millis(breaker.open),
+            "breaker.open",
+        )
+        .with_comment(
             "permittedNumberOfCallsInHalfOpenState",
             probes,
             "breaker.successes + breaker.failed_probes - 1",
         )
-        .because(
+        .with_comment(
             "enableExponentialBackoff",
             growth.map(|_| true),
             "breaker.growth",
         )
-        .because("exponentialBackoffMultiplier", growth, "breaker.growth")
-        .because(
+        .with_comment("exponentialBackoffMultiplier", growth, "breaker.growth")
+        .with_comment(
             "exponentialMaxWaitDurationInOpenState",
-            growth.map(|_| millis(own.longest)),
+            growth.map(|_| millis(breaker.longest)),
             "breaker.longest",
         )
 }
 
-/// How a breaker opens: by failures in a row, or by their share.
-fn opening(call: &Call) -> Map {
+/// The breaker's trip condition: consecutive failures, or a failure rate.
+fn trip_condition(call: &Call) -> Map {
     let breaker = call.breaker.as_ref();
-    let Some(rate) = breaker.and_then(|own| own.rate.as_ref()) else {
-        return in_a_row(breaker.map_or(1, |own| own.failures));
+    let Some(rate) = breaker.and_then(|breaker| breaker.rate.as_ref()) else {
+        return consecutive_failures(breaker.map_or(1, |breaker| breaker.failures));
     };
     let share = threshold(rate.failures);
     let seconds = rate.window.as_secs().ceil() as u32;
@@ -218,18 +222,18 @@ fn opening(call: &Call) -> Map {
     };
     Map::default()
         .with("slidingWindowType", kind)
-        .because("slidingWindowSize", size, why)
-        .because("minimumNumberOfCalls", rate.minimum, "breaker.rate.minimum")
-        .because("failureRateThreshold", share, "breaker.rate.failures")
+        .with_comment("slidingWindowSize", size, why)
+        .with_comment("minimumNumberOfCalls", rate.minimum, "breaker.rate.minimum")
+        .with_comment("failureRateThreshold", share, "breaker.rate.failures")
 }
 
-/// Opens after so many failures one after the other: as many among as many calls.
-fn in_a_row(failures: u32) -> Map {
+/// Expresses consecutive failures as a count-based window of that size in which every call must fail.
+fn consecutive_failures(failures: u32) -> Map {
     Map::default()
         .with("slidingWindowType", "COUNT_BASED")
-        .because("slidingWindowSize", failures, "breaker.failures")
-        .because("minimumNumberOfCalls", failures, "breaker.failures")
-        .because(
+        .with_comment("slidingWindowSize", failures, "breaker.failures")
+        .with_comment("minimumNumberOfCalls", failures, "breaker.failures")
+        .with_comment(
             "failureRateThreshold",
             100,
             "the breaker opens only if every call in the window fails",
@@ -241,79 +245,87 @@ fn retry(call: &Call) -> Map {
         return Map::default();
     }
     let attempts = call.retry.attempts;
-    let attempts = Map::default().because("maxAttempts", attempts, "retry.attempts");
+    let attempts = Map::default().with_comment("maxAttempts", attempts, "retry.attempts");
     if backs_off(call) {
-        attempts.and(waits(&call.retry))
+        attempts.and(backoff(&call.retry))
     } else {
-        attempts.because("waitDuration", "0s", "retry.backoff: none")
+        attempts.with_comment("waitDuration", "0s", "retry.backoff: none")
     }
 }
 
-fn waits(retry: &Retry) -> Map {
+fn backoff(retry: &Retry) -> Map {
     let (middle, spread) = spread(retry.jitter);
     let first = millis(retry.base.min(retry.cap).scaled(middle));
     let factor = Some(retry.factor).filter(|factor| *factor > 1.0);
     let cap = factor.map(|_| millis(retry.cap));
     let spread = Some(spread).filter(|spread| *spread > 0.0);
     Map::default()
-        .because(
+        .with_comment(
             "waitDuration",
             first,
             "the mean first backoff, from retry.base and retry.jitter",
         )
-        .because(
+        .with_comment(
             "enableExponentialBackoff",
             factor.is_some(),
             "retry.backoff, retry.factor",
         )
-        .because("exponentialBackoffMultiplier", factor, "retry.factor")
-        .because("exponentialMaxWaitDuration", cap, "retry.cap")
-        .because("enableRandomizedWait", spread.is_some(), "retry.jitter")
-        .because(
+        .with_comment("exponentialBackoffMultiplier", factor, "retry.factor")
+        .with_comment("exponentialMaxWaitDuration", cap, "retry.cap")
+        .with_comment("enableRandomizedWait", spread.is_some(), "retry.jitter")
+        .with_comment(
             "randomizedWaitFactor",
             spread,
             "jitter range around the midpoint",
         )
 }
 
-/// The middle of waits, as a part of the whole wait, and how far they lie around it, as a part of the middle.
+/// The mean delay as a ratio of the delay without jitter, and the largest deviation as a ratio of that mean.
 fn spread(jitter: Jitter) -> (f64, f64) {
     match jitter {
         Jitter::None => (1.0, 0.0),
-        // 1 is not allowed.
+        // resilience4j requires a randomisation factor below 1.
         Jitter::Full | Jitter::Decorrelated => (0.5, 0.99),
         Jitter::Equal => (0.75, 0.33),
         Jitter::Additive => (1.25, 0.2),
     }
 }
 
-/// Permits come all at once, so a period is as long as a whole burst takes.
+/// resilience4j grants a period's permits at once, so the period is the time to refill a whole burst.
 fn limiter(call: &Call) -> Map {
     let Some(bucket) = bucket(call) else {
         return Map::default();
     };
-    let each = bucket.every.as_secs() / f64::from(bucket.tokens);
-    let time = |calls: u32| Span::from_secs(each * f64::from(calls));
+    let seconds_per_token = bucket.interval.as_secs() / f64::from(bucket.tokens);
+    let time = |calls: u32| Span::from_secs(seconds_per_token * f64::from(calls));
     Map::default()
-        .because("limitForPeriod", bucket.most, "limit")
-        .because("limitRefreshPeriod", millis(time(bucket.most)), "limit")
-        .because("timeoutDuration", written(time(bucket.queue)), "limit")
+        .with_comment("limitForPeriod", bucket.capacity, "limit")
+        .with_comment("limitRefreshPeriod", millis(time(bucket.capacity)), "limit")
+        .with_comment(
+            "timeoutDuration",
+            spring_duration(time(bucket.queue)),
+            "limit",
+        )
 }
 
-fn time(call: &Call) -> Map {
-    let (time, why) = each_attempt(call);
+fn time_limiter(call: &Call) -> Map {
+    let (time, why) = per_attempt_timeout(call);
     let cancel = time.map(|_| call.cancel);
     Map::default()
-        .because("timeoutDuration", time.map(written), why)
-        .because("cancelRunningFuture", cancel, "cancel")
+        .with_comment("timeoutDuration", time.map(spring_duration), why)
+        .with_comment("cancelRunningFuture", cancel, "cancel")
 }
 
 fn bulkhead(call: &Call) -> Map {
-    let Some(own) = &call.bulkhead else {
+    let Some(bulkhead) = &call.bulkhead else {
         return Map::default();
     };
-    let wait = if own.queue > 0 { own.wait } else { Span::ZERO };
+    let wait = if bulkhead.queue > 0 {
+        bulkhead.wait
+    } else {
+        Span::ZERO
+    };
     Map::default()
-        .because("maxConcurrentCalls", own.permits, "bulkhead.permits")
-        .because("maxWaitDuration", written(wait), "bulkhead.wait")
+        .with_comment("maxConcurrentCalls", bulkhead.permits, "bulkhead.permits")
+        .with_comment("maxWaitDuration", spring_duration(wait), "bulkhead.wait")
 }

@@ -1,4 +1,4 @@
-//! Exports are read by real parsers, and their values are compared with what was worked out by hand.
+//! Exports are read by real parsers and compared with independently derived values.
 
 use std::collections::BTreeSet;
 
@@ -10,7 +10,7 @@ use yaml_rust2::{Yaml, YamlLoader};
 
 use super::{Export, Format, export};
 
-/// Calls that have every policy together, in four ways.
+/// Calls that together use every policy.
 fn calls() -> Value {
     json!({
         "web->shop": {
@@ -64,7 +64,7 @@ fn exported(calls: &Value, format: Format) -> Export {
     export(&document(calls), format).unwrap()
 }
 
-/// The documents of a text in YAML, as JSON.
+/// Parses YAML documents into JSON values.
 fn read(text: &str) -> Vec<Value> {
     let documents =
         YamlLoader::load_from_str(text).unwrap_or_else(|error| panic!("{error}: {text}"));
@@ -79,17 +79,22 @@ fn value(yaml: &Yaml) -> Value {
         Yaml::Boolean(flag) => json!(flag),
         Yaml::Array(items) => items.iter().map(value).collect(),
         Yaml::Hash(entries) => {
-            let entry = |(key, own): (&Yaml, &Yaml)| (key.as_str().unwrap().to_owned(), value(own));
+            let entry =
+                |(key, child): (&Yaml, &Yaml)| (key.as_str().unwrap().to_owned(), value(child));
             Value::Object(entries.iter().map(entry).collect())
         }
         Yaml::Null | Yaml::BadValue | Yaml::Alias(_) => Value::Null,
     }
 }
 
-/// Compares values at their places.
-fn assert_values(found: &Value, expected: &[(&str, Value)]) {
-    for (place, value) in expected {
-        assert_eq!(found.pointer(place), Some(value), "{place} of {found:#}");
+/// Asserts the value at each JSON pointer.
+fn assert_values(actual: &Value, expected: &[(&str, Value)]) {
+    for (pointer, value) in expected {
+        assert_eq!(
+            actual.pointer(pointer),
+            Some(value),
+            "{pointer} of {actual:#}"
+        );
     }
 }
 
@@ -101,30 +106,30 @@ fn named<'a>(list: &'a Value, name: &str) -> &'a Value {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn presets_become_files_that_parsers_read() {
+fn every_lab_exports_with_valid_syntax() {
     for preset in presets::all() {
         let document = preset.document();
-        let made = |format| export(&document, format).unwrap();
+        let export_as = |format| export(&document, format).unwrap();
         for format in [Format::Envoy, Format::Istio, Format::Resilience4j] {
-            let text = made(format).text;
+            let text = export_as(format).text;
             let has_values = text.lines().any(|line| !line.starts_with('#'));
             assert_eq!(read(&text).is_empty(), !has_values, "{}", preset.id);
             assert!(text.starts_with("# "), "{text}");
         }
-        let grpc = made(Format::Grpc);
+        let grpc = export_as(Format::Grpc);
         assert!(
             serde_json::from_str::<Value>(&grpc.text)
                 .unwrap()
                 .is_object()
         );
         assert!(!grpc.notes.is_empty());
-        let polly = made(Format::Polly).text;
+        let polly = export_as(Format::Polly).text;
         for (opening, closing) in [('(', ')'), ('{', '}')] {
             let code = polly.lines().filter_map(|line| line.split("//").next());
             let count = |wanted| {
                 code.clone()
                     .flat_map(str::chars)
-                    .filter(|one| *one == wanted)
+                    .filter(|character| *character == wanted)
                     .count()
             };
             assert_eq!(count(opening), count(closing), "{polly}");
@@ -134,8 +139,8 @@ fn presets_become_files_that_parsers_read() {
 
 #[test]
 fn envoy_has_clusters() {
-    let made = &read(&exported(&calls(), Format::Envoy).text)[0];
-    let clusters = &made["static_resources"]["clusters"];
+    let config = &read(&exported(&calls(), Format::Envoy).text)[0];
+    let clusters = &config["static_resources"]["clusters"];
     assert_values(
         named(clusters, "web-to-shop"),
         &[
@@ -174,9 +179,9 @@ fn envoy_has_clusters() {
 
 #[test]
 fn envoy_has_routes() {
-    let made = &read(&exported(&calls(), Format::Envoy).text)[0];
+    let config = &read(&exported(&calls(), Format::Envoy).text)[0];
     let manager = "/static_resources/listeners/0/filter_chains/0/filters/0/typed_config";
-    let hosts = &made.pointer(manager).unwrap()["route_config"]["virtual_hosts"];
+    let hosts = &config.pointer(manager).unwrap()["route_config"]["virtual_hosts"];
     let bucket = "/typed_per_filter_config/envoy.filters.http.local_ratelimit/token_bucket";
     let route = |name| &named(hosts, name)["routes"][0];
     let on = "connect-failure,refused-stream,reset,retriable-status-codes";
@@ -223,12 +228,13 @@ fn envoy_has_routes() {
 
 #[test]
 fn istio_has_a_rule_for_each_call_and_a_service_for_each_callee() {
-    let made = read(&exported(&calls(), Format::Istio).text);
+    let resources = read(&exported(&calls(), Format::Istio).text);
     let find = |kind: &str, name: &str| {
-        let is_it = |one: &&Value| one["kind"] == kind && one["metadata"]["name"] == name;
-        made.iter().find(is_it).unwrap()
+        let is_wanted =
+            |resource: &&Value| resource["kind"] == kind && resource["metadata"]["name"] == name;
+        resources.iter().find(is_wanted).unwrap()
     };
-    assert_eq!(made.len(), 8);
+    assert_eq!(resources.len(), 8);
     assert_values(
         find("DestinationRule", "web-to-shop"),
         &[
@@ -272,8 +278,8 @@ fn istio_has_a_rule_for_each_call_and_a_service_for_each_callee() {
 
 #[test]
 fn grpc_has_a_service_config_for_each_channel() {
-    let made = exported(&calls(), Format::Grpc);
-    let channels: Value = serde_json::from_str(&made.text).unwrap();
+    let output = exported(&calls(), Format::Grpc);
+    let channels: Value = serde_json::from_str(&output.text).unwrap();
     let retries = json!({
         "maxAttempts": 4, "initialBackoff": "0.05s", "maxBackoff": "0.4s", "backoffMultiplier": 3.0,
         "retryableStatusCodes": ["RESOURCE_EXHAUSTED", "UNAVAILABLE"]
@@ -298,17 +304,17 @@ fn grpc_has_a_service_config_for_each_channel() {
     );
     let note = "web->shop.methodConfig.timeout: deadline";
     assert!(
-        made.notes.iter().any(|one| one == note),
+        output.notes.iter().any(|actual| actual == note),
         "{:#?}",
-        made.notes
+        output.notes
     );
 }
 
 #[test]
 fn resilience4j_has_an_instance_of_each_module() {
-    let made = &read(&exported(&calls(), Format::Resilience4j).text)[0]["resilience4j"];
+    let config = &read(&exported(&calls(), Format::Resilience4j).text)[0]["resilience4j"];
     assert_values(
-        made,
+        config,
         &[
             (
                 "/circuitbreaker/instances/web-to-shop/slidingWindowSize",
@@ -343,7 +349,7 @@ fn resilience4j_has_an_instance_of_each_module() {
                 json!(60.0),
             ),
             ("/retry/instances/web-to-shop/maxAttempts", json!(4)),
-            // The middle of anything up to 50 ms.
+            // The mean of a uniform delay of up to 50 ms.
             ("/retry/instances/web-to-shop/waitDuration", json!("25ms")),
             ("/retry/instances/web-to-tips/waitDuration", json!("0s")),
             (
@@ -388,11 +394,11 @@ fn polly_has_a_pipeline_for_each_call() {
         "        FailureRatio = 0.4, // breaker.rate.failures",
         "    .AddTimeout(TimeSpan.FromMilliseconds(250)) // timeout",
     ] {
-        assert!(text.lines().any(|one| one == line), "{line}: {text}");
+        assert!(text.lines().any(|actual| actual == line), "{line}: {text}");
     }
 }
 
-/// Paths of all values below one, each with its value.
+/// Collects the path and value of every leaf below `value`.
 fn leaves(path: &str, value: &Value, into: &mut Vec<(String, Value)>) {
     match value {
         Value::Object(map) => {
@@ -409,26 +415,26 @@ fn leaves(path: &str, value: &Value, into: &mut Vec<(String, Value)>) {
     }
 }
 
-/// Paths at which a call is not as by default.
-fn changed(call: &Value) -> Vec<String> {
-    let (mut usual, mut own) = (Vec::new(), Vec::new());
-    leaves("", &Call::default().write(), &mut usual);
-    leaves("", call, &mut own);
-    let changed = own.into_iter().filter(|leaf| !usual.contains(leaf));
+/// The paths at which a call differs from the defaults.
+fn non_default_paths(call: &Value) -> Vec<String> {
+    let (mut defaults, mut actual) = (Vec::new(), Vec::new());
+    leaves("", &Call::default().write(), &mut defaults);
+    leaves("", call, &mut actual);
+    let changed = actual.into_iter().filter(|leaf| !defaults.contains(leaf));
     changed.map(|(path, _)| path).collect()
 }
 
-/// Everything that is said about an export.
-fn remarks(made: &Export) -> Vec<String> {
-    let comments = made.text.lines().filter_map(|line| {
+/// All comments and notes of an export.
+fn remarks(output: &Export) -> Vec<String> {
+    let comments = output.text.lines().filter_map(|line| {
         let (_, comment) = line.split_once("# ").or_else(|| line.split_once("// "))?;
         Some(comment.to_owned())
     });
-    comments.chain(made.notes.iter().cloned()).collect()
+    comments.chain(output.notes.iter().cloned()).collect()
 }
 
-/// True if a remark names a policy, or says that a group with it has no equivalent. Limits are one policy whatever they count.
-fn is_told(path: &str, remarks: &[String]) -> bool {
+/// True if a remark names the policy, or says that its group has no equivalent. All kinds of limit count as one policy.
+fn is_reported(path: &str, remarks: &[String]) -> bool {
     let groups = path.match_indices('.').map(|(at, _)| &path[..at]);
     let groups: BTreeSet<_> = groups.collect();
     remarks.iter().any(|remark| {
@@ -446,9 +452,9 @@ fn no_policy_is_dropped_silently() {
         let only = Value::Object(Map::from_iter([(name.clone(), call.clone())]));
         for (product, format) in Format::ALL {
             let remarks = remarks(&exported(&only, format));
-            for path in changed(call) {
+            for path in non_default_paths(call) {
                 assert!(
-                    is_told(&path, &remarks),
+                    is_reported(&path, &remarks),
                     "{product} {name} {path}: {remarks:#?}"
                 );
             }
@@ -457,7 +463,7 @@ fn no_policy_is_dropped_silently() {
 }
 
 #[test]
-fn names_are_valid_and_their_own() {
+fn exported_names_are_valid_and_unique() {
     let call = json!({ "timeout": "1s" });
     let service = json!({ "kind": "service" });
     let value = json!({
@@ -470,30 +476,30 @@ fn names_are_valid_and_their_own() {
         "calls": { "web->a_b": call, "web->a-b": call, "web->_": call },
         "workload": { "users": { "loop": "open", "to": "web", "rate": "1/s" } }
     });
-    let made = export(&Document::from_value(value).unwrap(), Format::Envoy).unwrap();
-    let clusters = &read(&made.text)[0]["static_resources"]["clusters"];
+    let output = export(&Document::from_value(value).unwrap(), Format::Envoy).unwrap();
+    let clusters = &read(&output.text)[0]["static_resources"]["clusters"];
     let names: Vec<_> = clusters
         .as_array()
         .unwrap()
         .iter()
-        .map(|one| &one["name"])
+        .map(|cluster| &cluster["name"])
         .collect();
     assert_eq!(names, ["web-to-node", "web-to-a-b", "web-to-a-b-2"]);
 }
 
 #[test]
-fn without_policies_there_is_a_sentence() {
+fn an_export_without_policies_has_a_note() {
     let sizes = json!({ "web->shop": { "request_size": "5KB", "breaker": { "enabled": false } } });
     for (_, format) in Format::ALL {
-        let made = exported(&sizes, format);
-        let said = remarks(&made);
-        assert!(said.len() == 1 && said[0].starts_with("This scenario has no policies"));
-        assert!(format != Format::Grpc || made.text == "{}\n");
+        let output = exported(&sizes, format);
+        let notes = remarks(&output);
+        assert!(notes.len() == 1 && notes[0].starts_with("This scenario has no policies"));
+        assert!(format != Format::Grpc || output.text == "{}\n");
     }
 }
 
 #[test]
-fn a_scenario_that_cannot_be_is_refused() {
+fn an_invalid_scenario_is_refused() {
     let unknown = json!({ "web->nobody": { "timeout": "1s" } });
     assert!(export(&document(&unknown), Format::Envoy).is_err());
 }

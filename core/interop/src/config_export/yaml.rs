@@ -1,21 +1,21 @@
-//! YAML with comments, as far as configuration needs it.
+//! A minimal YAML writer that supports comments.
 //!
-//! It is written here and not by a crate, because comments are half of an export: they say where each value comes from. The same
-//! tree becomes JSON, with its comments beside it.
+//! An export needs comments to name the source of each value, so it does not use a YAML crate.
+//! The same tree can be written as JSON, with the comments returned separately.
 
 use serde_json::Value;
 
-/// A value.
+/// A YAML node.
 pub(super) enum Yaml {
-    /// A number, a text, or JSON, which is YAML too: all on one line.
+    /// A scalar or inline JSON, written on one line.
     Plain(Value),
-    /// Maps, one below the other.
+    /// A block sequence of maps.
     List(Vec<Map>),
-    /// Entries, one below the other.
+    /// A block mapping.
     Map(Map),
 }
 
-/// Entries in their order.
+/// A mapping that keeps insertion order.
 #[derive(Default)]
 pub(super) struct Map(Vec<Entry>);
 
@@ -23,43 +23,42 @@ struct Entry {
     key: String,
     value: Yaml,
     /// Comment on the value; none if empty.
-    why: String,
+    comment: String,
 }
 
-/// Texts that old readers take for something else.
-const WORDS: [&str; 9] = ["y", "n", "yes", "no", "on", "off", "true", "false", "null"];
+/// Strings that YAML 1.1 parses as booleans or null.
+const RESERVED_WORDS: [&str; 9] = ["y", "n", "yes", "no", "on", "off", "true", "false", "null"];
 
 impl Map {
     /// Adds an entry, unless its value is empty.
     pub(super) fn with(self, key: &str, value: impl Into<Yaml>) -> Self {
-        self.because(key, value, "")
+        self.with_comment(key, value, "")
     }
 
     /// Adds an entry with a comment, unless its value is empty.
-    pub(super) fn because(mut self, key: &str, value: impl Into<Yaml>, why: &str) -> Self {
+    pub(super) fn with_comment(mut self, key: &str, value: impl Into<Yaml>, comment: &str) -> Self {
         let value = value.into();
         if !value.is_empty() {
             self.0.push(Entry {
                 key: key.to_owned(),
                 value,
-                why: why.to_owned(),
+                comment: comment.to_owned(),
             });
         }
         self
     }
 
-    /// The entries of both.
+    /// Appends the entries of `other`.
     pub(super) fn and(mut self, other: Self) -> Self {
         self.0.extend(other.0);
         self
     }
 
-    /// True if there are no entries.
     pub(super) fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// The map as text.
+    /// The map as YAML text.
     pub(super) fn text(&self) -> String {
         let lines = self.lines().into_iter();
         lines.map(|line| line + "\n").collect()
@@ -76,14 +75,17 @@ impl Map {
     pub(super) fn comments(&self, path: &str) -> Vec<String> {
         let below = |entry: &Entry| {
             let path = format!("{path}{}", entry.key);
-            let own = (!entry.why.is_empty()).then(|| format!("{path}: {}", entry.why));
+            let comment = (!entry.comment.is_empty()).then(|| format!("{path}: {}", entry.comment));
             let maps = match &entry.value {
                 Yaml::Plain(_) => &[],
                 Yaml::List(maps) => maps.as_slice(),
                 Yaml::Map(map) => std::slice::from_ref(map),
             };
             let inner = maps.iter().map(|map| map.comments(&format!("{path}.")));
-            own.into_iter().chain(inner.flatten()).collect::<Vec<_>>()
+            comment
+                .into_iter()
+                .chain(inner.flatten())
+                .collect::<Vec<_>>()
         };
         self.0.iter().flat_map(below).collect()
     }
@@ -95,28 +97,28 @@ impl Map {
 
 impl Entry {
     fn lines(&self) -> Vec<String> {
-        let key = plain(&Value::from(self.key.as_str()));
+        let key = inline_value(&Value::from(self.key.as_str()));
         let (value, below) = match &self.value {
-            Yaml::Plain(value) => (format!(" {}", plain(value)), Vec::new()),
-            Yaml::List(maps) => (String::new(), maps.iter().flat_map(item).collect()),
+            Yaml::Plain(value) => (format!(" {}", inline_value(value)), Vec::new()),
+            Yaml::List(maps) => (String::new(), maps.iter().flat_map(list_item).collect()),
             Yaml::Map(map) => (String::new(), indented(&map.lines(), "  ")),
         };
-        let why = match self.why.as_str() {
+        let comment = match self.comment.as_str() {
             "" => String::new(),
-            why => format!("  # {why}"),
+            comment => format!("  # {comment}"),
         };
-        let mut lines = vec![format!("{key}:{value}{why}")];
+        let mut lines = vec![format!("{key}:{value}{comment}")];
         lines.extend(below);
         lines
     }
 }
 
-/// The lines of an item of a list.
-fn item(map: &Map) -> Vec<String> {
+/// Formats a map as a list item.
+fn list_item(map: &Map) -> Vec<String> {
     indented(&map.lines(), "- ")
 }
 
-/// The lines, the first behind this and the others below it.
+/// Prefixes the first line with `first`, and indents the others to match.
 fn indented(lines: &[String], first: &str) -> Vec<String> {
     let lines = lines.iter().enumerate();
     let indent = |(place, line)| format!("{}{line}", if place == 0 { first } else { "  " });
@@ -124,19 +126,19 @@ fn indented(lines: &[String], first: &str) -> Vec<String> {
 }
 
 /// A value on one line, without quotes where it needs none.
-fn plain(value: &Value) -> String {
+fn inline_value(value: &Value) -> String {
     match value {
         Value::String(text) if is_plain(text) => text.clone(),
         _ => value.to_string(),
     }
 }
 
-/// True if every reader takes the text for a text: a word, or a time such as `0.25s`, since no number ends like that.
+/// True if every YAML parser reads the text as a string without quotes: a word, or a duration such as `0.25s`.
 fn is_plain(text: &str) -> bool {
     let is_harmless = |letter: char| letter.is_ascii_alphanumeric() || "-_./,".contains(letter);
     let is_word = text.starts_with(|letter: char| letter.is_ascii_alphabetic());
     let is_time = text.starts_with(|letter: char| letter.is_ascii_digit()) && text.ends_with('s');
-    text.chars().all(is_harmless) && (is_time || is_word && !WORDS.contains(&text))
+    text.chars().all(is_harmless) && (is_time || is_word && !RESERVED_WORDS.contains(&text))
 }
 
 impl Yaml {

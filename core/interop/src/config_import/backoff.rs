@@ -2,7 +2,7 @@
 
 use netsplit_base::time::Span;
 
-use super::fields::Found;
+use super::fields::CallJson;
 
 /// The longest delay that a scenario allows. It stands for "no limit".
 pub(super) const UNLIMITED: Span = Span::from_millis(3_600_000);
@@ -30,7 +30,7 @@ impl Backoff {
     }
 
     /// Sets the backoff of a call, preserving the mean delay.
-    pub(super) fn apply(self, call: &mut Found) {
+    pub(super) fn apply(self, call: &mut CallJson) {
         if self.first == Span::ZERO {
             return call.set("retry.backoff", Some("none"));
         }

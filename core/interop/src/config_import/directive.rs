@@ -63,7 +63,7 @@ impl Directive {
 /// The notes on one file.
 pub(super) struct Report<'a> {
     pub(super) notes: &'a Notes,
-    /// The unit of a time without one, in seconds.
+    /// The default unit of durations, in seconds.
     pub(super) time_unit: f64,
     /// The directives that do not affect calls.
     pub(super) skipped: RefCell<BTreeSet<String>>,
@@ -182,11 +182,13 @@ fn parse_time(text: &str, default_unit: f64) -> Option<Span> {
 }
 
 /// The text itself or, if it holds Kubernetes `ConfigMap`s, their files that `is_match` accepts.
-pub(super) fn unwrapped(text: &str, is_match: fn(&str) -> bool) -> Cow<'_, str> {
+pub(super) fn unwrap_config_maps(text: &str, is_match: fn(&str) -> bool) -> Cow<'_, str> {
     let text = text.trim_start_matches('\u{feff}');
-    let all = text.contains("ConfigMap").then(|| documents(text));
-    let all = all.and_then(Result::ok).unwrap_or_default();
-    let maps = all.iter().filter(|one| one["kind"] == "ConfigMap");
+    let resources = text.contains("ConfigMap").then(|| documents(text));
+    let resources = resources.and_then(Result::ok).unwrap_or_default();
+    let maps = resources
+        .iter()
+        .filter(|document| document["kind"] == "ConfigMap");
     let files = maps.filter_map(|map| map["data"].as_object()).flatten();
     let files = files.filter_map(|(_, file)| file.as_str());
     let files: Vec<_> = files.filter(|file| is_match(file)).collect();

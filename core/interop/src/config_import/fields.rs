@@ -33,8 +33,8 @@ impl<'a> Fields<'a> {
     }
 
     pub(super) fn take(&mut self, name: &str) -> Option<&'a Value> {
-        let place = self.left.iter().position(|(key, _)| is_same(key, name))?;
-        Some(self.left.remove(place).1)
+        let index = self.left.iter().position(|(key, _)| is_same(key, name))?;
+        Some(self.left.remove(index).1)
     }
 
     /// Takes a field and parses it with `read`. An invalid value is reported, with `allowed` as the expected form.
@@ -100,35 +100,35 @@ pub(super) fn is_same(key: &str, name: &str) -> bool {
 
 /// A call's policies as scenario JSON.
 #[derive(Clone, PartialEq, Debug)]
-pub(super) struct Found(pub(super) Value);
+pub(super) struct CallJson(pub(super) Value);
 
-impl Default for Found {
+impl Default for CallJson {
     fn default() -> Self {
         Self(Value::Object(Map::new()))
     }
 }
 
 /// Conversion of a value to scenario JSON.
-pub(super) trait Written {
-    fn written(self) -> Value;
+pub(super) trait ToScenarioJson {
+    fn into_json(self) -> Value;
 }
 
-impl Written for Span {
-    fn written(self) -> Value {
+impl ToScenarioJson for Span {
+    fn into_json(self) -> Value {
         self.to_string().into()
     }
 }
 
-impl Written for Share {
-    fn written(self) -> Value {
+impl ToScenarioJson for Share {
+    fn into_json(self) -> Value {
         self.to_string().into()
     }
 }
 
 macro_rules! written {
     ($($type:ty),+) => {
-        $(impl Written for $type {
-            fn written(self) -> Value {
+        $(impl ToScenarioJson for $type {
+            fn into_json(self) -> Value {
                 Value::from(self)
             }
         })+
@@ -137,8 +137,8 @@ macro_rules! written {
 
 written!(u32, f64, bool, &str, Value);
 
-impl Found {
-    /// For a product that starts a backoff whatever time is left.
+impl CallJson {
+    /// Lets a backoff run into the deadline, for products that start it however little time is left.
     pub(super) fn wait_for_deadline(&mut self) {
         if self.0["deadline"].is_string() && self.0["retry"]["backoff"] == "exponential" {
             self.set("retry.wait_for_deadline", Some(true));
@@ -146,8 +146,8 @@ impl Found {
     }
 
     /// Sets a policy, if there is a value.
-    pub(super) fn set(&mut self, path: &str, value: Option<impl Written>) {
-        let Some(value) = value.map(Written::written) else {
+    pub(super) fn set(&mut self, path: &str, value: Option<impl ToScenarioJson>) {
+        let Some(value) = value.map(ToScenarioJson::into_json) else {
             return;
         };
         let (groups, name) = path.rsplit_once('.').unwrap_or(("", path));
@@ -181,7 +181,7 @@ pub(super) const UNAVAILABLE: &[&str] = &[
 ];
 
 /// Failures that an HTTP status stands for.
-pub(super) fn of_status(status: u64) -> &'static [&'static str] {
+pub(super) fn failures_of_status(status: u64) -> &'static [&'static str] {
     match status {
         400 => &["bad request"],
         401 => &["unauthorized"],

@@ -10,7 +10,7 @@ use netsplit_formats::internal::ambiguous;
 use serde_json::Value;
 
 use super::ImportOptions;
-use super::fields::{Fields, Found, Notes, UNAVAILABLE};
+use super::fields::{CallJson, Fields, Notes, UNAVAILABLE};
 use super::message::{NOT_MODELLED, documents, get, has_any};
 use super::names::check_count;
 use crate::input::Refusal;
@@ -37,7 +37,7 @@ pub(super) fn is_match(text: &str) -> bool {
         let mut channels = document.as_object().into_iter().flatten();
         is_config(document) || channels.any(|(_, channel)| has_any(channel, CONFIG_KEYS))
     };
-    documents(text).is_ok_and(|all| all.iter().any(is_grpc))
+    documents(text).is_ok_and(|documents| documents.iter().any(is_grpc))
 }
 
 fn is_config(value: &Value) -> bool {
@@ -52,7 +52,7 @@ pub(super) fn read(
     text: &str,
     options: &ImportOptions,
     notes: &Notes,
-) -> Result<BTreeMap<String, Found>, Refusal> {
+) -> Result<BTreeMap<String, CallJson>, Refusal> {
     let documents = documents(text)?;
     let mut channels = BTreeMap::<&str, Channel>::new();
     for (name, config) in documents.iter().flat_map(configs) {
@@ -61,7 +61,7 @@ pub(super) fn read(
             channels.entry(name).or_default().add(config)?;
         }
     }
-    let (mut found, mut offered) = (BTreeMap::new(), Vec::new());
+    let (mut by_name, mut offered) = (BTreeMap::new(), Vec::new());
     for (channel, config) in channels {
         let mut methods = config.policies();
         let is_single = methods.len() == 1;
@@ -85,20 +85,20 @@ pub(super) fn read(
                 notes.add_user(section, &name, &[]);
             }
             notes.add_user(&shorten(channel), &name, &[]);
-            found.insert(name, call);
+            by_name.insert(name, call);
         }
-        check_count(found.len())?;
+        check_count(by_name.len())?;
     }
     if options.method.is_some() {
-        notes.retain(|name| found.contains_key(name), None);
+        notes.retain(|name| by_name.contains_key(name), None);
     }
     match &options.method {
-        Some(wanted) if found.is_empty() && !offered.is_empty() => {
+        Some(wanted) if by_name.is_empty() && !offered.is_empty() => {
             let wanted = shorten(wanted);
             let problem = format!("the gRPC service config has no method \"{wanted}\"");
             Err(ambiguous(problem, "method", offered))
         }
-        _ => Ok(found),
+        _ => Ok(by_name),
     }
 }
 
@@ -117,21 +117,24 @@ fn configs(document: &Value) -> Vec<(&str, &Value)> {
 
 /// The policies that apply to a method, with gRPC's precedence: the method's own, its service's, the default.
 fn select(
-    mut methods: BTreeMap<String, Found>,
+    mut methods: BTreeMap<String, CallJson>,
     wanted: &str,
     notes: &Notes,
-) -> BTreeMap<String, Found> {
+) -> BTreeMap<String, CallJson> {
     let plain = wanted.trim_start_matches('/');
     let (service, method) =
         (plain.rsplit_once('/').or_else(|| plain.rsplit_once('.'))).unwrap_or(("", plain));
     let exact = format!("/{service}/{method}");
-    let is_service =
-        |own: &str, service: &str| own == service || own.rsplit('.').next() == Some(service);
+    let is_service = |full_name: &str, service: &str| {
+        full_name == service || full_name.rsplit('.').next() == Some(service)
+    };
     let rank = |name: &str| match name[1..].rsplit_once('/') {
         _ if name == exact || name == wanted => Some(0),
-        Some((own, "*")) if is_service(own, plain) => Some(1),
-        Some((own, _)) if !service.is_empty() && !is_service(own, service) => None,
-        Some((_, own)) if own == method => Some(1),
+        Some((entry_service, "*")) if is_service(entry_service, plain) => Some(1),
+        Some((entry_service, _)) if !service.is_empty() && !is_service(entry_service, service) => {
+            None
+        }
+        Some((_, entry_method)) if entry_method == method => Some(1),
         Some((_, "*")) => Some(2),
         Some(_) => None,
         None => Some(3),
@@ -151,7 +154,7 @@ fn select(
 /// The service config of one channel.
 #[derive(Default)]
 struct Channel {
-    methods: BTreeMap<String, Found>,
+    methods: BTreeMap<String, CallJson>,
     /// Paths of the entries that name each method.
     sections: BTreeMap<String, Vec<String>>,
     balance: Option<&'static str>,
@@ -260,10 +263,10 @@ impl Channel {
     }
 
     /// The policy of each method, with the channel's settings.
-    fn policies(&self) -> BTreeMap<String, Found> {
+    fn policies(&self) -> BTreeMap<String, CallJson> {
         let mut methods = self.methods.clone();
         if methods.is_empty() {
-            methods.insert(ANY_METHOD.to_owned(), Found::default());
+            methods.insert(ANY_METHOD.to_owned(), CallJson::default());
         }
         for call in methods.values_mut() {
             call.set("balance", self.balance);
@@ -296,8 +299,8 @@ fn method_name(mut name: Fields<'_>) -> String {
     path
 }
 
-fn method_policy(entry: &mut Fields<'_>) -> Found {
-    let mut call = Found::default();
+fn method_policy(entry: &mut Fields<'_>) -> CallJson {
+    let mut call = CallJson::default();
     let retries = entry.message("retryPolicy");
     let is_retried = retries.is_some();
     let key = if is_retried { "deadline" } else { "timeout" };
@@ -316,13 +319,13 @@ fn method_policy(entry: &mut Fields<'_>) -> Found {
         None => {}
     }
     // An empty entry still overrides the policy of its service.
-    if call == Found::default() && !has_timeout {
+    if call == CallJson::default() && !has_timeout {
         call.set("retry.attempts", Some(1));
     }
     call
 }
 
-fn read_hedging(mut policy: Fields<'_>, call: &mut Found) {
+fn read_hedging(mut policy: Fields<'_>, call: &mut CallJson) {
     const MIN_DELAY: Span = Span::from_nanos(10_000);
     // Without a delay, gRPC sends all attempts at once.
     let delay = policy.duration("hedgingDelay").unwrap_or(Span::ZERO);
@@ -346,7 +349,7 @@ fn read_hedging(mut policy: Fields<'_>, call: &mut Found) {
     policy.finish("", "nonFatalStatusCodes");
 }
 
-fn read_retries(mut policy: Fields<'_>, call: &mut Found) {
+fn read_retries(mut policy: Fields<'_>, call: &mut CallJson) {
     const STATUSES: &str = "retryableStatusCodes";
     for key in [
         "initialBackoff",
@@ -410,7 +413,7 @@ fn status_code(value: &Value) -> Option<&'static str> {
 
 /// The failures that a status code stands for.
 fn failures_of(code: &str) -> Vec<&'static str> {
-    let one = match code {
+    let failure = match code {
         "UNAVAILABLE" => return [UNAVAILABLE, &["refused", "bad gateway"]].concat(),
         "INTERNAL" => "error",
         "ABORTED" => "conflict",
@@ -422,5 +425,5 @@ fn failures_of(code: &str) -> Vec<&'static str> {
         "DEADLINE_EXCEEDED" => "gateway timeout",
         _ => return Vec::new(),
     };
-    vec![one]
+    vec![failure]
 }

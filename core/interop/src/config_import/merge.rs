@@ -87,7 +87,7 @@ pub fn merge(
 /// Keeps the application's own pool or channel, which takes only the connect timeout and the concurrency limit of an import.
 fn merge_pool(policies: &mut Value, existing: &WholeCall, is_proxy: bool) -> Option<&'static str> {
     // A pool of the maximum size comes from an earlier import.
-    let has_pool = (existing.connections.as_ref()).is_some_and(|own| own.size < MAX_POOL_SIZE);
+    let has_pool = (existing.connections.as_ref()).is_some_and(|pool| pool.size < MAX_POOL_SIZE);
     if !has_pool && existing.reconnect.is_none() {
         return None;
     }

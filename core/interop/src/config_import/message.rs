@@ -18,10 +18,12 @@ const MAX_EMBEDDED: usize = 20;
 
 /// The top-level objects of a text, with lists, Kubernetes `List`s and the files in `ConfigMap`s unpacked.
 pub(super) fn documents(text: &str) -> Result<Vec<Value>, Refusal> {
-    let mut all = Vec::new();
+    let mut objects = Vec::new();
     let text = text.trim_start_matches('\u{feff}');
-    unpack(yaml::read(text)?, &mut all);
-    let maps = all.iter().filter(|one| one["kind"] == "ConfigMap");
+    unpack(yaml::read(text)?, &mut objects);
+    let maps = objects
+        .iter()
+        .filter(|document| document["kind"] == "ConfigMap");
     let files = maps.filter_map(|map| map["data"].as_object()).flatten();
     let markers = ["static_resources", "envoy.config.", "methodConfig"];
     let files: Vec<_> = files
@@ -29,8 +31,8 @@ pub(super) fn documents(text: &str) -> Result<Vec<Value>, Refusal> {
         .filter(|(_, file)| markers.iter().any(|marker| file.contains(marker)))
         .collect();
     if files.len() > MAX_EMBEDDED {
-        let found = files.len();
-        let problem = format!("expected at most {MAX_EMBEDDED} files in ConfigMaps, found {found}");
+        let count = files.len();
+        let problem = format!("expected at most {MAX_EMBEDDED} files in ConfigMaps, found {count}");
         return Err(problem.into());
     }
     let mut embedded = Vec::new();
@@ -38,8 +40,8 @@ pub(super) fn documents(text: &str) -> Result<Vec<Value>, Refusal> {
         let locate = |problem| format!("{} in a ConfigMap: {problem}", shorten(name));
         unpack(yaml::read(file).map_err(locate)?, &mut embedded);
     }
-    all.append(&mut embedded);
-    Ok(all)
+    objects.append(&mut embedded);
+    Ok(objects)
 }
 
 fn unpack(values: Vec<Value>, into: &mut Vec<Value>) {
@@ -59,8 +61,8 @@ fn unpack(values: Vec<Value>, into: &mut Vec<Value>) {
 /// The value of a key in either spelling.
 pub(super) fn get<'a>(value: &'a Value, name: &str) -> Option<&'a Value> {
     let mut entries = value.as_object()?.iter();
-    let found = entries.find(|(key, value)| is_same(key, name) && !value.is_null());
-    found.map(|(_, value)| value)
+    let entry = entries.find(|(key, value)| is_same(key, name) && !value.is_null());
+    entry.map(|(_, value)| value)
 }
 
 /// Whether an object has one of the keys.
@@ -86,8 +88,8 @@ impl<'a> Fields<'a> {
     }
 
     pub(super) fn peek(&self, name: &str) -> Option<&'a Value> {
-        let found = self.left.iter().find(|(key, _)| is_same(key, name));
-        found.map(|(_, value)| *value)
+        let entry = self.left.iter().find(|(key, _)| is_same(key, name));
+        entry.map(|(_, value)| *value)
     }
 
     pub(super) fn has_any(&self, names: &str) -> bool {

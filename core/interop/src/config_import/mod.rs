@@ -32,7 +32,7 @@ use serde_json::Value;
 
 use crate::config_export::Format;
 use crate::input::Refusal;
-use fields::{Found, Notes};
+use fields::{CallJson, Notes};
 pub use format::ImportFormat;
 pub use merge::Merge;
 
@@ -87,7 +87,7 @@ pub fn import_with(text: &str, options: &ImportOptions) -> Result<Import, Refusa
     let import = read_policies(text, format, options)?;
     if import.policies.is_empty() {
         let cause = import.notes.first().map(|note| format!("; {note}"));
-        let (name, start, cause) = (format.name(), start(text), cause.unwrap_or_default());
+        let (name, start, cause) = (format.name(), excerpt(text), cause.unwrap_or_default());
         let problem = format!("found no policies for {name} in {start}{cause}");
         return Err(problem.into());
     }
@@ -106,7 +106,7 @@ fn read_policies(
     options: &ImportOptions,
 ) -> Result<Import, Refusal> {
     let notes = Notes::default();
-    let mut found = match format {
+    let mut by_name = match format {
         ImportFormat::Exported(Format::Envoy) => envoy::read(text, options, &notes)?,
         ImportFormat::Exported(Format::Istio) => istio::read(text, options, &notes)?,
         ImportFormat::Exported(Format::Grpc) => grpc::read(text, options, &notes)?,
@@ -115,18 +115,18 @@ fn read_policies(
         ImportFormat::Nginx => nginx::read(text, &notes)?,
         ImportFormat::Haproxy => haproxy::read(text, &notes)?,
     };
-    found.retain(|_, call| *call != Found::default());
-    if let Some(route) = options.route.as_ref().filter(|_| !found.is_empty()) {
-        names::select(&mut found, route, &notes)?;
+    by_name.retain(|_, call| *call != CallJson::default());
+    if let Some(route) = options.route.as_ref().filter(|_| !by_name.is_empty()) {
+        names::select(&mut by_name, route, &notes)?;
     }
-    let fitted = found.into_iter().map(|(name, Found(value))| {
-        let fitted = fitted(&name, value, &notes);
+    let fitted = by_name.into_iter().map(|(name, CallJson(value))| {
+        let fitted = without_invalid(&name, value, &notes);
         (name, fitted)
     });
     let is_full =
         |(_, value): &(String, Value)| value.as_object().is_some_and(|map| !map.is_empty());
     let policies: BTreeMap<_, _> = fitted.filter(is_full).collect();
-    let notes = notes.said();
+    let notes = notes.into_messages();
     Ok(Import { policies, notes })
 }
 
@@ -157,7 +157,7 @@ pub fn detect(text: &str) -> Result<ImportFormat, Refusal> {
         [] => {
             matches = ImportFormat::all();
             match message::documents(text) {
-                Ok(_) => format!("no recognisable product in {}", start(text)),
+                Ok(_) => format!("no recognisable product in {}", excerpt(text)),
                 Err(refusal) => format!("text that cannot be read ({refusal})"),
             }
         }
@@ -171,7 +171,7 @@ pub fn detect(text: &str) -> Result<ImportFormat, Refusal> {
 fn check_size(text: &str) -> Result<(), Refusal> {
     match text.len() {
         0..=MAX_BYTES => Ok(()),
-        found => Err(format!("expected at most {MAX_BYTES} bytes, found {found}").into()),
+        size => Err(format!("expected at most {MAX_BYTES} bytes, found {size}").into()),
     }
 }
 
@@ -189,20 +189,20 @@ fn check_options(options: &ImportOptions, format: ImportFormat) -> Result<(), Re
     Ok(())
 }
 
-fn start(text: &str) -> String {
+fn excerpt(text: &str) -> String {
     let line = shorten(text.trim().lines().next().unwrap_or_default());
     format!("the text starting with \"{line}\"")
 }
 
 /// Removes and reports the values that fail validation as call policies.
-fn fitted(name: &str, mut value: Value, notes: &Notes) -> Value {
+fn without_invalid(name: &str, mut value: Value, notes: &Notes) -> Value {
     let consequence = match name {
         "" => "left out".to_owned(),
         _ => format!("left out of {}", shorten(name)),
     };
     loop {
         let mut issues = Issues::default();
-        // Only the issues matter.
+        // Parsed only to collect the validation issues.
         let _ = WholeCall::read(&value, &mut issues);
         let Some(issue) = issues.0.first() else {
             return value;
@@ -241,7 +241,7 @@ impl Import {
             format!("cannot tell which policy applies to {call}; the configuration has policies for {names}")
         })?;
         let parts = policies.as_object().into_iter().flatten();
-        let setting = |(part, value)| (format!("calls.{call}.{part}"), typed(value));
+        let setting = |(part, value)| (format!("calls.{call}.{part}"), setting_text(value));
         Ok(parts.map(setting).collect())
     }
 
@@ -278,12 +278,12 @@ fn flatten(path: &str, value: &Value, into: &mut Vec<(String, String)>) {
                 flatten(&format!("{path}.{key}"), value, into);
             }
         }
-        _ => into.push((path.to_owned(), typed(value))),
+        _ => into.push((path.to_owned(), setting_text(value))),
     }
 }
 
 /// A value as `--set` takes it.
-fn typed(value: &Value) -> String {
+fn setting_text(value: &Value) -> String {
     match value {
         Value::String(text) => text.clone(),
         Value::Null => "none".to_owned(),

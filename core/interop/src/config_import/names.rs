@@ -8,7 +8,7 @@ use netsplit_base::params::shorten;
 use netsplit_formats::internal::ambiguous;
 use serde_json::Value;
 
-use super::fields::{Found, Notes};
+use super::fields::{CallJson, Notes};
 use super::proxy::Policy;
 use crate::input::Refusal;
 
@@ -39,15 +39,15 @@ pub(super) struct Entry {
 }
 
 /// Gives each distinct policy the shortest name that identifies it.
-pub(super) fn assign(entries: Vec<Entry>, notes: &Notes) -> BTreeMap<String, Found> {
+pub(super) fn assign(entries: Vec<Entry>, notes: &Notes) -> BTreeMap<String, CallJson> {
     let mut groups: BTreeMap<String, Vec<Entry>> = BTreeMap::new();
     for entry in entries {
         groups.entry(entry.callee.clone()).or_default().push(entry);
     }
-    let mut found = BTreeMap::new();
+    let mut by_name = BTreeMap::new();
     let mut numbers = BTreeMap::<String, usize>::new();
     for (callee, group) in &groups {
-        let is_uniform = (group.iter()).all(|one| one.policy.call == group[0].policy.call);
+        let is_uniform = (group.iter()).all(|entry| entry.policy.call == group[0].policy.call);
         let mut first = BTreeMap::new();
         let mut contested = BTreeSet::new();
         for Entry { label, policy, .. } in group {
@@ -63,7 +63,7 @@ pub(super) fn assign(entries: Vec<Entry>, notes: &Notes) -> BTreeMap<String, Fou
             } else {
                 qualified(callee, &[&entry.label])
             };
-            while (found.get(&name)).is_some_and(|other| *other != entry.policy.call) {
+            while (by_name.get(&name)).is_some_and(|other| *other != entry.policy.call) {
                 let number = numbers.entry(name.clone()).or_insert(1);
                 *number += 1;
                 name = format!("{name}:{number}");
@@ -82,10 +82,10 @@ pub(super) fn assign(entries: Vec<Entry>, notes: &Notes) -> BTreeMap<String, Fou
             for section in &entry.policy.sections {
                 notes.add_user(section, &name, &aliases);
             }
-            found.insert(name, entry.policy.call.clone());
+            by_name.insert(name, entry.policy.call.clone());
         }
     }
-    found
+    by_name
 }
 
 fn qualified(callee: &str, parts: &[&str]) -> String {
@@ -96,26 +96,26 @@ fn qualified(callee: &str, parts: &[&str]) -> String {
 
 /// Keeps the policy with this name or, failing that, the policies of this callee, route or virtual host.
 pub(super) fn select(
-    found: &mut BTreeMap<String, Found>,
+    policies: &mut BTreeMap<String, CallJson>,
     route: &str,
     notes: &Notes,
 ) -> Result<(), Refusal> {
-    let is_exact = found.contains_key(route);
+    let is_exact = policies.contains_key(route);
     let (aliased, prefix) = (notes.aliased(route), format!("{route}:"));
     let is_selected = |name: &str| {
         name == route || !is_exact && (aliased.contains(name) || name.starts_with(&prefix))
     };
-    if !found.keys().any(|name| is_selected(name)) {
+    if !policies.keys().any(|name| is_selected(name)) {
         let route = shorten(route);
         let problem = format!("the configuration has no route or policy named \"{route}\"");
-        if found.keys().all(String::is_empty) {
+        if policies.keys().all(String::is_empty) {
             return Err(format!("{problem}; its only policy has no name, so omit --route").into());
         }
-        let names = found.keys().cloned().collect();
+        let names = policies.keys().cloned().collect();
         return Err(ambiguous(problem, "route", names));
     }
-    found.retain(|name, _| is_selected(name));
-    let is_alias = !is_exact && !found.keys().any(|name| name.starts_with(&prefix));
+    policies.retain(|name, _| is_selected(name));
+    let is_alias = !is_exact && !policies.keys().any(|name| name.starts_with(&prefix));
     notes.retain(is_selected, is_alias.then_some(route));
     Ok(())
 }

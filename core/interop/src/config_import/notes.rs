@@ -1,4 +1,4 @@
-//! What a reader reports besides the policies: unsupported settings, applied defaults, and alternative names.
+//! An importer's output besides the policies: unsupported settings, applied defaults, and alternative names.
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -14,7 +14,7 @@ const MAX_REPEATS: usize = 3;
 /// Maximum length of a path in a note, in characters.
 const MAX_PATH: usize = 120;
 
-/// The report of a reader.
+/// Collects an importer's notes.
 #[derive(Default)]
 pub(super) struct Notes(RefCell<Report>);
 
@@ -23,7 +23,7 @@ struct Report {
     /// Paths and problems, in reading order.
     problems: Vec<(String, String)>,
     /// The parts of the file that apply to some policies only, by path.
-    sections: BTreeMap<String, Users>,
+    sections: BTreeMap<String, SectionPolicies>,
     /// Policy names by the product default that they use.
     defaults: BTreeMap<&'static str, BTreeSet<String>>,
     /// Policy names by an alternative name that `--route` accepts.
@@ -32,10 +32,10 @@ struct Report {
 
 /// The policies that a section of the file applies to.
 #[derive(Default)]
-struct Users {
+struct SectionPolicies {
     names: BTreeSet<String>,
     aliases: BTreeSet<String>,
-    /// The section whose users apply instead.
+    /// The section that this section was merged into, and whose policies its notes concern.
     merged_into: Option<String>,
 }
 
@@ -55,7 +55,7 @@ impl Notes {
         path.to_owned()
     }
 
-    /// Makes the notes of a section concern the users of the section `into`.
+    /// Attaches the notes of `section` to the policies that use the section `into`.
     pub(super) fn merge_section(&self, section: &str, into: &str) {
         if let Some(users) = self.0.borrow_mut().sections.get_mut(section) {
             users.merged_into = Some(into.to_owned());
@@ -92,7 +92,7 @@ impl Notes {
     /// Drops the notes of the policies that were not selected. An `alias` narrows the selection to the routes that have it.
     pub(super) fn retain(&self, is_selected: impl Fn(&str) -> bool, alias: Option<&str>) {
         let report = &mut *self.0.borrow_mut();
-        let is_used = |users: &Users| {
+        let is_used = |users: &SectionPolicies| {
             let merged = users.merged_into.as_ref();
             let users = merged
                 .and_then(|path| report.sections.get(path))
@@ -117,7 +117,7 @@ impl Notes {
     }
 
     /// The unsupported settings in reading order, then the defaults.
-    pub(super) fn said(self) -> Vec<String> {
+    pub(super) fn into_messages(self) -> Vec<String> {
         let report = self.0.into_inner();
         let (mut notes, mut seen) = (Vec::new(), BTreeSet::new());
         let mut repeats = BTreeMap::<_, usize>::new();

@@ -4,7 +4,7 @@ use netsplit_base::params::{Share, shorten};
 use netsplit_base::time::Span;
 use serde_json::{Value, json};
 
-use super::fields::{Fields, Found, UNAVAILABLE, of_status};
+use super::fields::{CallJson, Fields, UNAVAILABLE, failures_of_status};
 use super::message::NOT_MODELLED;
 
 /// Limits from this value up count as unlimited.
@@ -22,7 +22,7 @@ pub(super) const MAX_POOL_SIZE: u32 = 10_000;
 /// Call policies, with the product defaults that they contain.
 #[derive(Clone, PartialEq, Default)]
 pub(super) struct Policy {
-    pub(super) call: Found,
+    pub(super) call: CallJson,
     pub(super) defaults: Vec<&'static str>,
     /// Paths of the sections of the file that the policy comes from.
     pub(super) sections: Vec<String>,
@@ -171,7 +171,11 @@ impl Policy {
         let listed = self.call.0["retry"]["on"].clone();
         let listed = listed.as_array().into_iter().flatten();
         let mut failures: Vec<_> = listed.filter_map(Value::as_str).collect();
-        if self.grpc_failures.iter().all(|one| failures.contains(one)) {
+        if self
+            .grpc_failures
+            .iter()
+            .all(|failure| failures.contains(failure))
+        {
             return;
         }
         self.defaults.push(if self.is_http2 {
@@ -215,10 +219,10 @@ impl Policy {
     ) {
         let mut failures: Vec<&str> = Vec::new();
         for status in statuses {
-            if of_status(*status).is_empty() {
+            if failures_of_status(*status).is_empty() {
                 fields.note(key, &format!("status {status} is {NOT_MODELLED}"));
             }
-            failures.extend(of_status(*status));
+            failures.extend(failures_of_status(*status));
         }
         for condition in conditions {
             if let Some(known) = grpc_failures_of(condition) {
@@ -235,7 +239,8 @@ impl Policy {
         }
         self.call.retry_on(&failures);
         // The other conditions on connections apply only until the request is sent.
-        let covers_reset = |one: &&str| matches!(*one, "5xx" | "gateway-error" | "reset");
+        let covers_reset =
+            |condition: &&str| matches!(*condition, "5xx" | "gateway-error" | "reset");
         if failures.contains(&"refused") && !conditions.iter().any(covers_reset) {
             self.call.set("retry.after_reset", Some(false));
         }
@@ -289,12 +294,13 @@ impl Policy {
         errors: Option<u32>,
         (gateway_key, gateway_errors): (&str, Option<u32>),
     ) -> bool {
-        let lower = gateway_errors.filter(|gateway| errors.is_none_or(|all| *gateway < all));
+        let lower =
+            gateway_errors.filter(|gateway| errors.is_none_or(|threshold| *gateway < threshold));
         if lower.is_some() && errors.is_none() {
             let gateway = failures_of("gateway-error").unwrap_or_default();
             let counted: Vec<_> = gateway
                 .into_iter()
-                .filter(|one| *one != "not leader")
+                .filter(|failure| *failure != "not leader")
                 .collect();
             self.call.failures("eject.on", &counted);
         } else if lower.is_some() {
@@ -352,7 +358,10 @@ pub(super) fn split(list: &str) -> Vec<&str> {
 /// The failures that a `retry_on` condition covers.
 fn failures_of(condition: &str) -> Option<Vec<&'static str>> {
     const NO_RESPONSE: [&str; 2] = ["refused", "timeout"];
-    let gateway = [502, 503, 504].into_iter().flat_map(of_status).copied();
+    let gateway = [502, 503, 504]
+        .into_iter()
+        .flat_map(failures_of_status)
+        .copied();
     let gateway = gateway.chain(NO_RESPONSE);
     Some(match condition {
         "5xx" => gateway.chain(["error"]).collect(),

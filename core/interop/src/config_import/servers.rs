@@ -33,11 +33,11 @@ impl Default for Server {
 pub(super) struct Servers(Vec<Server>);
 
 impl Servers {
-    pub(super) fn new(all: impl Iterator<Item = Server>) -> Self {
-        let mut enabled: Vec<_> = all
-            .filter(|one| !one.is_disabled && one.weight > 0)
+    pub(super) fn new(servers: impl Iterator<Item = Server>) -> Self {
+        let mut enabled: Vec<_> = servers
+            .filter(|server| !server.is_disabled && server.weight > 0)
             .collect();
-        enabled.sort_by_key(|one| one.is_backup);
+        enabled.sort_by_key(|server| server.is_backup);
         Self(enabled)
     }
 
@@ -46,13 +46,13 @@ impl Servers {
     }
 
     pub(super) fn primaries(&self) -> u32 {
-        self.0.iter().filter(|one| !one.is_backup).count() as u32
+        self.0.iter().filter(|server| !server.is_backup).count() as u32
     }
 
     /// Sets the connection limit of each server, and returns their sum, if any server has a limit. A single server may be the address of
     /// several instances, so its limit is only a total, unless it `is_resolved` to several servers.
     pub(super) fn set_limits(&self, is_resolved: bool, policy: &mut Policy) -> Option<u32> {
-        let limits: Vec<_> = self.0.iter().map(|one| one.max_connections).collect();
+        let limits: Vec<_> = self.0.iter().map(|server| server.max_connections).collect();
         let sum = limits.iter().copied().reduce(u32::saturating_add);
         let sum = sum.filter(|sum| *sum > 0)?;
         let is_bounded = !is_resolved && !limits.contains(&0);
@@ -76,10 +76,13 @@ impl Servers {
         path: &str,
         notes: &Notes,
     ) {
-        let differ = self.0.iter().any(|one| one.weight != self.0[0].weight);
+        let differ = self
+            .0
+            .iter()
+            .any(|server| server.weight != self.0[0].weight);
         let is_weighted = differ && balance == "round-robin" && self.0.len() <= MAX_WEIGHTS;
         if is_weighted {
-            let weights: Value = self.0.iter().map(|one| one.weight).collect();
+            let weights: Value = self.0.iter().map(|server| server.weight).collect();
             policy.call.set("balance", Some("weighted"));
             policy.call.set("weights", Some(weights));
         } else {

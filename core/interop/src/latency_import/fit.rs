@@ -16,14 +16,14 @@ pub(super) type Point = (f64, Span);
 const MAX_POINTS: usize = 30;
 
 /// Percentiles that are kept when points are dropped.
-const USUAL: [f64; 6] = [0.5, 0.75, 0.9, 0.95, 0.99, 0.999];
+const STANDARD_PERCENTILES: [f64; 6] = [0.5, 0.75, 0.9, 0.95, 0.99, 0.999];
 
 /// The note on load generators with a closed loop.
 pub(super) const COORDINATED_OMISSION: &str = "Unless it runs at a fixed rate, this load generator waits for each response before its next request, so it under-reports tail latency (coordinated omission).";
 
 /// The result of a reader.
 pub(super) struct Extracted {
-    /// The format, as it continues "Read ...".
+    /// The name of the format, worded to follow "Read" in the summary.
     pub(super) format: String,
     /// The column or series that was read.
     pub(super) selection: Vec<String>,
@@ -78,13 +78,14 @@ impl Extracted {
     }
 
     pub(super) fn fit(mut self, request: &Request<'_>) -> Result<Reading, Refusal> {
-        self.points.sort_by(|one, other| one.0.total_cmp(&other.0));
+        self.points
+            .sort_by(|(left, _), (right, _)| left.total_cmp(right));
         self.points.dedup();
         self.check()?;
         let unit = self.describe_unit(request);
         let mut notes = missing_ends(&self.points);
         notes.append(&mut self.notes);
-        let points = thinned(&self.points);
+        let points = downsample(&self.points);
         let mut measured = Measured { points, notes };
         measured.distribution().check()?;
         measured.notes.extend(
@@ -183,12 +184,13 @@ fn missing_ends(points: &[Point]) -> Vec<String> {
 }
 
 /// At most [`MAX_POINTS`]: the ends, the usual percentiles, and then the points that interpolation would miss most.
-fn thinned(points: &[Point]) -> Vec<Point> {
+fn downsample(points: &[Point]) -> Vec<Point> {
     if points.len() <= MAX_POINTS {
         return points.to_vec();
     }
     let last = points.len() - 1;
-    let usual = USUAL.map(|usual| points.partition_point(|point| point.0 < usual).min(last));
+    let usual =
+        STANDARD_PERCENTILES.map(|usual| points.partition_point(|point| point.0 < usual).min(last));
     let mut kept = [&[0], &usual[..], &[last]].concat();
     kept.dedup();
     while kept.len() < MAX_POINTS {
@@ -197,7 +199,7 @@ fn thinned(points: &[Point]) -> Vec<Point> {
             (ends[0] + 1..ends[1])
                 .map(move |index| (index, relative_error(from, points[index], to)))
         });
-        let Some((worst, _)) = errors.max_by(|one, other| one.1.total_cmp(&other.1)) else {
+        let Some((worst, _)) = errors.max_by(|(_, left), (_, right)| left.total_cmp(right)) else {
             break;
         };
         kept.insert(kept.partition_point(|index| *index < worst), worst);

@@ -48,20 +48,20 @@ pub(super) fn text(lines: &[&str]) -> Vec<Series> {
 /// Reads the histograms of a JSON report that hold times.
 pub(super) fn json(report: &Json) -> Vec<Series> {
     let histogram = |name: &&str| {
-        let own = &report[*name];
+        let histogram = &report[*name];
         let points = |list: &str, percent: &str, latency: &str| {
-            let rows = own[list].as_array().into_iter().flatten();
+            let rows = histogram[list].as_array().into_iter().flatten();
             rows.filter_map(|row| row[percent].as_f64().zip(row[latency].as_f64()))
                 .collect()
         };
-        let range = own["Min"].as_f64().zip(own["Max"].as_f64())?;
+        let range = histogram["Min"].as_f64().zip(histogram["Max"].as_f64())?;
         series(
             name,
             range,
             points("Percentiles", "Percentile", "Value"),
             points("Data", "Percent", "End"),
         )
-        .map(|series| series.with_mean(own["Avg"].as_f64().and_then(Value::plain)))
+        .map(|series| series.with_mean(histogram["Avg"].as_f64().and_then(Value::plain)))
     };
     let names = [
         ALL_REQUESTS[1],
@@ -80,14 +80,16 @@ fn series(
 ) -> Option<Series> {
     targets.first().or(buckets.first())?;
     buckets.dedup_by_key(|bucket| bucket.0);
-    let lowest = targets.iter().fold((100.0, max), |low, own| {
-        (own.0.min(low.0), own.1.min(low.1))
-    });
-    buckets.retain(|own| own.0 < lowest.0 && own.1 <= lowest.1);
+    let lowest = targets
+        .iter()
+        .fold((100.0, max), |low, &(percent, latency)| {
+            (percent.min(low.0), latency.min(low.1))
+        });
+    buckets.retain(|&(percent, latency)| percent < lowest.0 && latency <= lowest.1);
     let inner = buckets
         .into_iter()
         .chain(targets)
-        .filter(|own| 0.0 < own.0 && own.0 < 100.0);
+        .filter(|&(percent, _)| 0.0 < percent && percent < 100.0);
     let values = inner
         .chain([(0.0, min), (100.0, max)])
         .filter_map(|(percent, latency)| {

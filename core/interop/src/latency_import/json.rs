@@ -21,7 +21,7 @@ use super::values::{MILLISECOND, NANOSECOND, Notation, SECOND, Value, probabilit
 use crate::input::Refusal;
 
 /// Number of records from which the fields are taken.
-const PREVIEW: usize = 100;
+const PREVIEW_ROWS: usize = 100;
 
 /// Maximum length of the path of a series in a summary.
 const MAX_PATH: usize = 300;
@@ -61,7 +61,11 @@ pub(super) fn read(
             .head()
             .lines()
             .filter_map(|line| serde_json::from_str(line).ok());
-        let mut records = Records::new(&preview.take(PREVIEW).collect::<Vec<_>>(), None, request)?;
+        let mut records = Records::new(
+            &preview.take(PREVIEW_ROWS).collect::<Vec<_>>(),
+            None,
+            request,
+        )?;
         input.for_each_line(|number, line| {
             let record = serde_json::from_str(line);
             records.add(number, &record.unwrap_or_else(|_| Json::from(line)))
@@ -70,27 +74,27 @@ pub(super) fn read(
     }
     let document = serde_json::from_str(input.whole("a JSON document")?);
     let document: Json = document.map_err(|error| format!("invalid JSON: {error}"))?;
-    if let Some((format, all)) = listed_percentiles(&document) {
+    if let Some((format, all_series)) = listed_percentiles(&document) {
         request.forbid_column(format)?;
         let mut extracted = select(
             format,
-            &all,
+            &all_series,
             |name| name == fortio::ALL_REQUESTS[1],
             request,
         )?;
         extracted.notes.push(COORDINATED_OMISSION.to_owned());
         return Ok(extracted);
     }
-    let mut all = Vec::new();
-    collect(&document, "", None, &mut all);
-    match sole_array(&document).filter(|_| all.is_empty()) {
+    let mut all_series = Vec::new();
+    collect(&document, "", None, &mut all_series);
+    match sole_array(&document).filter(|_| all_series.is_empty()) {
         Some((key, items)) => {
             // Numbers in an array are records with one field, named like the array.
             let record = |item: &Json| match item {
                 Json::Object(_) => item.clone(),
                 _ => Json::Object(Map::from_iter([(shorten(key), item.clone())])),
             };
-            let preview: Vec<_> = items.iter().take(PREVIEW).map(record).collect();
+            let preview: Vec<_> = items.iter().take(PREVIEW_ROWS).map(record).collect();
             let outer = stated_unit(&document).map(|(_, unit)| unit);
             let mut records = Records::new(&preview, outer, request)?;
             for (number, item) in (1..).zip(items) {
@@ -98,7 +102,7 @@ pub(super) fn read(
             }
             records.finish()
         }
-        None => summary(&document, all, request),
+        None => summary(&document, all_series, request),
     }
 }
 
@@ -147,7 +151,7 @@ fn stated_unit(json: &Json) -> Option<(&String, Span)> {
 
 /// Collects every object with percentiles as a series, named by its path. `outer` is the unit that an enclosing object states.
 /// The parser limits the depth to 128.
-fn collect(json: &Json, path: &str, outer: Option<Span>, all: &mut Vec<Series>) {
+fn collect(json: &Json, path: &str, outer: Option<Span>, all_series: &mut Vec<Series>) {
     let child = |key: &str| format!("{path}{}{key}", if path.is_empty() { "" } else { "." });
     match json {
         _ if path.len() > MAX_PATH => {}
@@ -161,7 +165,7 @@ fn collect(json: &Json, path: &str, outer: Option<Span>, all: &mut Vec<Series>) 
                     item,
                     &child(item["name"].as_str().unwrap_or(&index.to_string())),
                     outer,
-                    all,
+                    all_series,
                 );
             }
         }
@@ -200,10 +204,10 @@ fn collect(json: &Json, path: &str, outer: Option<Span>, all: &mut Vec<Series>) 
                         series.add_unread(key, json.as_str().unwrap_or_default());
                     }
                 }
-                all.push(series);
+                all_series.push(series);
             }
             for (key, json) in fields {
-                collect(json, &child(key), unit.or(outer), all);
+                collect(json, &child(key), unit.or(outer), all_series);
             }
         }
         Json::Null | Json::Bool(_) | Json::Number(_) | Json::String(_) => {}
@@ -213,15 +217,16 @@ fn collect(json: &Json, path: &str, outer: Option<Span>, all: &mut Vec<Series>) 
 /// Reads the percentiles of a summary, with the unit and the usual series of the tool that wrote it.
 fn summary(
     document: &Json,
-    mut all: Vec<Series>,
+    mut all_series: Vec<Series>,
     request: &Request<'_>,
 ) -> Result<Extracted, Refusal> {
     request.forbid_column("a JSON summary")?;
     let is_k6 = |series: &Series| {
         series.name.contains("_req_duration") || series.name.contains("iteration_duration")
     };
-    let (format, unit, usual, is_closed_loop): (_, _, &[&str], _) = if all.iter().any(is_k6) {
-        for series in &mut all {
+    let (format, unit, usual, is_closed_loop): (_, _, &[&str], _) = if all_series.iter().any(is_k6)
+    {
+        for series in &mut all_series {
             let name = series
                 .name
                 .trim_start_matches("results.")
@@ -237,12 +242,12 @@ fn summary(
             false,
         )
     } else if document["latencyPercentiles"].is_object() {
-        all.retain(|series| series.name.contains("Percentiles"));
+        all_series.retain(|series| series.name.contains("Percentiles"));
         let ends = [(0.0, "fastest"), (1.0, "slowest")];
         let ends = ends
             .iter()
             .filter_map(|(at, key)| Some((*at, value(&document["summary"][key])?)));
-        if let Some(series) = all
+        if let Some(series) = all_series
             .iter_mut()
             .find(|series| series.name == "latencyPercentiles")
         {
@@ -263,26 +268,26 @@ fn summary(
             .find(|(key, _)| names_unit(key));
         if let Some((_, Json::String(text))) = stated
             && request.unit.is_none()
-            && all.iter().all(|series| series.unit.is_none())
+            && all_series.iter().all(|series| series.unit.is_none())
         {
             unit_cell(text).map_err(ambiguous_unit)?;
         }
-        return other_summary(&all, request);
+        return other_summary(&all_series, request);
     };
-    for series in &mut all {
+    for series in &mut all_series {
         series.unit = series.unit.or(unit);
     }
-    let mut extracted = select(format, &all, |name| usual.contains(&name), request)?;
+    let mut extracted = select(format, &all_series, |name| usual.contains(&name), request)?;
     extracted
         .notes
         .extend(is_closed_loop.then(|| COORDINATED_OMISSION.to_owned()));
     Ok(extracted)
 }
 
-/// In a summary of an unknown tool, only a series that is named as a latency or a total is read unasked.
-fn other_summary(all: &[Series], request: &Request<'_>) -> Result<Extracted, Refusal> {
+/// Reads an unknown tool's summary. Without `--series`, only a series named as a latency or a total is selected.
+fn other_summary(all_series: &[Series], request: &Request<'_>) -> Result<Extracted, Refusal> {
     let is_usual = |name: &str| Name::new(name).is_latency() || Name::new(name).is_total();
-    if let [series] = all
+    if let [series] = all_series
         && request.series.is_none()
         && series.unit.is_none()
         && !is_usual(&series.name)
@@ -291,7 +296,7 @@ fn other_summary(all: &[Series], request: &Request<'_>) -> Result<Extracted, Ref
         let problem = "cannot tell which percentiles in the JSON are latencies".to_owned();
         return Err(ambiguous(problem, "series", vec![series.name.clone()]));
     }
-    select("a JSON summary", all, is_usual, request)
+    select("a JSON summary", all_series, is_usual, request)
 }
 
 /// Collects one field of records.
@@ -314,9 +319,12 @@ impl<'a> Records<'a> {
         let is_rank = |key: &String| {
             ["percentile", "percentage", "quantile"]
                 .iter()
-                .any(|own| key.eq_ignore_ascii_case(own))
+                .any(|name| key.eq_ignore_ascii_case(name))
         };
-        if request.column.is_none() && first.as_object().is_some_and(|own| own.keys().any(is_rank))
+        if request.column.is_none()
+            && first
+                .as_object()
+                .is_some_and(|fields| fields.keys().any(is_rank))
         {
             let problem = "expected one JSON record per request, found one per percentile; write the percentiles as p50=20ms p99=180ms";
             return Err(problem.to_owned().into());

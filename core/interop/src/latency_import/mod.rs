@@ -122,16 +122,16 @@ fn extract(input: Input<'_>, request: &Request<'_>) -> Result<Extracted, Refusal
     }
     match layout {
         Some(layout) => table::read(&layout, input, request),
-        None => Err(unknown(input.head())),
+        None => Err(unknown_format(input.head())),
     }
 }
 
-/// The minimum of data that states none.
+/// The minimum latency to assume if the data states none.
 fn assumed_minimum(lowest: Span) -> Span {
     lowest.scaled(0.5)
 }
 
-fn unknown(text: &str) -> Refusal {
+fn unknown_format(text: &str) -> Refusal {
     let found = shorten(text.trim().lines().next().unwrap_or_default());
     format!(
         "expected at least two percentiles (such as p50=20ms p99=180ms), a table or list of latency samples, a load test report or Prometheus metrics, found \"{found}\""

@@ -1,4 +1,4 @@
-//! What the name of a column, JSON field or metric says about its values.
+//! Classifies the name of a column, JSON field or metric: latency, percentile, unit or other quantity.
 
 use std::collections::BTreeMap;
 
@@ -7,15 +7,16 @@ use netsplit_base::time::Span;
 use super::values;
 
 /// Words that name a latency.
-const LATENCY: &str = "latency latencies lat duration durations elapsed rtt rt took responsetime roundtrip latenz dauer antwortzeit \
+const LATENCY_WORDS: &str = "latency latencies lat duration durations elapsed rtt rt took responsetime roundtrip latenz dauer antwortzeit \
     latence durée latencia duración latência duração";
 
 /// Words that name another quantity, or a statistic of several latencies.
-const OTHER: &str = "timestamp ts epoch unix date start started end ended at offset id index seq count requests bytes size kb mb \
+const NON_LATENCY_WORDS: &str = "timestamp ts epoch unix date start started end ended at offset id index seq count requests bytes size kb mb \
     status code rate rps qps throughput per percent timeout limit threshold budget avg average mean std stddev stdev sum jitter";
 
 /// Words that do not tell one group of percentile columns from another.
-const FILLER: &str = "line percentile percentiles pct perc response res resp time times total in";
+const FILLER_WORDS: &str =
+    "line percentile percentiles pct perc response res resp time times total in";
 
 fn is_among(list: &str, word: &str) -> bool {
     list.split(' ').any(|known| known == word)
@@ -56,7 +57,7 @@ impl Name {
         let is_rate = matches!(divisor, Some("s" | "sec" | "second"))
             && !words
                 .iter()
-                .any(|word| is_among(LATENCY, word) || word == "time");
+                .any(|word| is_among(LATENCY_WORDS, word) || word == "time");
         Self { words, is_rate }
     }
 
@@ -85,13 +86,13 @@ impl Name {
 
     /// Whether it names a latency, as `duration` and `Response Time` do.
     pub(super) fn is_latency(&self) -> bool {
-        self.has(LATENCY)
+        self.has(LATENCY_WORDS)
             || (self.has("response resp res request service") && self.has("time times"))
     }
 
     /// Whether it names something other than single latencies.
     pub(super) fn is_other(&self) -> bool {
-        self.is_rate || self.has(OTHER) || self.percentile().is_some()
+        self.is_rate || self.has(NON_LATENCY_WORDS) || self.percentile().is_some()
     }
 
     /// Whether it names the row of all requests in a report.
@@ -111,11 +112,11 @@ impl Name {
             && self.unit() == percentile.unit()
     }
 
-    /// The words that say whose percentile this is: `ttfb` in `ttfb_p99_ms`, and none in `p99 latency`.
+    /// The quantity that a percentile's name refers to: `ttfb` in `ttfb_p99_ms`, and none in `p99 latency`.
     pub(super) fn subject(&self) -> String {
         let is_subject = |word: &&str| {
-            !is_among(FILLER, word)
-                && !is_among(LATENCY, word)
+            !is_among(FILLER_WORDS, word)
+                && !is_among(LATENCY_WORDS, word)
                 && values::percentile(word).is_none()
                 && word.parse::<f64>().is_err()
                 && values::unit(word).is_none()
@@ -129,7 +130,7 @@ impl Name {
 pub(super) fn names_unit(title: &str) -> bool {
     let name = Name::new(title);
     let is_known =
-        |word: &String| is_among("unit units time base", word) || is_among(LATENCY, word);
+        |word: &String| is_among("unit units time base", word) || is_among(LATENCY_WORDS, word);
     name.has("unit units") && name.words.iter().all(is_known)
 }
 
@@ -146,7 +147,9 @@ pub(super) fn unknown_unit(title: &str) -> Option<&str> {
         .unwrap_or(inside);
     let is_word = !word.is_empty() && word.chars().all(char::is_alphabetic);
     let name = Name::new(word);
-    let is_known = name.has(FILLER) || name.has(LATENCY) || name.has("avg average mean median max");
+    let is_known = name.has(FILLER_WORDS)
+        || name.has(LATENCY_WORDS)
+        || name.has("avg average mean median max");
     (is_word && !is_known && Name::new(title).unit().is_none()).then_some(word)
 }
 

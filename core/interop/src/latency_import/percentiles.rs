@@ -50,19 +50,22 @@ impl Series {
     }
 }
 
-/// Extracts the requested or the usual series.
+/// Extracts the requested series, or else the format's default series.
 pub(super) fn select(
     format: &str,
-    all: &[Series],
+    all_series: &[Series],
     is_usual: impl Fn(&str) -> bool,
     request: &Request<'_>,
 ) -> Result<Extracted, Refusal> {
-    if all.is_empty() {
+    if all_series.is_empty() {
         return Err(format!("expected at least two percentiles in {format}, found none").into());
     }
-    let names: Vec<&str> = all.iter().map(|series| series.name.as_str()).collect();
+    let names: Vec<&str> = all_series
+        .iter()
+        .map(|series| series.name.as_str())
+        .collect();
     let index = request.choose_series(&names, is_usual)?;
-    let series = &all[index];
+    let series = &all_series[index];
     let mut extracted = Extracted::percentiles(format, &series.values, request.unit(series.unit));
     extracted.mean = series
         .mean
@@ -78,9 +81,9 @@ pub(super) fn select(
             .notes
             .push(format!("{title} has no value, so it is not used."));
     }
-    if all.len() > 1 || series.name != UNNAMED {
+    if all_series.len() > 1 || series.name != UNNAMED {
         let name = quoted("series", &numbered(&names)[index]);
-        let others = (all.len() > 1).then(|| format!(" (one of {})", all.len()));
+        let others = (all_series.len() > 1).then(|| format!(" (one of {})", all_series.len()));
         extracted.selection.push(name + &others.unwrap_or_default());
     }
     Ok(extracted)
@@ -116,8 +119,8 @@ pub(super) fn leading_value(words: &[&str]) -> Option<(Value, usize)> {
             .filter(|_| is_paired)
             .zip(Some(length))
     };
-    if let Some(found) = (2..=6).rev().find_map(compound) {
-        return Some(found);
+    if let Some(parsed) = (2..=6).rev().find_map(compound) {
+        return Some(parsed);
     }
     let unit_at = |index: usize| {
         let is_label = words.get(index) == Some(&"min")
@@ -217,12 +220,12 @@ pub(super) fn detect(text: &str) -> bool {
 /// Reads percentiles. A heading, another label or a repeated percentile starts another series.
 pub(super) fn read(text: &str, request: &Request<'_>) -> Result<Extracted, Refusal> {
     request.forbid_column(FORMAT)?;
-    let mut all: Vec<Series> = Vec::new();
+    let mut all_series: Vec<Series> = Vec::new();
     let (mut heading, mut label) = (String::new(), String::new());
     let mut means = Vec::new();
     for (index, text) in text.lines().enumerate() {
         let line = Line::parse(text);
-        let is_sole = line.label.is_empty() && words(text).len() > 1 && !all.is_empty();
+        let is_sole = line.label.is_empty() && words(text).len() > 1 && !all_series.is_empty();
         if let Some(word) = line
             .incomplete
             .filter(|_| !line.values.is_empty() || is_sole)
@@ -240,7 +243,7 @@ pub(super) fn read(text: &str, request: &Request<'_>) -> Result<Extracted, Refus
             }
             continue;
         };
-        let continues = all.last().is_some_and(|series| {
+        let continues = all_series.last().is_some_and(|series| {
             let repeats = series.values.iter().take(200).any(|(at, _)| at == first);
             heading.is_empty() && !repeats && (line.label == label || line.label.is_empty())
         });
@@ -249,21 +252,21 @@ pub(super) fn read(text: &str, request: &Request<'_>) -> Result<Extracted, Refus
             let name = Some(name.trim())
                 .filter(|name| !name.is_empty())
                 .unwrap_or(UNNAMED);
-            all.push(Series::new(name, Vec::new(), Name::new(name).unit()));
+            all_series.push(Series::new(name, Vec::new(), Name::new(name).unit()));
             (heading, label) = (String::new(), line.label);
         }
-        if let Some(series) = all.last_mut() {
+        if let Some(series) = all_series.last_mut() {
             series.values.extend(line.values);
             series.mean = series.mean.or(line.mean);
         }
     }
-    if all.len() > 1 {
-        all.retain(Series::has_percentiles);
+    if all_series.len() > 1 {
+        all_series.retain(Series::has_percentiles);
     }
     // Among several series, a mean on a line of its own could belong to the one above or below.
-    if let [series] = &mut all[..] {
+    if let [series] = &mut all_series[..] {
         let mean = only(means.iter().filter(|(name, _)| *name == label));
         series.mean = series.mean.or(mean.map(|(_, mean)| *mean));
     }
-    select(FORMAT, &all, |_| false, request)
+    select(FORMAT, &all_series, |_| false, request)
 }

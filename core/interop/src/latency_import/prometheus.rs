@@ -16,17 +16,17 @@ use crate::input::Refusal;
 /// Maximum number of series of histograms and summaries that match the selection.
 const MAX_SERIES: usize = 20_000;
 
-/// Maximum total size of their lines.
+/// Maximum total size of the matching series' lines, in bytes.
 const MAX_KEPT_BYTES: usize = 64_000_000;
 
 /// Maximum number of buckets or quantiles in a series.
 const MAX_BUCKETS: usize = 1000;
 
 /// Prefixes of the metrics that client libraries add about their runtime.
-const RUNTIME: [&str; 5] = ["go_", "jvm_", "nodejs_", "python_", "process_"];
+const RUNTIME_PREFIXES: [&str; 5] = ["go_", "jvm_", "nodejs_", "python_", "process_"];
 
 /// Probabilities of buckets are rounded to millionths.
-const STEPS: f64 = 1e6;
+const PROBABILITY_STEPS: f64 = 1e6;
 
 /// A line with a metric name, labels and a value.
 struct Sample<'a> {
@@ -110,7 +110,7 @@ struct Scrape<'a> {
     name: &'a str,
     labels: BTreeMap<&'a str, &'a str>,
     families: BTreeMap<String, Family>,
-    /// Some of the series that do not match, as a choice.
+    /// Some series that do not match, to suggest in an error.
     others: Vec<String>,
     series: usize,
     bytes: usize,
@@ -228,11 +228,11 @@ impl<'a> Scrape<'a> {
             return Ok(());
         }
         let family = self.families.entry(name.to_owned()).or_default();
-        let all = match kind {
+        let by_labels = match kind {
             Kind::Histogram => &mut family.histograms,
             Kind::Summary => &mut family.summaries,
         };
-        let bounds = all.entry(labels).or_default();
+        let bounds = by_labels.entry(labels).or_default();
         self.series += usize::from(bounds.is_empty());
         match bounds.insert(bound.to_bits(), sample.value) {
             Some(_) => family.repeats = true,
@@ -251,15 +251,17 @@ impl<'a> Scrape<'a> {
         Ok(())
     }
 
-    /// The named metric, else the only latency metric with observations. Metrics of the runtime are never the usual reading.
+    /// The requested metric, else the only latency metric with observations. Runtime metrics are never the default.
     fn choose_family(&self, request: &Request<'_>) -> Result<(&str, &Family), Refusal> {
         let has_data = |family: &Family| {
             let series = family.histograms.values().chain(family.summaries.values());
             series.flat_map(Bounds::values).any(|value| *value > 0.0)
         };
-        let all = self.families.iter().filter(|(_, family)| has_data(family));
-        let all: Vec<_> = all.map(|(name, family)| (name.as_str(), family)).collect();
-        if all.is_empty() {
+        let families = self.families.iter().filter(|(_, family)| has_data(family));
+        let families: Vec<_> = families
+            .map(|(name, family)| (name.as_str(), family))
+            .collect();
+        if families.is_empty() {
             return Err(match request.series.filter(|_| self.families.is_empty()) {
                 Some(wanted) => missing("series", wanted, self.others.clone()),
                 None => "the input has no Prometheus histogram or summary with any observations"
@@ -268,12 +270,14 @@ impl<'a> Scrape<'a> {
             });
         }
         let is_latency = |name: &str| {
-            let is_runtime = RUNTIME.iter().any(|prefix| name.starts_with(prefix));
+            let is_runtime = RUNTIME_PREFIXES
+                .iter()
+                .any(|prefix| name.starts_with(prefix));
             let is_time = stated_unit(name).is_some() || Name::new(name).is_latency();
-            let is_sole = all.len() == 1 && !Name::new(name).is_other();
+            let is_sole = families.len() == 1 && !Name::new(name).is_other();
             !self.name.is_empty() || (!is_runtime && (is_time || is_sole))
         };
-        let latencies: Vec<_> = all
+        let latencies: Vec<_> = families
             .iter()
             .copied()
             .filter(|(name, _)| is_latency(name))
@@ -281,7 +285,7 @@ impl<'a> Scrape<'a> {
         only(latencies.iter().copied()).ok_or_else(|| {
             let problem = format!("expected one latency metric, found {}", latencies.len());
             let offered = if latencies.is_empty() {
-                &all
+                &families
             } else {
                 &latencies
             };
@@ -304,8 +308,8 @@ fn choose_labels<'a>(
 }
 
 /// The quantiles of the only series with observations. Quantiles of several series cannot be combined.
-fn summary(name: &str, all: &BTreeMap<String, Bounds>) -> Result<Quantiles, Refusal> {
-    let observed = all
+fn summary(name: &str, by_labels: &BTreeMap<String, Bounds>) -> Result<Quantiles, Refusal> {
+    let observed = by_labels
         .iter()
         .filter(|(_, bounds)| bounds.values().any(|value| *value > 0.0));
     let Some((_, bounds)) = only(observed.clone()) else {
@@ -332,9 +336,9 @@ fn summary(name: &str, all: &BTreeMap<String, Bounds>) -> Result<Quantiles, Refu
 }
 
 /// Adds up the series, bucket by bucket.
-fn histogram(name: &str, all: &BTreeMap<String, Bounds>) -> Result<Quantiles, Refusal> {
+fn histogram(name: &str, by_labels: &BTreeMap<String, Bounds>) -> Result<Quantiles, Refusal> {
     let mut sums = Bounds::new();
-    for (labels, bounds) in all {
+    for (labels, bounds) in by_labels {
         let series = || shorten(&format!("{name}{labels}"));
         if !bounds.contains_key(&f64::INFINITY.to_bits()) {
             return Err(format!(
@@ -354,7 +358,7 @@ fn histogram(name: &str, all: &BTreeMap<String, Bounds>) -> Result<Quantiles, Re
         }
         if !sums.is_empty() && !sums.keys().eq(bounds.keys()) {
             let problem = "the series of this histogram cannot be combined, because their bucket boundaries differ";
-            return Err(choose_labels(problem.to_owned(), name, all.keys()));
+            return Err(choose_labels(problem.to_owned(), name, by_labels.keys()));
         }
         for (bound, count) in bounds {
             *sums.entry(*bound).or_default() += count;
@@ -363,7 +367,7 @@ fn histogram(name: &str, all: &BTreeMap<String, Bounds>) -> Result<Quantiles, Re
     let total = sums.pop_last().map_or(0.0, |(_, total)| total);
     let amount = format!(
         "{} series added up, {} with {total} observations",
-        all.len(),
+        by_labels.len(),
         counted(sums.len() as u64 + 1, "bucket")
     );
     Ok((cumulative(&sums, total), amount))
@@ -374,7 +378,10 @@ fn cumulative(counts: &Bounds, total: f64) -> Vec<(f64, Value)> {
     let mut points: Vec<(f64, f64)> = Vec::new();
     let (mut reached, mut lower) = (0.0, 0.0);
     for (bound, count) in counts {
-        let (upper, steps) = (f64::from_bits(*bound), (count / total * STEPS).round());
+        let (upper, steps) = (
+            f64::from_bits(*bound),
+            (count / total * PROBABILITY_STEPS).round(),
+        );
         if steps > reached {
             match points.last().copied() {
                 None => points.push((0.0, lower)),
@@ -388,12 +395,12 @@ fn cumulative(counts: &Bounds, total: f64) -> Vec<(f64, Value)> {
         }
         lower = upper;
     }
-    // Observations above the last limit start there.
-    if reached + 1.0 < STEPS && points.last().is_some_and(|(_, end)| *end < lower) {
+    // Observations in the `+Inf` bucket start at the last finite bound.
+    if reached + 1.0 < PROBABILITY_STEPS && points.last().is_some_and(|(_, end)| *end < lower) {
         points.push((reached + 1.0, lower));
     }
     let points = points.into_iter();
     points
-        .map(|(steps, limit)| (steps / STEPS, Value::Plain(limit)))
+        .map(|(steps, limit)| (steps / PROBABILITY_STEPS, Value::Plain(limit)))
         .collect()
 }

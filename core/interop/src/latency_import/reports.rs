@@ -131,9 +131,9 @@ impl Tool {
     pub(super) fn read(&self, text: &str, request: &Request<'_>) -> Result<Extracted, Refusal> {
         request.forbid_column(self.format)?;
         let lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
-        let mut all = (self.parse)(&lines.collect::<Vec<_>>());
-        all.retain(Series::has_percentiles);
-        if all.is_empty() && self.format == WRK {
+        let mut all_series = (self.parse)(&lines.collect::<Vec<_>>());
+        all_series.retain(Series::has_percentiles);
+        if all_series.is_empty() && self.format == WRK {
             let problem = "the wrk report has no latency distribution; run wrk with --latency";
             return Err(problem.to_owned().into());
         }
@@ -143,7 +143,7 @@ impl Tool {
                 || name == fortio::ALL_REQUESTS[0]
                 || Name::new(name).is_total()
         };
-        let mut extracted = select(self.format, &all, is_usual, request)?;
+        let mut extracted = select(self.format, &all_series, is_usual, request)?;
         if self.format == LOCUST || self.format == WRK {
             extracted.widen_ends();
         }
@@ -198,7 +198,7 @@ fn distribution(lines: &[&str]) -> Vec<(f64, Value)> {
 
 /// Reads the distributions of wrk and wrk2. wrk2 adds a spectrum in milliseconds, which supplies the points below the median.
 fn wrk(lines: &[&str]) -> Vec<Series> {
-    let (mut all, mut max, mut mean) = (Vec::<Series>::new(), None, None);
+    let (mut all_series, mut max, mut mean) = (Vec::<Series>::new(), None, None);
     for (index, line) in lines.iter().enumerate() {
         let rest = &lines[index + 1..];
         if line.starts_with("Latency Distribution") {
@@ -211,12 +211,12 @@ fn wrk(lines: &[&str]) -> Vec<Series> {
                 values.extend(max.take().map(|max| (1.0, max)));
                 UNNAMED
             };
-            all.push(Series::new(name, values, None).with_mean(mean.take()));
+            all_series.push(Series::new(name, values, None).with_mean(mean.take()));
         } else if let ["Latency", average, _, longest, _] = words(line)[..] {
             mean = Notation::Unknown.value(average);
             max = Notation::Unknown.value(longest);
         } else if is_spectrum_header(line)
-            && let Some(series) = all.last_mut()
+            && let Some(series) = all_series.last_mut()
             && let Some((first, Value::Time(limit))) = series.values.first().copied()
         {
             let lower = spectrum(rest).into_iter().filter(|(at, _)| *at < first);
@@ -226,27 +226,27 @@ fn wrk(lines: &[&str]) -> Vec<Series> {
                 .extend(lower.map(|(at, value)| (at, time(value))));
         }
     }
-    all
+    all_series
 }
 
 /// Reads ab's percentiles, and the minimum from its `Total:` row.
 fn ab(lines: &[&str]) -> Vec<Series> {
-    let (mut all, mut min, mut mean) = (Vec::new(), None, None);
+    let (mut all_series, mut min, mut mean) = (Vec::new(), None, None);
     for (index, line) in lines.iter().enumerate() {
         if let Some(times) = line.strip_prefix("Total:") {
             [min, mean] = [0, 1].map(|index| Notation::Unknown.value(words(times).get(index)?));
         } else if line.starts_with(AB_HEADING) {
             let mut values = distribution(&lines[index + 1..]);
             values.extend(min.take().map(|min| (0.0, min)));
-            all.push(Series::new(UNNAMED, values, Some(MILLISECOND)).with_mean(mean.take()));
+            all_series.push(Series::new(UNNAMED, values, Some(MILLISECOND)).with_mean(mean.take()));
         }
     }
-    all
+    all_series
 }
 
 /// Reads the distribution, and the `Fastest` and `Slowest` before it.
 fn hey_or_oha(lines: &[&str]) -> Vec<Series> {
-    let (mut all, mut ends, mut mean) = (Vec::new(), Vec::new(), None);
+    let (mut all_series, mut ends, mut mean) = (Vec::new(), Vec::new(), None);
     for (index, line) in lines.iter().enumerate() {
         if let Some((label @ ("Fastest" | "Slowest"), time)) = line.split_once(':') {
             let value = leading_value(&words(time)).map(|(value, _)| value);
@@ -258,10 +258,10 @@ fn hey_or_oha(lines: &[&str]) -> Vec<Series> {
             // With too few requests for a percentile, hey prints "0% in 0.0000 secs" in its place.
             values.retain(|(at, _)| *at > 0.0);
             values.append(&mut ends);
-            all.push(Series::new(UNNAMED, values, None).with_mean(mean.take()));
+            all_series.push(Series::new(UNNAMED, values, None).with_mean(mean.take()));
         }
     }
-    all
+    all_series
 }
 
 /// The columns after `Name` in the header of Locust's percentile table: a probability, or `None` for the request count.
@@ -274,7 +274,7 @@ fn locust_columns(line: &str) -> Option<Vec<Option<f64>>> {
 
 /// Reads the rows of Locust's percentile table, each with the minimum and maximum from the statistics table before it.
 fn locust(lines: &[&str]) -> Vec<Series> {
-    let (mut all, mut columns, mut ends) = (Vec::new(), Vec::new(), BTreeMap::new());
+    let (mut all_series, mut columns, mut ends) = (Vec::new(), Vec::new(), BTreeMap::new());
     let number = |word: &str| Notation::Unknown.value(word);
     for line in lines.iter().filter(|line| !line.starts_with("--")) {
         if let Some(header) = locust_columns(line) {
@@ -297,10 +297,11 @@ fn locust(lines: &[&str]) -> Vec<Series> {
             let values = (columns.iter().zip(numbers))
                 .filter_map(|(at, value)| Some(((*at)?, value)))
                 .chain(extremes.filter_map(|(at, value)| Some((at, value?))));
-            all.push(Series::new(&name, values.collect(), Some(MILLISECOND)).with_mean(mean));
+            all_series
+                .push(Series::new(&name, values.collect(), Some(MILLISECOND)).with_mean(mean));
         }
     }
-    all
+    all_series
 }
 
 /// The latencies below the titles that name a percentile; none if the cells do not line up with the titles.
@@ -324,7 +325,7 @@ fn is_memtier_header(line: &str) -> bool {
 
 /// Reads the rows of each statistics table, in milliseconds. Titles such as `p99 Latency` have two words.
 fn memtier(lines: &[&str]) -> Vec<Series> {
-    let (mut all, mut titles) = (Vec::new(), Vec::new());
+    let (mut all_series, mut titles) = (Vec::new(), Vec::new());
     for line in lines {
         let cells: Vec<_> = line.split_whitespace().collect();
         if is_memtier_header(line) {
@@ -332,46 +333,49 @@ fn memtier(lines: &[&str]) -> Vec<Series> {
             titles.retain(|word| *word != "Latency");
         } else if let Some(name) = cells.first() {
             let values = by_title(&titles, &cells);
-            all.push(
+            all_series.push(
                 Series::new(name, values, Some(MILLISECOND))
                     .with_mean(mean_by_title(&titles, &cells)),
             );
         }
     }
-    all
+    all_series
 }
 
 /// Reads the distribution and the summary of each command. Both come from one histogram.
 fn redis_benchmark(lines: &[&str]) -> Vec<Series> {
-    let (mut all, mut name, mut has_list) = (Vec::<Series>::new(), UNNAMED, false);
+    let (mut all_series, mut name, mut has_list) = (Vec::<Series>::new(), UNNAMED, false);
     for (index, line) in lines.iter().enumerate() {
         let rest = &lines[index + 1..];
         if let Some(title) = line.strip_suffix(" ======") {
             let command = title.rsplit_once("====== ");
             (name, has_list) = (command.map_or(UNNAMED, |(_, name)| name), false);
         } else if *line == REDIS_HEADING {
-            all.push(Series::new(name, distribution(rest), Some(MILLISECOND)));
+            all_series.push(Series::new(name, distribution(rest), Some(MILLISECOND)));
             has_list = true;
         } else if let (REDIS_SUMMARY, [titles, cells, ..]) = (*line, rest) {
             let values = by_title(&words(titles), &words(cells));
-            match all.last_mut().filter(|_| std::mem::take(&mut has_list)) {
+            match all_series
+                .last_mut()
+                .filter(|_| std::mem::take(&mut has_list))
+            {
                 Some(series) => drop(series.values.splice(..0, values)),
-                None => all.push(Series::new(name, values, Some(MILLISECOND))),
+                None => all_series.push(Series::new(name, values, Some(MILLISECOND))),
             }
-            if let Some(series) = all.last_mut() {
+            if let Some(series) = all_series.last_mut() {
                 series.mean = mean_by_title(&words(titles), &words(cells));
             }
         }
     }
-    for series in &mut all {
+    for series in &mut all_series {
         // Several rows may round to one percentile, such as 100.000%. The last one counts.
         series.values.reverse();
         series
             .values
-            .sort_by(|one, other| one.0.total_cmp(&other.0));
+            .sort_by(|(left, _), (right, _)| left.total_cmp(right));
         series.values.dedup_by_key(|point| point.0);
     }
-    all
+    all_series
 }
 
 /// The cells between the bars of a row.
@@ -381,18 +385,18 @@ fn boxed_cells(line: &str) -> Vec<&str> {
 
 /// Reads the `Latency` row. The table below it has percentiles of the throughput.
 fn autocannon(lines: &[&str]) -> Vec<Series> {
-    let (mut all, mut titles) = (Vec::new(), Vec::new());
+    let (mut all_series, mut titles) = (Vec::new(), Vec::new());
     for cells in lines.iter().map(|line| boxed_cells(line)) {
         match cells.first() {
             Some(&"Stat") => titles = cells,
-            Some(&"Latency") => all.push(
+            Some(&"Latency") => all_series.push(
                 Series::new(UNNAMED, by_title(&titles, &cells), None)
                     .with_mean(mean_by_title(&titles, &cells)),
             ),
             _ => {}
         }
     }
-    all
+    all_series
 }
 
 fn is_spectrum_header(line: &str) -> bool {

@@ -10,7 +10,7 @@ use super::LatencyOptions;
 use super::values::MILLISECOND;
 use crate::input::Refusal;
 
-/// The options of one reading.
+/// The options of one import.
 pub(super) struct Request<'a> {
     pub(super) column: Option<&'a str>,
     pub(super) series: Option<&'a str>,
@@ -68,7 +68,7 @@ impl<'a> Request<'a> {
         forbid("series", self.series, format)
     }
 
-    /// Index of the requested series, else of the only one, else of the only usual one.
+    /// The index of the requested series, else of the only series, else of the only default candidate.
     pub(super) fn choose_series(
         &self,
         names: &[&str],

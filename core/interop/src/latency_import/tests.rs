@@ -490,7 +490,7 @@ fn every_unit_applies_to_its_value() {
 
 #[test]
 fn no_cell_or_unit_is_dropped_silently() {
-    for (text, found) in [
+    for (text, message) in [
         ("latency,unit\n1,s\n2,ticks\n", "found \"ticks\""),
         ("latency,unit\n1,s\n2,\n3,s\n", "line 3: expected a unit"),
         (r#"{"unit":"ticks","p50":1,"p99":3}"#, "ticks"),
@@ -499,7 +499,7 @@ fn no_cell_or_unit_is_dropped_silently() {
         (r#"{"p50":20,"p90":80,"p99":"timeout"}"#, "for p99"),
     ] {
         let problem = refusal(text, "").to_string();
-        assert!(problem.contains(found), "{problem}");
+        assert!(problem.contains(message), "{problem}");
     }
     let notes = reading("P50,P90,P99\n20ms,80ms,N/A\n", "").measured.notes;
     assert!(notes.concat().contains("P99 has no value"));

@@ -105,8 +105,12 @@ fn shared_data_an_injected_delay_gives_the_published_medians() {
     ] {
         for (document, published) in [&healthy, &pooled].into_iter().zip(crossing) {
             // Only a request that crosses the delayed service takes a second.
-            let [all, slow] = [0.0, 1.0].map(|min| median(with_delay(document, service), 800, min));
-            assert!((all / observed - 1.0).abs() < 0.15, "{service}: {all}");
+            let [overall, slow] =
+                [0.0, 1.0].map(|min| median(with_delay(document, service), 800, min));
+            assert!(
+                (overall / observed - 1.0).abs() < 0.15,
+                "{service}: {overall}"
+            );
             assert!((slow / published - 1.0).abs() < 0.1, "{service}: {slow}");
         }
     }

@@ -72,7 +72,7 @@ pub struct Importer {
 
 /// Why a file was not read.
 enum Refusal {
-    /// It is well-formed, but has neither traces nor manifests.
+    /// The file is well-formed, but has neither traces nor manifests.
     Unrelated(&'static str),
     Invalid(String),
 }
@@ -203,9 +203,9 @@ impl Importer {
         let mut forest = Forest::new(self.spans).map_err(Issue::whole)?;
         let mut visits = Visits::new(&forest);
         if visits.0.is_empty() {
-            let found = counted(forest.orphans, "span");
+            let orphans = counted(forest.orphans, "span");
             let problem = format!(
-                "expected a trace with a root span, found only {found} with a missing parent or no duration"
+                "expected a trace with a root span, found only {orphans} with a missing parent or no duration"
             );
             return Err(Issue::whole(problem).into());
         }

@@ -21,7 +21,7 @@ const CACHES: &str = "While a cache is down, an endpoint is assumed to take its 
 
 const REDACTION: &str = "Span names may contain user data, so uncommon words are redacted as `hidden` in the scenario and in this report, unless they appear in a route template (`http.route`) or service name.";
 
-/// What the traces reveal about capacity.
+/// Notes on the capacity that the traces reveal.
 fn capacity(fit: Fit<'_>) -> Vec<String> {
     let Some(lowest) = fit.capacity.lowest_rate else {
         return vec![CAPACITY.to_owned()];
@@ -158,11 +158,11 @@ fn failure_handling(fit: Fit<'_>) -> Vec<String> {
     notes.chain(has_cache.then(|| CACHES.to_owned())).collect()
 }
 
-/// Explains the names that lost a word.
+/// The note that explains redacted names.
 fn hidden_words(fit: Fit<'_>) -> Option<String> {
-    let is_redacted = |one: &Endpoint| {
-        let has_handlers = fit.graph.nodes[one.node].role != Role::Cache;
-        has_handlers && one.id.contains(Vocabulary::HIDDEN)
+    let is_redacted = |endpoint: &Endpoint| {
+        let has_handlers = fit.graph.nodes[endpoint.node].role != Role::Cache;
+        has_handlers && endpoint.id.contains(Vocabulary::HIDDEN)
     };
     let has_any = fit.graph.endpoints.iter().any(is_redacted);
     has_any.then(|| REDACTION.to_owned())

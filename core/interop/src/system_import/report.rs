@@ -45,9 +45,9 @@ impl FitReport {
     /// A sentence with the percentage of the traces that the model covers; `None` without traces.
     pub fn coverage(&self) -> Option<String> {
         let percent = (100 * self.covered_traces).checked_div(self.traces)?;
-        let (covered, all) = (self.covered_traces, counted(self.traces, "trace"));
+        let (covered, total) = (self.covered_traces, counted(self.traces, "trace"));
         Some(format!(
-            "The model covers {percent} % of the traces ({covered} of {all})."
+            "The model covers {percent} % of the traces ({covered} of {total})."
         ))
     }
 

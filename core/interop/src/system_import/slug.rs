@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 /// A name has at most 40 characters; the rest is left for a number.
-const LENGTH: usize = 35;
+const MAX_LENGTH: usize = 35;
 
 /// The slugs that are taken.
 #[derive(Clone, Default, Debug)]
@@ -32,11 +32,11 @@ pub(super) fn slug(name: &str) -> String {
     let words = name.split(|letter: char| !letter.is_ascii_alphanumeric());
     let mut words: Vec<_> = words.filter(|word| !word.is_empty()).collect();
     words.dedup();
-    while words.len() > 1 && words.join("-").len() > LENGTH {
+    while words.len() > 1 && words.join("-").len() > MAX_LENGTH {
         words.remove(0);
     }
     let mut slug = words.join("-");
-    slug.truncate(LENGTH);
+    slug.truncate(MAX_LENGTH);
     if slug.is_empty() {
         slug += "unnamed";
     }

@@ -69,7 +69,7 @@ fn median(model: &Model) -> f64 {
 }
 
 #[test]
-fn clock_skew_changes_neither_own_time_nor_network_time() {
+fn clock_skew_changes_neither_self_time_nor_network_time() {
     for skewed in [0, 12, 700] {
         let model = model(&recording(40, |_| {
             vec![
@@ -79,7 +79,7 @@ fn clock_skew_changes_neither_own_time_nor_network_time() {
             ]
         }));
         let scenario = model.document.value();
-        // 30 - 14 of own time, and (14 - 10) / 2 each way.
+        // 30 - 14 of self time, and (14 - 10) / 2 each way.
         assert_eq!(steps(&model, "a")[0]["work"], "16ms");
         assert_eq!(scenario["network"]["links"]["a->b"]["latency"], "2ms");
         assert_eq!(scenario["workload"]["users"]["rate"], "1/s");
@@ -109,7 +109,7 @@ fn parallel_repeated_and_asynchronous_calls_keep_the_critical_path() {
         rows.push((4, 1, "e", "CONSUMER", 50, 500));
         rows
     }));
-    // 5 of own time, the longer of 20 and 10, and three rounds of 10.
+    // 5 of self time, the longer of 20 and 10, and three rounds of 10.
     let steps = steps(&model, "a");
     assert_eq!(steps[0]["work"], "5ms");
     assert_eq!(steps[1]["parallel"].as_array().unwrap().len(), 2);
@@ -133,13 +133,13 @@ fn an_optional_call_is_a_weighted_branch() {
 }
 
 #[test]
-fn slow_steps_of_one_request_stay_together() {
+fn step_times_stay_correlated_within_a_request() {
     let model = model(&recording(500, |trace| {
-        let each = 1 + trace % 100;
+        let time = 1 + trace % 100;
         let calls = ["b", "c", "d"].into_iter().zip(0..);
         let calls = calls
-            .map(|(service, call)| (2 + call, 1, service, "SERVER", u64::from(call) * each, each));
-        calls.chain([(1, 0, "a", "SERVER", 0, 4 * each)]).collect()
+            .map(|(service, call)| (2 + call, 1, service, "SERVER", u64::from(call) * time, time));
+        calls.chain([(1, 0, "a", "SERVER", 0, 4 * time)]).collect()
     }));
     // Four times the 95th value. Four independent steps would give about 297 ms.
     let tail = model.report.entries[0].quantiles[1];
@@ -148,7 +148,7 @@ fn slow_steps_of_one_request_stay_together() {
 }
 
 #[test]
-fn recursion_ends() {
+fn recursive_calls_terminate() {
     let model = model(&recording(4, |trace| {
         let [first, second] = if trace % 2 == 0 {
             ["a", "b"]
@@ -234,7 +234,12 @@ fn two_loads_reveal_the_threads_of_the_service_that_queues() {
         assert_eq!(scenario["provenance"]["nodes.a.concurrency"], "assumed");
         assert_eq!(scenario["provenance"].get("nodes.b.concurrency"), None);
         assert_eq!(steps(&model, "a")[0]["work"], "5ms");
-        let rates: Vec<_> = model.report.entries.iter().map(|one| one.rate).collect();
+        let rates: Vec<_> = model
+            .report
+            .entries
+            .iter()
+            .map(|entry| entry.rate)
+            .collect();
         assert!((rates[0] - 25.0).abs() < 2.0 && (rates[1] - 45.0).abs() < 3.0);
     }
 }
@@ -408,9 +413,13 @@ fn hidden_names_stay_distinct_and_route_templates_stay_readable() {
     }
     spans[2]["tags"] = json!({ "http.route": "/zither" });
     let report = model(&spans).report;
-    let types: Vec<_> = report.entries.iter().map(|one| &one.request_type).collect();
+    let types: Vec<_> = report
+        .entries
+        .iter()
+        .map(|entry| &entry.request_type)
+        .collect();
     assert_eq!(types, ["hidden", "hidden-2", "zither"]);
-    let names: Vec<_> = report.entries.iter().map(|one| &one.name).collect();
+    let names: Vec<_> = report.entries.iter().map(|entry| &entry.name).collect();
     assert_eq!(
         names,
         ["a /hidden as hidden", "a /hidden as hidden-2", "a /zither"]

@@ -82,7 +82,7 @@ pub(super) fn is_cluster(fields: &Fields<'_>) -> bool {
         || url.is_some_and(|url| url.ends_with(".Cluster"))
 }
 
-/// Reads a `Cluster`. If it is not whole, the sections that it lacks get no defaults.
+/// Reads a `Cluster`. In a fragment (`is_whole` is false), missing sections get no defaults.
 pub(super) fn read(mut fields: Fields<'_>, is_whole: bool) -> Cluster {
     let is_configured = fields.has_any(KEYS);
     let mut shared = Policy::default();

@@ -13,7 +13,7 @@ use netsplit_base::params::shorten;
 use serde_json::Value;
 
 use super::ImportOptions;
-use super::fields::{Fields, Found, Notes};
+use super::fields::{CallJson, Fields, Notes};
 use super::message::{NOT_MODELLED, documents, get, has_any};
 use super::names::{Entry, assign, check_count};
 use super::proxy::Policy;
@@ -41,9 +41,10 @@ const POLICY_FILTERS: &str = "ratelimit rate_limit adaptive_concurrency admissio
 /// Whether the text is Envoy configuration.
 pub(super) fn is_match(text: &str) -> bool {
     // Beside a `VirtualService` or `DestinationRule`, an `EnvoyFilter` is part of Istio's configuration.
-    let is_filter = |one: &Value| one["kind"] == "EnvoyFilter";
-    documents(text).is_ok_and(|all| {
-        all.iter().any(is_envoy) || all.iter().any(is_filter) && !super::istio::is_match(text)
+    let is_filter = |document: &Value| document["kind"] == "EnvoyFilter";
+    documents(text).is_ok_and(|documents| {
+        documents.iter().any(is_envoy)
+            || documents.iter().any(is_filter) && !super::istio::is_match(text)
     })
 }
 
@@ -67,7 +68,7 @@ pub(super) fn read(
     text: &str,
     _: &ImportOptions,
     notes: &Notes,
-) -> Result<BTreeMap<String, Found>, Refusal> {
+) -> Result<BTreeMap<String, CallJson>, Refusal> {
     let mut config = Config::default();
     for document in &documents(text)? {
         if let Some(fields) = Fields::of(document, String::new(), notes) {
@@ -147,7 +148,7 @@ impl Config {
         {
             return;
         }
-        unmodelled::report_own(&fields);
+        unmodelled::report_top_level(&fields);
         for key in CONTAINERS.split(' ') {
             if (fields.peek(key)).is_some_and(|value| value.is_object() || value.is_array()) {
                 for child in fields.messages(key) {
@@ -181,7 +182,7 @@ impl Config {
                 unmodelled::report(&filter);
             }
         }
-        unmodelled::report_own(&manager);
+        unmodelled::report_top_level(&manager);
         unmodelled::report_nested(
             &manager,
             "common_http_protocol_options http2_protocol_options http3_protocol_options",

@@ -72,7 +72,7 @@ impl Inherited {
         }
         if let Some(mut hedge) = fields.message("hedge_policy") {
             self.is_hedged = hedge.flag("hedge_on_per_try_timeout") == Some(true);
-            // Envoy does not implement these two.
+            // Envoy does not implement these two hedging fields.
             hedge.finish("initial_requests additional_request_chance", "");
         }
     }

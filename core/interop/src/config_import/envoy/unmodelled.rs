@@ -22,7 +22,7 @@ fn is_unmodelled(key: &str, value: &Value) -> bool {
 }
 
 /// Reports the message's own fields.
-pub(super) fn report_own(fields: &Fields<'_>) {
+pub(super) fn report_top_level(fields: &Fields<'_>) {
     for (key, value) in &fields.left {
         if is_unmodelled(key, value) {
             fields.note(key, NOT_MODELLED);
@@ -32,7 +32,7 @@ pub(super) fn report_own(fields: &Fields<'_>) {
 
 /// Reports the fields of a message at any depth.
 pub(super) fn report(fields: &Fields<'_>) {
-    report_own(fields);
+    report_top_level(fields);
     for (key, value) in &fields.left {
         if !is_listed(key, KEYS) && !is_listed(key, "metadata access_log") {
             report_value(fields, fields.path_of(key), value);

@@ -11,8 +11,8 @@ use std::collections::BTreeMap;
 
 use netsplit_base::params::shorten;
 
-use super::directive::{Directive, Located, Report, is_among, unwrapped};
-use super::fields::{Found, Notes};
+use super::directive::{Directive, Located, Report, is_among, unwrap_config_maps};
+use super::fields::{CallJson, Notes};
 use super::names::{Entry, assign, check_count};
 use crate::input::Refusal;
 use proxy::Proxy;
@@ -57,15 +57,17 @@ pub(super) fn is_match(text: &str) -> bool {
 }
 
 /// The call policies by backend.
-pub(super) fn read(text: &str, notes: &Notes) -> Result<BTreeMap<String, Found>, Refusal> {
-    let directives = syntax::parse(&unwrapped(text, is_match))?;
+pub(super) fn read(text: &str, notes: &Notes) -> Result<BTreeMap<String, CallJson>, Refusal> {
+    let directives = syntax::parse(&unwrap_config_maps(text, is_match))?;
     let report = Report {
         notes,
         time_unit: 1e-3,
         skipped: RefCell::default(),
     };
-    let is_header = |one: &Directive| {
-        one.name == "global" || is_among(&one.name, PROXIES) || is_among(&one.name, OTHER_SECTIONS)
+    let is_header = |directive: &Directive| {
+        directive.name == "global"
+            || is_among(&directive.name, PROXIES)
+            || is_among(&directive.name, OTHER_SECTIONS)
     };
     let mut file = File::default();
     for section in directives.chunk_by(|_, next| !is_header(next)) {

@@ -6,7 +6,7 @@ use serde_json::Value;
 use super::server::Options;
 use super::syntax;
 use crate::config_import::directive::{Located, is_among};
-use crate::config_import::fields::{Notes, of_status};
+use crate::config_import::fields::{Notes, failures_of_status};
 use crate::config_import::proxy::{MAX_QUEUE, MAX_WAIT, Policy, UNLIMITED};
 use crate::config_import::servers::Servers;
 
@@ -56,7 +56,7 @@ struct Timeouts {
 }
 
 impl Proxy {
-    /// Applies a directive. Returns whether it is one of these settings.
+    /// Applies a proxy directive, such as `timeout server` or `retries`. Returns false if the directive is not recognised.
     pub(super) fn apply(&mut self, at: Located<'_>) -> bool {
         let (name, value) = (at.directive.name.as_str(), at.directive.arg(0));
         // A timeout of zero is infinite, like a missing one.
@@ -91,7 +91,7 @@ impl Proxy {
             "option tcp-check" => self.checks_response = false,
             "tcp-check expect" => self.checks_response = true,
             _ if (name.strip_prefix("option "))
-                .is_some_and(|own| is_among(own, RESPONSE_CHECKS)) =>
+                .is_some_and(|option| is_among(option, RESPONSE_CHECKS)) =>
             {
                 self.checks_response = true;
             }
@@ -112,13 +112,13 @@ impl Proxy {
     /// The policy of the calls to a backend's servers. `max_clients` is the connection limit of its frontends.
     pub(super) fn policy(
         &self,
-        all: &[Options],
+        server_options: &[Options],
         max_clients: Option<u32>,
         section: &str,
         notes: &Notes,
     ) -> Policy {
         let mut policy = Policy::default();
-        let servers = Servers::new(all.iter().map(|one| one.server));
+        let servers = Servers::new(server_options.iter().map(|options| options.server));
         let description = "balance is roundrobin, the default before HAProxy 3.3";
         let balance = policy.or(self.balance, "round-robin", description);
         servers.set_balance(balance, &mut policy, section, notes);
@@ -133,8 +133,8 @@ impl Proxy {
             policy.call.set("timeout", Some(timeout));
         }
         self.set_retries(&servers, &mut policy, section, notes);
-        self.set_health_check(all, &mut policy, section, notes);
-        let queue = self.queue_length(all, section, notes);
+        self.set_health_check(server_options, &mut policy, section, notes);
+        let queue = self.queue_length(server_options, section, notes);
         self.set_bulkhead(&servers, max_clients, queue, &mut policy);
         self.set_connect_timeout(&mut policy, section, notes);
         policy
@@ -169,10 +169,10 @@ impl Proxy {
     }
 
     /// `maxqueue` bounds only a server's own queue, where hashed requests wait. The backend's queue is unbounded.
-    fn queue_length(&self, all: &[Options], section: &str, notes: &Notes) -> u32 {
-        let Some(shortest) = all
+    fn queue_length(&self, server_options: &[Options], section: &str, notes: &Notes) -> u32 {
+        let Some(shortest) = server_options
             .iter()
-            .map(|one| one.max_queue)
+            .map(|options| options.max_queue)
             .filter(|max| *max > 0)
             .min()
         else {
@@ -182,7 +182,10 @@ impl Proxy {
             notes.add(section, "maxqueue rejects nothing with this load-balancing algorithm, because further requests wait in the backend's queue");
             return MAX_QUEUE;
         }
-        if all.iter().any(|one| one.max_queue != shortest) {
+        if server_options
+            .iter()
+            .any(|options| options.max_queue != shortest)
+        {
             notes.add(
                 section,
                 "the servers differ in maxqueue; the lowest value is used for all servers",
@@ -302,12 +305,22 @@ impl Proxy {
         )
     }
 
-    fn set_health_check(&self, all: &[Options], policy: &mut Policy, section: &str, notes: &Notes) {
-        let Some(check) = all.iter().map(|one| one.check).find(|one| one.is_enabled) else {
-            let off = (!all.is_empty()).then_some(Value::Null);
+    fn set_health_check(
+        &self,
+        server_options: &[Options],
+        policy: &mut Policy,
+        section: &str,
+        notes: &Notes,
+    ) {
+        let Some(check) = server_options
+            .iter()
+            .map(|options| options.check)
+            .find(|check| check.is_enabled)
+        else {
+            let off = (!server_options.is_empty()).then_some(Value::Null);
             return policy.call.set("health_check", off);
         };
-        if all.iter().any(|one| one.check != check) {
+        if server_options.iter().any(|options| options.check != check) {
             let problem = "the servers' health checks differ; the first server's health check is used for all servers";
             notes.add(section, problem);
         }
@@ -368,12 +381,16 @@ fn retry_on(at: Located<'_>) -> Vec<&'static str> {
             ("response-timeout", _) => failures.push("timeout"),
             ("all-retryable-errors", _) => {
                 failures.extend(["refused", "timeout"]);
-                failures.extend([500, 502, 503, 504].into_iter().flat_map(of_status));
+                failures.extend(
+                    [500, 502, 503, 504]
+                        .into_iter()
+                        .flat_map(failures_of_status),
+                );
             }
             // Simulated responses are always well formed, and there is no early data.
             ("none" | "junk-response" | "0rtt-rejected", _) => {}
-            (_, Ok(status)) if of_status(status).is_empty() => at.not_modelled(word),
-            (_, Ok(status)) => failures.extend(of_status(status)),
+            (_, Ok(status)) if failures_of_status(status).is_empty() => at.not_modelled(word),
+            (_, Ok(status)) => failures.extend(failures_of_status(status)),
             (_, Err(_)) => at.refuse("a condition such as conn-failure or 503", word),
         }
     }

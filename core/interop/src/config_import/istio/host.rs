@@ -49,12 +49,12 @@ pub(super) struct Hosts(BTreeMap<String, BTreeSet<String>>);
 
 impl Hosts {
     pub(super) fn new<'a>(hosts: impl Iterator<Item = &'a Host>) -> Self {
-        let mut all = BTreeMap::<_, BTreeSet<_>>::new();
+        let mut by_service = BTreeMap::<_, BTreeSet<_>>::new();
         for host in hosts {
-            let namespaces = all.entry(host.name.clone()).or_default();
+            let namespaces = by_service.entry(host.name.clone()).or_default();
             namespaces.extend(host.namespace.clone());
         }
-        Self(all)
+        Self(by_service)
     }
 
     /// Gives a service without a namespace the only namespace that the file has for it, or else `default`.
@@ -71,7 +71,10 @@ impl Hosts {
 
     /// The name of a host, with its namespace if the file has the service in several.
     pub(super) fn name(&self, host: &Host) -> String {
-        let is_shared = self.0.get(&host.name).is_some_and(|all| all.len() > 1);
+        let is_shared = self
+            .0
+            .get(&host.name)
+            .is_some_and(|namespaces| namespaces.len() > 1);
         match &host.namespace {
             Some(namespace) if is_shared => format!("{}.{namespace}", host.name),
             _ => host.name.clone(),

@@ -13,7 +13,7 @@ use netsplit_base::time::Span;
 use serde_json::Value;
 
 use super::ImportOptions;
-use super::fields::{Fields, Found, Notes};
+use super::fields::{CallJson, Fields, Notes};
 use super::message::{NOT_MODELLED, documents, has_any};
 use super::names::{Entry, assign, check_count};
 use super::proxy::Policy;
@@ -24,7 +24,7 @@ use virtual_service::Route;
 
 /// Whether the text is Istio configuration.
 pub(super) fn is_match(text: &str) -> bool {
-    documents(text).is_ok_and(|all| all.iter().any(is_istio))
+    documents(text).is_ok_and(|documents| documents.iter().any(is_istio))
 }
 
 fn is_istio(document: &Value) -> bool {
@@ -71,7 +71,7 @@ pub(super) fn read(
     text: &str,
     _: &ImportOptions,
     notes: &Notes,
-) -> Result<BTreeMap<String, Found>, Refusal> {
+) -> Result<BTreeMap<String, CallJson>, Refusal> {
     let (mut routes, mut rules) = (Vec::new(), Vec::new());
     for document in &documents(text)? {
         let metadata = |key: &str| document["metadata"][key].as_str().map(shorten);
@@ -225,9 +225,13 @@ impl Mesh {
         for (key, rules) in &self.rules {
             for (namespace, rule) in rules {
                 let routed = routed.get(&(key, namespace));
-                let own = (routed.is_none() && !rule.has_only_subsets()).then_some("");
-                let is_unrouted = |subset: &&str| routed.is_none_or(|all| !all.contains(subset));
-                for subset in own.into_iter().chain(rule.subsets().filter(is_unrouted)) {
+                let whole_host = (routed.is_none() && !rule.has_only_subsets()).then_some("");
+                let is_unrouted =
+                    |subset: &&str| routed.is_none_or(|subsets| !subsets.contains(subset));
+                for subset in whole_host
+                    .into_iter()
+                    .chain(rule.subsets().filter(is_unrouted))
+                {
                     for (port, policy) in rule.variants(subset, None) {
                         entries.push(Entry {
                             callee: self.callee(&key.0, key.1.as_ref()),

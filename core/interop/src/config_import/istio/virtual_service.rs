@@ -86,11 +86,11 @@ fn read_route(fields: &mut Fields<'_>, index: usize, resource: &Resource, into: 
     // The route is a caller's own only if every alternative selects that caller.
     let mut callers = matches
         .iter()
-        .map(|one| get(one, "sourceLabels").and_then(caller));
+        .map(|matcher| get(matcher, "sourceLabels").and_then(caller));
     let first = callers.next().flatten();
     let uri = matches
         .iter()
-        .find_map(|one| one["uri"].as_object()?.values().find_map(Value::as_str));
+        .find_map(|matcher| matcher["uri"].as_object()?.values().find_map(Value::as_str));
     let route = Route {
         resource: resource.clone(),
         name,
@@ -180,9 +180,9 @@ fn set_conditions(policy: &mut Policy, fields: &Fields<'_>, list: Option<&str>) 
     let mut conditions = split(policy.or(list, DEFAULT_CONDITIONS, description));
     let statuses: Vec<u64> = conditions
         .iter()
-        .filter_map(|one| one.parse().ok())
+        .filter_map(|condition| condition.parse().ok())
         .collect();
-    conditions.retain(|one| one.parse::<u64>().is_err());
+    conditions.retain(|condition| condition.parse::<u64>().is_err());
     policy.set_retry_on(fields, "retryOn", &conditions, &statuses);
     policy.call.set("retry.host", Some("other"));
     policy.call.set("retry.retry_after", Some(false));

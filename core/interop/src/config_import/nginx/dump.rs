@@ -153,7 +153,9 @@ impl Dump<'_> {
             .filter(|_| path.len() <= MAX_PATTERN)?;
         // `require_literal_separator` would make backtracking exponential, so the separators are counted instead.
         let separators = path.matches('/').count();
-        let is_match = |own: &str| own.matches('/').count() == separators && pattern.matches(own);
+        let is_match = |candidate: &str| {
+            candidate.matches('/').count() == separators && pattern.matches(candidate)
+        };
         Some(
             (1..self.files.len())
                 .filter(|index| is_match(self.files[*index].path))

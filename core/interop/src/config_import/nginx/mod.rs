@@ -17,8 +17,8 @@ use std::iter::successors;
 
 use netsplit_base::params::shorten;
 
-use super::directive::{Directive, Located, Report, child_path, is_among, unwrapped};
-use super::fields::{Found, Notes};
+use super::directive::{Directive, Located, Report, child_path, is_among, unwrap_config_maps};
+use super::fields::{CallJson, Notes};
 use super::names::{Entry, assign, check_count};
 use crate::input::Refusal;
 use limits::Zones;
@@ -61,16 +61,18 @@ pub(super) fn is_match(text: &str) -> bool {
 }
 
 /// The call policies by upstream and location.
-pub(super) fn read(text: &str, notes: &Notes) -> Result<BTreeMap<String, Found>, Refusal> {
-    let directives = dump::parse(&unwrapped(text, is_match), notes)?;
+pub(super) fn read(text: &str, notes: &Notes) -> Result<BTreeMap<String, CallJson>, Refusal> {
+    let directives = dump::parse(&unwrap_config_maps(text, is_match), notes)?;
     let report = Report {
         notes,
         time_unit: 1.0,
         skipped: RefCell::default(),
     };
-    let workers = directives.iter().find(|one| one.name == "worker_processes");
+    let workers = directives
+        .iter()
+        .find(|directive| directive.name == "worker_processes");
     let mut file = File {
-        workers: workers.map_or(Some(1), |one| one.arg(0).parse().ok()),
+        workers: workers.map_or(Some(1), |directive| directive.arg(0).parse().ok()),
         ..File::default()
     };
     let mut settings = Settings::default();
@@ -88,13 +90,16 @@ pub(super) fn read(text: &str, notes: &Notes) -> Result<BTreeMap<String, Found>,
 
 /// Only the TCP proxy has a `proxy_pass` without a scheme directly in a `server`.
 fn is_stream_server(server: &Directive) -> bool {
-    let is_tcp = |one: &Directive| one.name == "proxy_pass" && !one.arg(0).contains("://");
+    let is_tcp =
+        |directive: &Directive| directive.name == "proxy_pass" && !directive.arg(0).contains("://");
     server.name == "server" && server.block.iter().any(is_tcp)
 }
 
 /// The named location that the block's `try_files` falls back to.
 fn fallback(block: &[Directive]) -> Option<&str> {
-    let try_files = block.iter().find(|one| one.name == "try_files")?;
+    let try_files = block
+        .iter()
+        .find(|directive| directive.name == "try_files")?;
     let target = try_files.args.last()?;
     target.starts_with('@').then_some(target)
 }
@@ -103,17 +108,17 @@ fn fallback(block: &[Directive]) -> Option<&str> {
 fn sort_by_fallback(named: &mut [&Directive]) {
     let next: BTreeMap<_, _> = named
         .iter()
-        .filter_map(|one| Some((one.arg(0), fallback(&one.block)?)))
+        .filter_map(|location| Some((location.arg(0), fallback(&location.block)?)))
         .collect();
-    named.sort_by_cached_key(|one| {
-        let chain = successors(next.get(one.arg(0)), |name| next.get(*name));
+    named.sort_by_cached_key(|location| {
+        let chain = successors(next.get(location.arg(0)), |name| next.get(*name));
         Reverse(chain.take(MAX_REDIRECTS).count())
     });
 }
 
 #[derive(Default)]
 struct File {
-    /// By whether they belong to `stream`, and by name.
+    /// The upstreams, keyed by `(is_stream, name)`.
     upstreams: BTreeMap<(bool, String), Upstream>,
     used: BTreeSet<(bool, String)>,
     zones: Zones,
@@ -146,9 +151,9 @@ impl Place {
         let mut inner = self.clone();
         let mut name = block.name.clone();
         if name == "server" {
-            let first = |name: &str| block.block.iter().find(|one| one.name == name);
+            let first = |name: &str| block.block.iter().find(|directive| directive.name == name);
             let label = first("server_name").or_else(|| first("listen"));
-            inner.server = shorten(label.map_or("", |one| one.arg(0)));
+            inner.server = shorten(label.map_or("", |directive| directive.arg(0)));
             name = format!("server[{}]", inner.server);
         } else if name == "location" {
             inner.location = shorten(block.args.last().map_or("", String::as_str));
@@ -177,13 +182,13 @@ impl File {
                 }
                 "upstream" => {
                     let name = shorten(directive.arg(0));
-                    let own = upstream::read(
+                    let upstream = upstream::read(
                         &directive.block,
                         &format!("upstream[{name}]"),
                         self.workers,
                         report,
                     );
-                    if self.upstreams.insert((is_stream, name), own).is_some() {
+                    if self.upstreams.insert((is_stream, name), upstream).is_some() {
                         at.note("this upstream name is repeated, which nginx rejects; the last definition is used");
                     }
                 }
@@ -226,7 +231,7 @@ impl File {
         if is_configured {
             self.fragment = Some(settings.clone());
         }
-        if block.iter().any(|one| one.name == "upstream") {
+        if block.iter().any(|directive| directive.name == "upstream") {
             self.outer[usize::from(settings.is_stream)] = settings.clone();
         }
         if passes.is_empty() {
@@ -247,9 +252,11 @@ impl File {
         place: &Place,
         report: &Report<'_>,
     ) -> Result<(), Refusal> {
-        let blocks = block.iter().filter(|one| is_among(&one.name, NESTED));
+        let blocks = block
+            .iter()
+            .filter(|directive| is_among(&directive.name, NESTED));
         let (mut named, others): (Vec<_>, Vec<_>) =
-            blocks.partition(|one| one.arg(0).starts_with('@'));
+            blocks.partition(|directive| directive.arg(0).starts_with('@'));
         sort_by_fallback(&mut named);
         for nested in others.into_iter().chain(named) {
             let place = place.entering(nested);
@@ -281,7 +288,11 @@ impl File {
                 .or_default()
                 .extend(routes);
         }
-        let has = |names| block.iter().find(|one| is_among(&one.name, names));
+        let has = |names| {
+            block
+                .iter()
+                .find(|directive| is_among(&directive.name, names))
+        };
         if let Some(directive) = has("limit_req limit_conn")
             && !place.location.is_empty()
             && has("try_files rewrite error_page index").is_some()
@@ -300,7 +311,7 @@ impl File {
     fn routes(&self, settings: &Settings, place: &Place) -> Vec<(String, Settings)> {
         let through = |(label, first): &(String, Settings)| (label.clone(), settings.after(first));
         match self.referrers.get(&place.location) {
-            Some(all) => all.iter().map(through).collect(),
+            Some(referrers) => referrers.iter().map(through).collect(),
             None => vec![(place.location.clone(), settings.clone())],
         }
     }

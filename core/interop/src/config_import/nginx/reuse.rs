@@ -14,7 +14,7 @@ pub(super) struct Reuse {
 }
 
 impl Reuse {
-    /// Applies a directive. Returns whether it is one of these settings.
+    /// Applies `proxy_http_version`, `fastcgi_keep_conn` or `proxy_set_header Connection`. Returns false for any other directive.
     pub(super) fn apply(&mut self, at: Located<'_>) -> bool {
         let value = at.directive.arg(0);
         match at.directive.name.as_str() {

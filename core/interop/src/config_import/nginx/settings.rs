@@ -7,7 +7,7 @@ use super::limits::{self, RequestLimit, Zones};
 use super::reuse::Reuse;
 use super::upstream::Upstream;
 use crate::config_import::directive::Located;
-use crate::config_import::fields::of_status;
+use crate::config_import::fields::failures_of_status;
 use crate::config_import::proxy::Policy;
 
 /// The modules that pass requests to an upstream. Each has its own copy of the directives.
@@ -19,7 +19,7 @@ const STATUSES: [u64; 7] = [403, 404, 429, 500, 502, 503, 504];
 /// The default of `proxy_connect_timeout`.
 const CONNECT_TIMEOUT: Span = Span::from_millis(60_000);
 
-/// The most attempts that a call may have.
+/// Maximum number of attempts that a call may have.
 const MAX_ATTEMPTS: u32 = 100;
 
 #[derive(Clone, Default)]
@@ -57,7 +57,7 @@ struct Conditions {
 /// The index of the module that a directive belongs to, and the rest of its name.
 pub(super) fn module_of(name: &str) -> Option<(usize, &str)> {
     let (prefix, rest) = name.split_once('_')?;
-    Some((MODULES.iter().position(|one| *one == prefix)?, rest))
+    Some((MODULES.iter().position(|module| *module == prefix)?, rest))
 }
 
 impl Settings {
@@ -85,7 +85,7 @@ impl Settings {
         both
     }
 
-    /// Applies a directive. Returns whether it is one of these settings.
+    /// Applies a timeout, retry, limit or connection reuse directive. Returns false for any other directive.
     pub(super) fn apply(&mut self, at: Located<'_>, zones: &Zones) -> bool {
         let (name, value) = (at.directive.name.as_str(), at.directive.arg(0));
         if self.reuse.apply(at) {
@@ -115,18 +115,20 @@ impl Settings {
             at.note("a simulated call supports only one rate limit, so the limit_req with the lowest rate is used, preferring one that all clients share");
         }
         let earlier = self.request_limit.take().filter(|_| is_second);
-        let all = earlier.into_iter().chain(limits::read_requests(at, zones));
-        self.request_limit = all.min_by(|one, other| {
-            one.is_per_user
-                .cmp(&other.is_per_user)
-                .then(one.rate.total_cmp(&other.rate))
+        let candidates = earlier.into_iter().chain(limits::read_requests(at, zones));
+        self.request_limit = candidates.min_by(|left, right| {
+            left.is_per_user
+                .cmp(&right.is_per_user)
+                .then(left.rate.total_cmp(&right.rate))
         });
     }
 
     /// The policy of the calls that a module makes. `upstream` is none if the file does not list the servers.
     pub(super) fn policy(&self, module: usize, upstream: Option<&Upstream>) -> Policy {
         let (name, module) = (MODULES[module], &self.modules[module]);
-        let mut policy = upstream.map(|own| own.policy.clone()).unwrap_or_default();
+        let mut policy = upstream
+            .map(|upstream| upstream.policy.clone())
+            .unwrap_or_default();
         policy.sections.extend_from_slice(&self.sections);
         let (seconds, description) = if self.is_stream {
             (600, "proxy_timeout is 10m")
@@ -152,14 +154,16 @@ impl Settings {
             let description = "the connect timeout of 60s is not imported, so the read timeout also ends the wait for an unreachable server";
             policy.defaults.push(description);
         }
-        let servers = upstream.map(|own| own.servers).filter(|count| *count > 0);
+        let servers = upstream
+            .map(|upstream| upstream.servers)
+            .filter(|count| *count > 0);
         self.set_retries(module, servers, timeout, &mut policy);
         if let Some(limit) = self.request_limit.as_ref().filter(|_| !self.is_dry_run[0]) {
             policy.call.set("limit", Some(limit.policy.clone()));
         }
-        let own = self.connection_limit.filter(|_| !self.is_dry_run[1]);
-        let of_servers = upstream.and_then(|own| own.max_connections);
-        if let Some(permits) = own.into_iter().chain(of_servers).min() {
+        let of_location = self.connection_limit.filter(|_| !self.is_dry_run[1]);
+        let of_servers = upstream.and_then(|upstream| upstream.max_connections);
+        if let Some(permits) = of_location.into_iter().chain(of_servers).min() {
             policy.call.set("bulkhead.permits", Some(permits));
             policy.call.set("bulkhead.queue", Some(0));
         }
@@ -193,11 +197,11 @@ impl Settings {
         let conditions = policy.or(module.conditions.clone(), default, description);
         if policy.call.0["eject"].is_object() {
             let listed = conditions.failures.iter().copied();
-            always.extend(listed.filter(|one| !matches!(*one, "forbidden" | "not found")));
+            always.extend(listed.filter(|failure| !matches!(*failure, "forbidden" | "not found")));
             policy.call.failures("eject.on", &always);
             let has_status = always
                 .iter()
-                .any(|one| !matches!(*one, "refused" | "timeout"));
+                .any(|failure| !matches!(*failure, "refused" | "timeout"));
             policy
                 .call
                 .set("eject.retried_only", has_status.then_some(true));
@@ -213,7 +217,10 @@ impl Settings {
             policy.defaults.push(description);
         }
         let call = &mut policy.call;
-        call.set("retry.attempts", attempts.map(|all| all.min(MAX_ATTEMPTS)));
+        call.set(
+            "retry.attempts",
+            attempts.map(|attempts| attempts.min(MAX_ATTEMPTS)),
+        );
         call.retry_on(&conditions.failures);
         call.set("retry.host", Some("untried"));
         call.set("retry.backoff", Some("none"));
@@ -275,7 +282,7 @@ fn conditions(at: Located<'_>) -> Conditions {
             }
             // Simulated responses are always well formed.
             ("invalid_header" | "invalid_response", _) => &[],
-            (_, Some(status)) if STATUSES.contains(&status) => of_status(status),
+            (_, Some(status)) if STATUSES.contains(&status) => failures_of_status(status),
             _ => {
                 at.refuse("a condition such as error, timeout or http_503", word);
                 &[]

@@ -34,7 +34,7 @@ pub(super) fn read(
 ) -> Upstream {
     let mut policy = Policy::default();
     policy.sections.push(report.notes.section(section));
-    let (mut all, mut balance) = (Vec::new(), "round-robin");
+    let (mut peers, mut balance) = (Vec::new(), "round-robin");
     for directive in block {
         let at = Located {
             directive,
@@ -42,7 +42,7 @@ pub(super) fn read(
             report,
         };
         match directive.name.as_str() {
-            "server" => all.push(server(at)),
+            "server" => peers.push(server(at)),
             "least_conn" => balance = "least-outstanding",
             "random" if directive.arg(0) == "two" => balance = "two-choices",
             "random" => balance = "random",
@@ -59,19 +59,19 @@ pub(super) fn read(
             ),
         }
     }
-    if block.iter().all(|one| one.name != "zone") {
-        limit_each_worker(&mut all, workers, section, report);
+    if block.iter().all(|directive| directive.name != "zone") {
+        limit_each_worker(&mut peers, workers, section, report);
     }
-    let servers = Servers::new(all.iter().map(|(server, _)| *server));
+    let servers = Servers::new(peers.iter().map(|(server, _)| *server));
     servers.set_balance(balance, &mut policy, section, report.notes);
-    let is_resolved = block
-        .iter()
-        .any(|one| one.name == "server" && one.args.iter().skip(1).any(|own| own == "resolve"));
-    let enabled = all.iter().filter(|(server, _)| !server.is_disabled);
+    let is_resolved = block.iter().any(|directive| {
+        directive.name == "server" && directive.args.iter().skip(1).any(|arg| arg == "resolve")
+    });
+    let enabled = peers.iter().filter(|(server, _)| !server.is_disabled);
     let mut limits = enabled.map(|(_, limit)| *limit);
     match limits.next() {
         // nginx never marks the only server as unavailable.
-        Some(_) if all.len() == 1 && !is_resolved => policy.call.set("eject", Some(Value::Null)),
+        Some(_) if peers.len() == 1 && !is_resolved => policy.call.set("eject", Some(Value::Null)),
         Some(first) => {
             if limits.any(|other| other != first) {
                 let problem = "the servers differ in max_fails or fail_timeout; the first server's values are used";
@@ -98,12 +98,16 @@ pub(super) fn read(
 
 /// Without a shared memory zone, each worker process counts its own connections.
 fn limit_each_worker(
-    all: &mut [(Server, FailureLimit)],
+    servers: &mut [(Server, FailureLimit)],
     workers: Option<u32>,
     section: &str,
     report: &Report<'_>,
 ) {
-    if workers == Some(1) || all.iter().all(|(server, _)| server.max_connections == 0) {
+    if workers == Some(1)
+        || servers
+            .iter()
+            .all(|(server, _)| server.max_connections == 0)
+    {
         return;
     }
     let effect = match workers {
@@ -112,7 +116,7 @@ fn limit_each_worker(
     };
     let problem = format!("without `zone`, max_conns applies to each worker process, {effect}");
     report.notes.add(section, &problem);
-    for (server, _) in all {
+    for (server, _) in servers {
         server.max_connections = server.max_connections.saturating_mul(workers.unwrap_or(1));
     }
 }

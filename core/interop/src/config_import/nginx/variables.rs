@@ -35,17 +35,21 @@ impl Variables {
         }
         let value = Some(self.substitute(directive.arg(1)));
         let value = value.filter(|value| !is_conditional && value.len() <= MAX_SIZE);
-        let all = Rc::make_mut(&mut self.0);
-        if all.len() == MAX_SIZE {
-            all.remove(0);
+        let assignments = Rc::make_mut(&mut self.0);
+        if assignments.len() == MAX_SIZE {
+            assignments.remove(0);
         }
-        all.push((name.to_owned(), value));
+        assignments.push((name.to_owned(), value));
     }
 
     /// The text with each variable replaced by its value, if that is known.
     pub(super) fn substitute(&self, text: &str) -> String {
         substitute(text, |name| {
-            self.0.iter().rfind(|(own, _)| own == name)?.1.clone()
+            self.0
+                .iter()
+                .rfind(|(variable, _)| variable == name)?
+                .1
+                .clone()
         })
     }
 }

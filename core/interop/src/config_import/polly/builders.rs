@@ -7,7 +7,7 @@ use super::predicate::Clause;
 use super::syntax::Step;
 use super::value::{Arguments, Object, Value};
 
-/// The most strategies in a pipeline, and the most clauses in a predicate.
+/// Maximum number of strategies in a pipeline, and the most clauses in a predicate.
 const MAX_PARTS: usize = 32;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -132,7 +132,11 @@ impl<'a> Interpreter<'a> {
         let (timeout, handlers) = defaults
             .strategies
             .split_at(usize::from(defaults.has_client_timeout));
-        for client in self.pipelines.iter_mut().filter(|one| one.is_client) {
+        for client in self
+            .pipelines
+            .iter_mut()
+            .filter(|pipeline| pipeline.is_client)
+        {
             if !client.removes_defaults {
                 let at = usize::from(client.has_client_timeout);
                 client.strategies.splice(at..at, handlers.iter().copied());
@@ -259,9 +263,11 @@ impl<'a> Interpreter<'a> {
             }
             "RemoveAllResilienceHandlers" => match *receiver {
                 Value::Pipeline(pipeline) if !self.is_conditional(pipeline) => {
-                    let own = &mut self.pipelines[pipeline];
-                    own.strategies.truncate(usize::from(own.has_client_timeout));
-                    own.removes_defaults = true;
+                    let target = &mut self.pipelines[pipeline];
+                    target
+                        .strategies
+                        .truncate(usize::from(target.has_client_timeout));
+                    target.removes_defaults = true;
                     pipeline
                 }
                 _ => return None,
@@ -403,12 +409,14 @@ impl<'a> Interpreter<'a> {
                     options,
                 },
             );
-            let own = &mut self.pipelines[pipeline];
-            if own.strategies.len() > count {
+            let target = &mut self.pipelines[pipeline];
+            if target.strategies.len() > count {
                 // The last assignment wins.
-                own.strategies.drain(..usize::from(own.has_client_timeout));
-                own.strategies.rotate_right(1);
-                own.has_client_timeout = true;
+                target
+                    .strategies
+                    .drain(..usize::from(target.has_client_timeout));
+                target.strategies.rotate_right(1);
+                target.has_client_timeout = true;
             }
         }
     }

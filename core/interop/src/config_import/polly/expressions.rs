@@ -4,7 +4,7 @@ use super::syntax::{self, Arguments, Expression, MAX_DEPTH, Pattern, Statement, 
 use super::tokens::Token::{self, Group, Name, Number, Symbol, Text};
 
 /// Binary operators, from the loosest to the tightest.
-const LEVELS: [&[&str]; 10] = [
+const PRECEDENCE_LEVELS: [&[&str]; 10] = [
     &["=", "+=", "-=", "*=", "/="],
     &["?"],
     &["??"],
@@ -16,8 +16,8 @@ const LEVELS: [&[&str]; 10] = [
     &["+", "-"],
     &["*", "/", "%"],
 ];
-/// The index in [`LEVELS`] at which a constant in a pattern starts.
-const CONSTANT: usize = 7;
+/// The index in [`PRECEDENCE_LEVELS`] at which a constant in a pattern starts.
+const CONSTANT_PRECEDENCE: usize = 7;
 
 /// The expression that spans all the tokens, or [`Expression::Unknown`].
 pub(super) fn parse<'a>(tokens: &[Token<'a>], depth: usize) -> Expression<'a> {
@@ -78,7 +78,7 @@ impl<'t, 'a> Parser<'t, 'a> {
 
     fn group(&mut self, bracket: char) -> Option<&'t [Token<'a>]> {
         match self.rest {
-            [Group(own, inner), rest @ ..] if *own == bracket => {
+            [Group(opening, inner), rest @ ..] if *opening == bracket => {
                 self.rest = rest;
                 Some(inner)
             }
@@ -95,7 +95,9 @@ impl<'t, 'a> Parser<'t, 'a> {
         let depth = self.depth;
         let mut left = self.unary()?;
         while let [Symbol(operator) | Name(operator), rest @ ..] = self.rest
-            && let Some(level) = LEVELS.iter().position(|level| level.contains(operator))
+            && let Some(level) = PRECEDENCE_LEVELS
+                .iter()
+                .position(|level| level.contains(operator))
             && level >= min_level
         {
             self.rest = rest;
@@ -259,11 +261,11 @@ impl<'t, 'a> Parser<'t, 'a> {
         self.descend()?;
         let mut any = Vec::new();
         while any.is_empty() || self.eat("or") {
-            let mut all = vec![self.simple_pattern()?];
+            let mut conjuncts = vec![self.simple_pattern()?];
             while self.eat("and") {
-                all.push(self.simple_pattern()?);
+                conjuncts.push(self.simple_pattern()?);
             }
-            any.push(Pattern::All(all));
+            any.push(Pattern::All(conjuncts));
         }
         Some(Pattern::Any(any))
     }
@@ -284,18 +286,18 @@ impl<'t, 'a> Parser<'t, 'a> {
         if let Some(inner) = self.group('(') {
             return self.whole_pattern(inner);
         }
-        let mut all = Vec::new();
+        let mut conjuncts = Vec::new();
         if !self.eat("_") && !self.eat("var") && !matches!(self.rest, [Group('{', _), ..]) {
             let operator = ["<", ">", "<=", ">="]
                 .into_iter()
                 .find(|operator| self.eat(operator));
-            all.push(Pattern::Compare(
+            conjuncts.push(Pattern::Compare(
                 operator.unwrap_or("=="),
-                Box::new(self.binary(CONSTANT)?),
+                Box::new(self.binary(CONSTANT_PRECEDENCE)?),
             ));
         }
         if let Some(members) = self.group('{') {
-            all.push(Pattern::Member(
+            conjuncts.push(Pattern::Member(
                 Vec::new(),
                 Box::new(Pattern::All(Vec::new())),
             ));
@@ -306,16 +308,16 @@ impl<'t, 'a> Parser<'t, 'a> {
                     _ => None,
                 });
                 let pattern = self.whole_pattern(&member[colon + 1..])?;
-                all.push(Pattern::Member(path.collect(), Box::new(pattern)));
+                conjuncts.push(Pattern::Member(path.collect(), Box::new(pattern)));
             }
         }
         if let [Name(name), rest @ ..] = self.rest
             && !matches!(*name, "or" | "and" | "when")
         {
             self.rest = rest;
-            all.push(Pattern::Bind(name));
+            conjuncts.push(Pattern::Bind(name));
         }
-        Some(Pattern::All(all))
+        Some(Pattern::All(conjuncts))
     }
 }
 

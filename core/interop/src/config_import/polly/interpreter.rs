@@ -6,7 +6,7 @@ use super::builders::Pipeline;
 use super::syntax::{self, Expression, Function, Pattern, Statement, Step};
 use super::value::{Arguments, Object, Value, all, any, not};
 
-/// The most evaluation steps for one file.
+/// Maximum number of evaluation steps for one file.
 const MAX_STEPS: usize = 2_000_000;
 /// The deepest nesting of calls, blocks and expressions.
 const MAX_DEPTH: usize = 100;
@@ -23,9 +23,9 @@ struct Scope<'a> {
 enum Flow<'a> {
     Next,
     Return(Value<'a>),
-    /// It may have returned, depending on an unknown condition.
+    /// The block may have returned, depending on an unknown condition.
     Uncertain,
-    /// It may have thrown. The result is unknown, but a guard clause does not make later strategies conditional.
+    /// The block may have thrown. The result is unknown, but a guard clause does not make later strategies conditional.
     MayThrow,
 }
 
@@ -325,8 +325,12 @@ impl<'a> Interpreter<'a> {
                 subject.compare(operator, &self.evaluate(operand, scope))
             }
             Pattern::Not(inner) => not(self.matches(subject, inner, scope)),
-            Pattern::Any(inner) => any(inner.iter().map(|one| self.matches(subject, one, scope))),
-            Pattern::All(inner) => all(inner.iter().map(|one| self.matches(subject, one, scope))),
+            Pattern::Any(inner) => any(inner
+                .iter()
+                .map(|pattern| self.matches(subject, pattern, scope))),
+            Pattern::All(inner) => all(inner
+                .iter()
+                .map(|pattern| self.matches(subject, pattern, scope))),
             Pattern::Member(path, _) if path.is_empty() => not(subject.is_null()),
             Pattern::Member(path, inner) => {
                 self.spend(path.len());
@@ -483,7 +487,7 @@ impl<'a> Interpreter<'a> {
     /// Makes later uses of a variable with an unknown value refer to a pipeline.
     pub(super) fn bind(&mut self, name: &'a str, pipeline: usize, scope: usize) {
         let owner = self.owner(name, scope);
-        // The builder is as old as its variable, so a condition around its first use counts.
+        // The builder exists since its variable was declared, so a condition around its first use makes that use conditional.
         self.pipelines[pipeline].conditions =
             owner.map_or(0, |owner| self.scopes[owner].conditions) + self.early_returns;
         self.declare(name, Value::Pipeline(pipeline), owner.unwrap_or(scope));

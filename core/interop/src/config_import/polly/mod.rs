@@ -22,13 +22,13 @@ use std::collections::BTreeMap;
 use netsplit_base::params::shorten;
 
 use super::ImportOptions;
-use super::fields::{Found, Notes};
+use super::fields::{CallJson, Notes};
 use crate::input::Refusal;
 use interpreter::Interpreter;
 use netsplit_formats::internal::yaml;
 use options::Problems;
 
-/// The most pipelines in a file.
+/// Maximum number of pipelines in a file.
 const MAX_PIPELINES: usize = 200;
 
 /// Whether the text is C# that uses Polly, or JSON with its options.
@@ -84,7 +84,7 @@ pub(super) fn read(
     text: &str,
     options: &ImportOptions,
     notes: &Notes,
-) -> Result<BTreeMap<String, Found>, Refusal> {
+) -> Result<BTreeMap<String, CallJson>, Refusal> {
     let route = options.route.as_deref();
     if is_json(text) {
         let documents = yaml::read(text)?;
@@ -159,11 +159,12 @@ fn convert(
     route: Option<&str>,
     mut problems: Problems,
     notes: &Notes,
-) -> Result<BTreeMap<String, Found>, String> {
+) -> Result<BTreeMap<String, CallJson>, String> {
     interpreter.check_limit()?;
     let mut pipelines = interpreter.pipelines.clone();
-    pipelines.retain(|one| {
-        (!one.is_nested || route == Some(one.name)) && one.strategies.len() + one.problems.len() > 0
+    pipelines.retain(|pipeline| {
+        (!pipeline.is_nested || route == Some(pipeline.name))
+            && pipeline.strategies.len() + pipeline.problems.len() > 0
     });
     if pipelines.len() > MAX_PIPELINES {
         return Err(format!(
@@ -171,7 +172,7 @@ fn convert(
             pipelines.len()
         ));
     }
-    let mut found = BTreeMap::new();
+    let mut by_name = BTreeMap::new();
     for pipeline in &pipelines {
         let base = if pipeline.name.is_empty() {
             "pipeline".to_owned()
@@ -181,30 +182,32 @@ fn convert(
         let numbered = (2..=MAX_PIPELINES).map(|number| format!("{base}-{number}"));
         let name = std::iter::once(base.clone())
             .chain(numbered)
-            .find(|name| !found.contains_key(name));
-        let (name, mut own) = (name.unwrap_or_default(), Problems::new());
-        let call = strategies::policies(&mut interpreter, &name, pipeline, &mut own);
+            .find(|name| !by_name.contains_key(name));
+        let (name, mut pipeline_problems) = (name.unwrap_or_default(), Problems::new());
+        let call = strategies::policies(&mut interpreter, &name, pipeline, &mut pipeline_problems);
         problems.extend(
-            own.into_iter()
+            pipeline_problems
+                .into_iter()
                 .filter(|_| route.is_none_or(|route| name.contains(route))),
         );
-        found.insert(name, call);
+        by_name.insert(name, call);
     }
     interpreter.check_limit()?;
-    let is_route_defined = route.is_some_and(|route| found.contains_key(route));
-    found.retain(|_, call: &mut Found| {
+    let is_route_defined = route.is_some_and(|route| by_name.contains_key(route));
+    by_name.retain(|_, call: &mut CallJson| {
         call.0
             .as_object()
             .is_some_and(|policies| !policies.is_empty())
     });
-    let is_route_empty = is_route_defined && route.is_some_and(|route| !found.contains_key(route));
-    if (found.is_empty() || is_route_empty) && !problems.is_empty() {
+    let is_route_empty =
+        is_route_defined && route.is_some_and(|route| !by_name.contains_key(route));
+    if (by_name.is_empty() || is_route_empty) && !problems.is_empty() {
         return Err(refusal(problems));
     }
     for (path, problem) in &problems {
         notes.add(path, problem);
     }
-    Ok(found)
+    Ok(by_name)
 }
 
 /// The refusal of a file or route without policies, with the problems that explain it.

@@ -2,7 +2,7 @@
 
 use super::interpreter::Interpreter;
 use super::value::{Value, all, any};
-use crate::config_import::fields::of_status;
+use crate::config_import::fields::failures_of_status;
 use crate::config_import::statuses;
 
 const REFUSED: &[&str] = &["HttpRequestException", "SocketException"];
@@ -35,7 +35,7 @@ pub(super) enum Clause<'a> {
     Exception(&'a str, Option<Value<'a>>),
     /// A condition on the response.
     Result(Value<'a>),
-    /// The statuses from 500.
+    /// Any 5xx status.
     ServerError,
 }
 
@@ -44,7 +44,7 @@ pub(super) enum Clause<'a> {
 pub(super) struct Outcome {
     pub(super) exception: Option<&'static [&'static str]>,
     pub(super) status: Option<u64>,
-    /// Counted from 0.
+    /// The attempt number, counted from 0.
     pub(super) attempt: u32,
 }
 
@@ -105,7 +105,7 @@ pub(super) fn handled(
     let returned = statuses::SIMULATED.map(|status| {
         let classes: &'static [&'static str] = &[];
         let exception = (!context.is_http && is_transient(status)).then_some(classes);
-        (of_status(status), exception, Some(status))
+        (failures_of_status(status), exception, Some(status))
     });
     let mut handled = Handled {
         failures: Vec::new(),

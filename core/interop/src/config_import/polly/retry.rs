@@ -6,12 +6,12 @@ use super::options::{Options, span};
 use super::predicate::Outcome;
 use super::value::Value;
 use crate::config_import::backoff::{Backoff, UNLIMITED};
-use crate::config_import::fields::Found;
+use crate::config_import::fields::CallJson;
 
-/// The most retries that a scenario allows.
+/// Maximum number of retries that a scenario allows.
 const MAX_RETRIES: u32 = 99;
 
-pub(super) fn retry(options: &mut Options<'_, '_>, call: &mut Found) {
+pub(super) fn retry(options: &mut Options<'_, '_>, call: &mut CallJson) {
     let retries = options.count("MaxRetryAttempts", Some(3));
     if retries > Some(MAX_RETRIES) {
         options.note(
@@ -42,12 +42,12 @@ pub(super) fn retry(options: &mut Options<'_, '_>, call: &mut Found) {
     let mut retry_after = options.flag("ShouldRetryAfterHeader", options.has_http_defaults);
     // With an unknown count, a few delays show how they grow.
     let count = retries.unwrap_or(5).max(1);
-    let mut backoff = configured(options, count);
+    let mut backoff = configured_backoff(options, count);
     for name in ["DelayGenerator", "sleepDurationProvider", "sleepDurations"] {
         let Some(source) = options.take(name) else {
             continue;
         };
-        let delays = generated(options, name, &source, count);
+        let delays = generated_delays(options, name, &source, count);
         if delays
             .iter()
             .all(|delay| matches!(delay, Value::Header("Delta")))
@@ -68,7 +68,7 @@ pub(super) fn retry(options: &mut Options<'_, '_>, call: &mut Found) {
 }
 
 /// The backoff that `Delay`, `BackoffType`, `MaxDelay` and `UseJitter` describe.
-fn configured(options: &mut Options<'_, '_>, count: u32) -> Option<Backoff> {
+fn configured_backoff(options: &mut Options<'_, '_>, count: u32) -> Option<Backoff> {
     const TYPES: [&str; 3] = ["Constant", "Linear", "Exponential"];
     let default = if options.has_http_defaults {
         "Exponential"
@@ -125,7 +125,7 @@ fn configured(options: &mut Options<'_, '_>, count: u32) -> Option<Backoff> {
 }
 
 /// The delay before each retry, from a list or a callback.
-fn generated<'a>(
+fn generated_delays<'a>(
     options: &mut Options<'_, 'a>,
     name: &str,
     source: &Value<'a>,

@@ -197,6 +197,6 @@ pub(super) fn sections<'a>(path: &str, json: &'a Json, into: &mut Vec<Section<'a
 fn property<'a>(json: &'a Json, name: &str) -> Option<&'a Json> {
     let mut properties = json.as_object()?.iter();
     properties
-        .find(|(own, _)| own.eq_ignore_ascii_case(name))
+        .find(|(key, _)| key.eq_ignore_ascii_case(name))
         .map(|(_, value)| value)
 }

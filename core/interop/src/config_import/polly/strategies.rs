@@ -10,7 +10,7 @@ use super::predicate::Context;
 use super::retry::retry;
 use super::value::Value;
 use crate::config_import::backoff::UNLIMITED;
-use crate::config_import::fields::Found;
+use crate::config_import::fields::CallJson;
 
 /// The policies of a pipeline.
 pub(super) fn policies<'a>(
@@ -18,7 +18,7 @@ pub(super) fn policies<'a>(
     name: &str,
     pipeline: &Pipeline<'a>,
     problems: &mut Problems,
-) -> Found {
+) -> CallJson {
     let (mut strategies, mut unknown) = (Vec::new(), Vec::new());
     for strategy in &pipeline.strategies {
         let size = interpreter.objects[strategy.options].fields.len();
@@ -34,7 +34,7 @@ pub(super) fn policies<'a>(
         .iter()
         .map(|(_, strategy)| strategy.kind)
         .collect();
-    let (mut call, mut timeouts) = (Found::default(), Vec::new());
+    let (mut call, mut timeouts) = (CallJson::default(), Vec::new());
     for (index, (label, strategy)) in strategies.iter().enumerate() {
         let size = interpreter.objects[strategy.options].fields.len();
         if !interpreter.spend(size * 10 + 100) {
@@ -85,7 +85,7 @@ pub(super) fn policies<'a>(
 }
 
 /// Sets the policy of a strategy. A timeout is returned instead, because its policy depends on the other strategies.
-fn convert(kind: Kind, options: &mut Options<'_, '_>, call: &mut Found) -> Option<Span> {
+fn convert(kind: Kind, options: &mut Options<'_, '_>, call: &mut CallJson) -> Option<Span> {
     match kind {
         Kind::Timeout => return timeout(options),
         Kind::Retry => retry(options, call),
@@ -103,18 +103,20 @@ fn convert(kind: Kind, options: &mut Options<'_, '_>, call: &mut Found) -> Optio
 }
 
 /// Sets the deadline and the timeout. Each time comes with whether it encloses the retries.
-fn set_timeouts(mut timeouts: Vec<(bool, Span)>, kinds: &[Kind], call: &mut Found) {
+fn set_timeouts(mut timeouts: Vec<(bool, Span)>, kinds: &[Kind], call: &mut CallJson) {
     // A timeout around the retries is a deadline. So is the outer of two timeouts.
     if timeouts.len() > 1 && !kinds.contains(&Kind::Retry) {
         timeouts[0].0 = true;
     }
     for (policy, is_deadline) in [("deadline", true), ("timeout", false)] {
-        let times = timeouts.iter().filter(|(own, _)| *own == is_deadline);
+        let times = timeouts
+            .iter()
+            .filter(|(encloses_retries, _)| *encloses_retries == is_deadline);
         call.set(policy, times.map(|(_, time)| *time).min());
     }
 }
 
-/// The simulation has a fixed order of policies.
+/// Reports a strategy whose position differs from the simulation's fixed policy order.
 fn misplaced(kind: Kind, inner: &[Kind]) -> Option<&'static str> {
     match kind {
         Kind::CircuitBreaker if inner.contains(&Kind::Retry) => Some(
@@ -135,7 +137,7 @@ fn timeout(options: &mut Options<'_, '_>) -> Option<Span> {
         );
         return None;
     }
-    // An infinite timeout is none.
+    // An infinite timeout disables the strategy.
     options
         .time("Timeout", Some(30.0))
         .filter(|time| time.as_secs() < 1e9)
@@ -162,7 +164,7 @@ fn check_predicate(options: &mut Options<'_, '_>, policy: &str) {
     );
 }
 
-fn breaker(options: &mut Options<'_, '_>, call: &mut Found) {
+fn breaker(options: &mut Options<'_, '_>, call: &mut CallJson) {
     const CONSECUTIVE: &str = "handledEventsAllowedBeforeBreaking";
     check_predicate(options, "breaker");
     call.set("breaker.open", options.time("BreakDuration", Some(5.0)));
@@ -181,7 +183,7 @@ fn breaker(options: &mut Options<'_, '_>, call: &mut Found) {
     );
 }
 
-fn hedging(options: &mut Options<'_, '_>, call: &mut Found) {
+fn hedging(options: &mut Options<'_, '_>, call: &mut CallJson) {
     if options.count("MaxHedgedAttempts", Some(1)) > Some(1) {
         options.note(
             "MaxHedgedAttempts",
@@ -205,7 +207,7 @@ fn hedging(options: &mut Options<'_, '_>, call: &mut Found) {
 }
 
 /// The option names tell the limiters of `System.Threading.RateLimiting` apart.
-fn limiter(options: &mut Options<'_, '_>, call: &mut Found) {
+fn limiter(options: &mut Options<'_, '_>, call: &mut CallJson) {
     match options.take("DefaultRateLimiterOptions") {
         Some(Value::Object(inner)) => {
             let size = options.interpreter.objects[inner].fields.len();
@@ -248,7 +250,7 @@ fn limiter(options: &mut Options<'_, '_>, call: &mut Found) {
     }
 }
 
-fn rate_limit(options: &mut Options<'_, '_>, queue: u32, call: &mut Found) {
+fn rate_limit(options: &mut Options<'_, '_>, queue: u32, call: &mut CallJson) {
     let is_window = options.has("Window");
     let is_sliding = options.take("SegmentsPerWindow").is_some();
     let (tokens, period, burst) = if is_window {

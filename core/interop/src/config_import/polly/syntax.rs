@@ -79,11 +79,11 @@ pub(super) const MAX_DEPTH: usize = 120;
 
 /// The statements of a file, class or block.
 pub(super) fn statements<'a>(mut tokens: &[Token<'a>], depth: usize) -> Vec<Statement<'a>> {
-    let mut all = Vec::new();
+    let mut statements = Vec::new();
     while !tokens.is_empty() {
-        all.extend(statement(&mut tokens, depth));
+        statements.extend(statement(&mut tokens, depth));
     }
-    all
+    statements
 }
 
 /// Consumes at least one token, if there is one.
@@ -152,7 +152,7 @@ fn statement<'a>(tokens: &mut &[Token<'a>], depth: usize) -> Option<Statement<'a
 fn until<'t, 'a>(tokens: &mut &'t [Token<'a>], symbol: &str) -> &'t [Token<'a>] {
     let end = tokens
         .iter()
-        .position(|token| matches!(token, Symbol(own) if *own == symbol));
+        .position(|token| matches!(token, Symbol(text) if *text == symbol));
     let (before, rest) = tokens.split_at(end.unwrap_or(tokens.len()));
     *tokens = rest.get(1..).unwrap_or_default();
     before
@@ -160,11 +160,11 @@ fn until<'t, 'a>(tokens: &mut &'t [Token<'a>], symbol: &str) -> &'t [Token<'a>] 
 
 /// A declaration or an expression statement. The first `=`, `=>`, `;` or block tells them apart.
 fn declaration<'a>(tokens: &mut &[Token<'a>], depth: usize) -> Option<Statement<'a>> {
-    let all = *tokens;
-    let end = all
+    let input = *tokens;
+    let end = input
         .iter()
         .position(|token| matches!(token, Symbol("=" | "=>" | ";") | Group('{', _)));
-    let (header, rest) = all.split_at(end.unwrap_or(all.len()));
+    let (header, rest) = input.split_at(end.unwrap_or(input.len()));
     let is_creation = header.first() == Some(&Name("new"));
     let class = header.windows(2).find_map(|pair| match pair {
         [

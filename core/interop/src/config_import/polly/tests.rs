@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use crate::config_export::Format;
 use crate::config_import::{Import, import};
 
-fn only(text: &str) -> (Value, Vec<String>) {
+fn import_single(text: &str) -> (Value, Vec<String>) {
     let Import {
         policies, notes, ..
     } = import(text, Format::Polly).unwrap();
@@ -41,7 +41,7 @@ public class Startup {
 
 #[test]
 fn version_7_policies_join_their_client() {
-    let (call, notes) = only(CLIENT);
+    let (call, notes) = import_single(CLIENT);
     let expected = json!({
         "/deadline": "90s", "/timeout": "4s", "/breaker": { "failures": 5, "open": "20s" },
         "/retry/attempts": 5, "/retry/base": "2s", "/retry/factor": 3.0,
@@ -64,7 +64,7 @@ fn predicates_are_evaluated_for_each_failure() {
         ("a => Checks.IsTransient(a)", Value::Null),
         ("new PredicateBuilder().Handle<SqlException>()", Value::Null),
     ] {
-        let (call, notes) = only(&format!("new ResiliencePipelineBuilder<HttpResponseMessage>().AddRetry(new() {{ ShouldHandle = {predicate} }});"));
+        let (call, notes) = import_single(&format!("new ResiliencePipelineBuilder<HttpResponseMessage>().AddRetry(new() {{ ShouldHandle = {predicate} }});"));
         assert_eq!(call["retry"]["on"], on, "{predicate}");
         assert_eq!(notes.iter().any(|note| note.contains("ShouldHandle")), on.is_null());
     }
@@ -72,7 +72,7 @@ fn predicates_are_evaluated_for_each_failure() {
 
 #[test]
 fn unknown_values_are_reported_and_left_out() {
-    let (call, notes) = only(
+    let (call, notes) = import_single(
         "var limit = 3; if (slow) limit = 9;
         builder.AddRetry(new() { MaxRetryAttempts = settings.Count, Delay = TimeSpan.FromSeconds(30) });
         builder.AddTimeout(TimeSpan.FromSeconds(limit));",
@@ -93,7 +93,7 @@ fn delay_lists_become_a_backoff() {
         let delays = delays
             .map(|delay| format!("TimeSpan.FromSeconds({delay})"))
             .join(",");
-        only(&format!(
+        import_single(&format!(
             "Policy.Handle<Exception>().WaitAndRetry(new[] {{ {delays} }});"
         ))
     };
@@ -103,7 +103,7 @@ fn delay_lists_become_a_backoff() {
         &json!({ "/retry/attempts": 4, "/retry/factor": 4.0, "/retry/cap": "5s" }),
     );
     assert!(notes.is_empty());
-    // 1 + 2 + 4 has the total of 1 + 1 + 5.
+    // The fitted delays 1, 2, 4 have the same sum as 1, 1, 5.
     let (call, notes) = policy([1, 1, 5]);
     assert_values(&call, &json!({ "/retry/base": "1s", "/retry/factor": 2.0 }));
     assert!(notes[0].contains("not exponential"));
@@ -111,11 +111,11 @@ fn delay_lists_become_a_backoff() {
 
 #[test]
 fn the_standard_handler_is_the_same_in_code_and_settings() {
-    let code = only(
+    let code = import_single(
         "services.AddHttpClient(\"a\").AddStandardResilienceHandler(o => {
             o.Retry.MaxRetryAttempts = 5; o.AttemptTimeout.Timeout = TimeSpan.FromMilliseconds(1500); });",
     );
-    let settings = only(
+    let settings = import_single(
         r#"{ "Logging": { "Level": "Debug" },
             "Http": { "A": { "retry": { "MaxRetryAttempts": "5" }, "AttemptTimeout": { "Timeout": "00:00:01.5" } } } }"#,
     );
@@ -129,7 +129,7 @@ fn the_standard_handler_is_the_same_in_code_and_settings() {
 }
 
 #[test]
-fn builders_stay_apart() {
+fn separate_builders_give_separate_pipelines() {
     let text = "var a = new ResiliencePipelineBuilder(); var b = new ResiliencePipelineBuilder();
         a.AddTimeout(TimeSpan.FromSeconds(1)); b.AddHedging(new()); a.AddConcurrencyLimiter(4);";
     let policies = import(text, Format::Polly).unwrap().policies;
@@ -165,7 +165,7 @@ fn excessive_or_truncated_code_is_refused() {
 
 #[test]
 fn nothing_is_dropped_or_replaced_silently() {
-    let (call, notes) = only(
+    let (call, notes) = import_single(
         "services.AddHttpClient(\"a\").AddStandardHedgingHandler().Configure(o => {
             o.Hedging.Delay = Timeout.InfiniteTimeSpan;
             o.Endpoint.Timeout.Timeout = limit ?? throw new Exception();
@@ -183,7 +183,7 @@ fn nothing_is_dropped_or_replaced_silently() {
         );
     }
     let (call, notes) =
-        only("var o = new RetryStrategyOptions { Delay = TimeSpan.FromHours(24) };");
+        import_single("var o = new RetryStrategyOptions { Delay = TimeSpan.FromHours(24) };");
     assert_values(&call, &json!({ "/retry/attempts": 4, "/retry/base": null }));
     assert!(notes[0].contains("retry.base"), "{notes:?}");
 }
@@ -213,7 +213,7 @@ fn conditional_strategies_are_reported_and_left_out() {
         "b.AddConcurrencyLimiter(4); if (dev) { b.AddTimeout(slow); return; } b.AddTimeout(fast);",
         "if (dev) throw new Exception(); b.AddConcurrencyLimiter(4); if (dev) { b.AddTimeout(slow); }",
     ] {
-        let (call, notes) = only(&format!(
+        let (call, notes) = import_single(&format!(
             "var slow = TimeSpan.FromSeconds(9); var fast = TimeSpan.FromSeconds(1); s.AddResiliencePipeline(\"g\", b => {{ {body} }});"
         ));
         assert_eq!(

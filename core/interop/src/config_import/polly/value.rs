@@ -69,8 +69,8 @@ pub(super) struct Arguments<'a>(pub(super) Vec<(Option<&'a str>, Value<'a>)>);
 impl<'a> Arguments<'a> {
     /// The argument for the parameter with this position and name.
     pub(super) fn get(&self, index: usize, name: &str) -> Option<Value<'a>> {
-        let named = self.0.iter().find(|(own, _)| *own == Some(name));
-        let argument = named.or_else(|| self.0.get(index).filter(|(own, _)| own.is_none()));
+        let named = self.0.iter().find(|(label, _)| *label == Some(name));
+        let argument = named.or_else(|| self.0.get(index).filter(|(label, _)| label.is_none()));
         argument.map(|(_, value)| value.clone())
     }
 
@@ -219,7 +219,7 @@ impl<'a> Value<'a> {
                 ];
                 let unit = units
                     .iter()
-                    .find(|(own, _)| *own == name && second.is_none());
+                    .find(|(factory, _)| *factory == name && second.is_none());
                 let seconds = match unit {
                     Some((_, unit)) => first.number().map(|number| number * unit),
                     None => first.seconds().filter(|_| name == "Parse"),

@@ -4,13 +4,13 @@ use netsplit_base::params::shorten;
 use netsplit_model::scenario::Failed;
 
 use super::settings::Settings;
-use crate::config_import::fields::{Found, of_status};
+use crate::config_import::fields::{CallJson, failures_of_status};
 use crate::config_import::statuses;
 
 /// Sets `retry.on`. By default resilience4j retries every exception.
-pub(super) fn retry_on(settings: &Settings<'_>, call: &mut Found) {
-    let retried = listed(settings, "retryExceptions");
-    let ignored = listed(settings, "ignoreExceptions").unwrap_or_default();
+pub(super) fn retry_on(settings: &Settings<'_>, call: &mut CallJson) {
+    let retried = listed_failures(settings, "retryExceptions");
+    let ignored = listed_failures(settings, "ignoreExceptions").unwrap_or_default();
     let mut retried = retried.unwrap_or_else(|| Failed::WORDS.to_vec());
     if retried.is_empty() {
         let problem =
@@ -21,7 +21,7 @@ pub(super) fn retry_on(settings: &Settings<'_>, call: &mut Found) {
     call.retry_on(&retried);
 }
 
-fn listed(settings: &Settings<'_>, key: &str) -> Option<Vec<&'static str>> {
+fn listed_failures(settings: &Settings<'_>, key: &str) -> Option<Vec<&'static str>> {
     let list = settings.parse(key, "class names", |text| Some(text.to_owned()))?;
     let (mut known, mut unknown) = (Vec::new(), Vec::new());
     for class in list
@@ -47,7 +47,7 @@ fn listed(settings: &Settings<'_>, key: &str) -> Option<Vec<&'static str>> {
 
 fn failures(class: &str) -> Option<Vec<&'static str>> {
     let responses = |range: std::ops::Range<u64>| -> Vec<&'static str> {
-        range.flat_map(of_status).copied().collect()
+        range.flat_map(failures_of_status).copied().collect()
     };
     let transport = vec!["refused", "timeout"];
     Some(match class {
@@ -73,6 +73,6 @@ fn failures(class: &str) -> Option<Vec<&'static str>> {
             [transport, responses(400..600)].concat()
         }
         // Nested classes, such as `HttpServerErrorException$BadGateway`.
-        _ => of_status(statuses::named(class)?).to_vec(),
+        _ => failures_of_status(statuses::named(class)?).to_vec(),
     })
 }

@@ -13,13 +13,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use netsplit_base::params::shorten;
 
 use super::ImportOptions;
-use super::fields::{Found, Notes};
+use super::fields::{CallJson, Notes};
 use crate::input::Refusal;
 use modules::{MODULES, Module};
 use settings::{Section, Settings};
 use spring::{Document, Environment, relaxed};
 
-/// The most instances in a file.
+/// Maximum number of instances in a file.
 const MAX_INSTANCES: usize = 1000;
 /// The longest chain of `baseConfig` references.
 const MAX_INHERITANCE: usize = 16;
@@ -51,18 +51,18 @@ pub(super) fn read(
     text: &str,
     options: &ImportOptions,
     notes: &Notes,
-) -> Result<BTreeMap<String, Found>, Refusal> {
+) -> Result<BTreeMap<String, CallJson>, Refusal> {
     let documents = spring::documents(text)?;
     let documents = profiles::active(&documents, options.profile.as_deref(), notes)?;
     let environment = Environment::of(&documents);
-    let all = sections(&documents, notes)?;
-    let instances: BTreeSet<_> = all
+    let by_module = sections(&documents, notes)?;
+    let instances: BTreeSet<_> = by_module
         .iter()
-        .flat_map(|one| one.instances.keys().copied())
+        .flat_map(|module| module.instances.keys().copied())
         .collect();
-    let configs: BTreeSet<_> = all
+    let configs: BTreeSet<_> = by_module
         .iter()
-        .flat_map(|one| one.configs.keys().copied())
+        .flat_map(|module| module.configs.keys().copied())
         .collect();
     let route = options.route.as_deref();
     let route = route.filter(|name| instances.contains(name) || configs.contains(name));
@@ -71,8 +71,8 @@ pub(super) fn read(
     if count > MAX_INSTANCES {
         return Err(format!("expected at most {MAX_INSTANCES} instances, found {count}").into());
     }
-    let (mut found, mut passive) = (BTreeMap::<String, Found>::new(), Vec::new());
-    for (module, sections) in MODULES.iter().zip(&all) {
+    let (mut by_name, mut passive) = (BTreeMap::<String, CallJson>::new(), Vec::new());
+    for (module, sections) in MODULES.iter().zip(&by_module) {
         let (place, roots) = if reads_configs {
             ("configs", &sections.configs)
         } else {
@@ -94,7 +94,7 @@ pub(super) fn read(
                 notes,
             };
             passive.extend(check_keys(module, section, notes));
-            (module.read)(&settings, found.entry((*name).to_owned()).or_default());
+            (module.read)(&settings, by_name.entry((*name).to_owned()).or_default());
             used.extend(bases);
         }
         for (name, config) in &sections.configs {
@@ -109,16 +109,16 @@ pub(super) fn read(
             }
         }
     }
-    // These come last, so that they cannot displace a note about a policy.
+    // Notes on passive keys come last, so that they cannot displace a note about a policy.
     for name in passive {
         notes.add(name, "not needed for the simulation");
     }
-    Ok(found)
+    Ok(by_name)
 }
 
 /// Sorts the properties into the sections of each of [`MODULES`]. Later properties override earlier ones.
 fn sections<'a>(documents: &[&'a Document], notes: &Notes) -> Result<[Sections<'a>; 6], String> {
-    let mut all: [Sections<'a>; 6] = Default::default();
+    let mut by_module: [Sections<'a>; 6] = Default::default();
     let module = |name: &str| {
         MODULES
             .iter()
@@ -132,14 +132,14 @@ fn sections<'a>(documents: &[&'a Document], notes: &Notes) -> Result<[Sections<'
         let elements = spring::elements(name);
         let is_rooted = elements.first().is_some_and(|first| is_root(first));
         // A fragment may start at the module.
-        let own = match elements[usize::from(is_rooted)..] {
+        let parsed = match elements[usize::from(is_rooted)..] {
             [first, place, instance, ref key @ ..] if is_place(place) => {
                 module(first).map(|module| (module, place, instance, key))
             }
             _ => None,
         };
-        if let Some((module, place, instance, key)) = own {
-            let Sections { instances, configs } = &mut all[module];
+        if let Some((module, place, instance, key)) = parsed {
+            let Sections { instances, configs } = &mut by_module[module];
             let sections = if relaxed(place) == "configs" {
                 configs
             } else {
@@ -163,15 +163,15 @@ fn sections<'a>(documents: &[&'a Document], notes: &Notes) -> Result<[Sections<'
             misplaced = Some(name);
         }
     }
-    let is_empty = all
+    let is_empty = by_module
         .iter()
-        .all(|one| one.instances.is_empty() && one.configs.is_empty());
+        .all(|module| module.instances.is_empty() && module.configs.is_empty());
     match misplaced.filter(|_| is_empty) {
         Some(name) => Err(format!(
             "the resilience4j key must be at the top level of the file, but is at {}",
             shorten(name)
         )),
-        None => Ok(all),
+        None => Ok(by_module),
     }
 }
 

@@ -7,15 +7,15 @@ use super::exceptions;
 use super::settings::Settings;
 use super::spring::relaxed;
 use crate::config_import::backoff::{Backoff, UNLIMITED};
-use crate::config_import::fields::Found;
+use crate::config_import::fields::CallJson;
 
 /// A module, such as `resilience4j.retry`.
 pub(super) struct Module {
-    /// The relaxed name.
+    /// The module's name in Spring's relaxed-binding form.
     pub(super) name: &'static str,
     /// The keys that `read` applies or reports, separated by spaces.
     pub(super) keys: &'static str,
-    pub(super) read: fn(&Settings<'_>, &mut Found),
+    pub(super) read: fn(&Settings<'_>, &mut CallJson),
 }
 
 pub(super) const MODULES: [Module; 6] = [
@@ -60,7 +60,7 @@ pub(super) const MODULES: [Module; 6] = [
 const SECOND: Span = Span::from_millis(1000);
 const MULTIPLIER: &str = "exponentialBackoffMultiplier";
 
-fn breaker(settings: &Settings<'_>, call: &mut Found) {
+fn breaker(settings: &Settings<'_>, call: &mut CallJson) {
     let threshold = settings
         .percent("failureRateThreshold")
         .unwrap_or(Share(0.5));
@@ -102,7 +102,7 @@ fn breaker(settings: &Settings<'_>, call: &mut Found) {
     }
 }
 
-fn breaker_window(settings: &Settings<'_>, threshold: Share, call: &mut Found) {
+fn breaker_window(settings: &Settings<'_>, threshold: Share, call: &mut CallJson) {
     let ring = settings.count("ringBufferSizeInClosedState");
     let size = settings.count("slidingWindowSize").or(ring).unwrap_or(100);
     let minimum = settings
@@ -133,7 +133,7 @@ fn breaker_window(settings: &Settings<'_>, threshold: Share, call: &mut Found) {
     }
 }
 
-fn retry(settings: &Settings<'_>, call: &mut Found) {
+fn retry(settings: &Settings<'_>, call: &mut CallJson) {
     let attempts = settings
         .count("maxAttempts")
         .or_else(|| settings.count("maxRetryAttempts"));
@@ -193,16 +193,16 @@ fn backoff(settings: &Settings<'_>) -> Backoff {
     }
     let (jitter, _, simulated) = backoff.jitter();
     if (simulated - backoff.spread).abs() > 0.02 {
-        let (own, simulated) = (backoff.spread * 100.0, simulated * 100.0);
+        let (configured, simulated) = (backoff.spread * 100.0, simulated * 100.0);
         let problem = format!(
-            "±{own:.0}% is approximated by {jitter} jitter, ±{simulated:.0}% around the same mean"
+            "±{configured:.0}% is approximated by {jitter} jitter, ±{simulated:.0}% around the same mean"
         );
         settings.note(SPREAD, &problem);
     }
     backoff
 }
 
-fn rate_limiter(settings: &Settings<'_>, call: &mut Found) {
+fn rate_limiter(settings: &Settings<'_>, call: &mut CallJson) {
     let limit = settings.count("limitForPeriod").unwrap_or(50);
     let period = settings.duration("limitRefreshPeriod");
     let Some(period) = period.filter(|period| *period > Span::ZERO) else {
@@ -224,7 +224,7 @@ fn rate_limiter(settings: &Settings<'_>, call: &mut Found) {
     }
 }
 
-fn time_limiter(settings: &Settings<'_>, call: &mut Found) {
+fn time_limiter(settings: &Settings<'_>, call: &mut CallJson) {
     call.set(
         "timeout",
         settings.duration("timeoutDuration").or(Some(SECOND)),
@@ -235,7 +235,7 @@ fn time_limiter(settings: &Settings<'_>, call: &mut Found) {
     );
 }
 
-fn bulkhead(settings: &Settings<'_>, call: &mut Found) {
+fn bulkhead(settings: &Settings<'_>, call: &mut CallJson) {
     /// The longest queue that a scenario allows; resilience4j has no limit.
     const UNBOUNDED: u32 = 1_000_000;
     let wait = settings
@@ -249,7 +249,7 @@ fn bulkhead(settings: &Settings<'_>, call: &mut Found) {
     call.set("bulkhead.wait", wait);
 }
 
-fn thread_pool(settings: &Settings<'_>, call: &mut Found) {
+fn thread_pool(settings: &Settings<'_>, call: &mut CallJson) {
     const THREADS: &str = "maxThreadPoolSize";
     if call.0.get("bulkhead").is_some() {
         let problem = "not imported; the semaphore bulkhead of the same name is used";

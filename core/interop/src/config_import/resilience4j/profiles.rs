@@ -17,7 +17,9 @@ pub(super) fn active<'a>(
     chosen: Option<&str>,
     notes: &Notes,
 ) -> Result<Vec<&'a Document>, Refusal> {
-    let unconditional = documents.iter().filter(|one| condition(one).is_none());
+    let unconditional = documents
+        .iter()
+        .filter(|document| condition(document).is_none());
     let base = Environment::of(&unconditional.collect::<Vec<_>>());
     let offered: BTreeSet<_> = documents
         .iter()
@@ -102,10 +104,10 @@ fn has_policies(document: &Document) -> bool {
 /// The profile expression of a document. Before Spring Boot 2.4 its key was `spring.profiles`.
 fn condition(document: &Document) -> Option<&str> {
     let keys = ["spring.config.activate.onprofile", "spring.profiles"];
-    let found = document
+    let property = document
         .iter()
         .find(|(name, _)| keys.contains(&relaxed(name).as_str()));
-    found
+    property
         .map(|(_, value)| value.as_str())
         .filter(|value| !value.is_empty())
 }
@@ -121,9 +123,9 @@ fn names(expression: &str) -> impl Iterator<Item = &str> {
 fn is_active(expression: &str, profiles: &BTreeSet<&str>) -> Result<bool, String> {
     const MAX_LENGTH: usize = 200;
     if expression.len() > MAX_LENGTH {
-        let found = expression.len();
+        let length = expression.len();
         return Err(format!(
-            "{CONDITION}: expected at most {MAX_LENGTH} bytes, found {found}"
+            "{CONDITION}: expected at most {MAX_LENGTH} bytes, found {length}"
         ));
     }
     Ok(evaluate(expression, profiles))

@@ -22,8 +22,8 @@ pub(super) struct Settings<'a> {
 impl Settings<'_> {
     fn property(&self, key: &str) -> Option<(&str, &str)> {
         let key = relaxed(key);
-        let found = self.sections.iter().find_map(|section| section.get(&key));
-        found.copied().filter(|(_, value)| !value.is_empty())
+        let property = self.sections.iter().find_map(|section| section.get(&key));
+        property.copied().filter(|(_, value)| !value.is_empty())
     }
 
     /// Reports a problem at the property that sets the key.

@@ -12,7 +12,7 @@ use netsplit_formats::internal::yaml;
 const MAX_NAME: usize = 300;
 /// The longest value after placeholders are resolved, in bytes.
 const MAX_VALUE: usize = 4096;
-/// The most placeholders in one value, including those in the values that it refers to.
+/// Maximum number of placeholders in one value, including those in the values that it refers to.
 const MAX_PLACEHOLDERS: u32 = 16;
 
 /// Names and values in file order. A list is one value with commas, which Spring binds in the same way.
@@ -146,9 +146,10 @@ pub(super) struct Environment<'a>(BTreeMap<String, &'a str>);
 impl<'a> Environment<'a> {
     /// Later documents override earlier ones.
     pub(super) fn of(documents: &[&'a Document]) -> Self {
-        let all = documents.iter().copied().flatten();
+        let properties = documents.iter().copied().flatten();
         Self(
-            all.map(|(name, value)| (relaxed(name), value.as_str()))
+            properties
+                .map(|(name, value)| (relaxed(name), value.as_str()))
                 .collect(),
         )
     }

@@ -32,17 +32,20 @@ static_resources:
 
 #[test]
 fn routes_inherit_from_their_virtual_host_and_join_their_cluster() {
-    let found = read(FILE);
-    assert_eq!(names(&found), ["mail", "shop:/", "shop:/pay"]);
-    let (all, pay) = (&found.policies["shop:/"], &found.policies["shop:/pay"]);
-    assert_eq!([&all["timeout"], &all["deadline"]], ["500ms", "15s"]);
-    assert_eq!(all["retry"]["attempts"], 5);
+    let imported = read(FILE);
+    assert_eq!(names(&imported), ["mail", "shop:/", "shop:/pay"]);
+    let (root, pay) = (
+        &imported.policies["shop:/"],
+        &imported.policies["shop:/pay"],
+    );
+    assert_eq!([&root["timeout"], &root["deadline"]], ["500ms", "15s"]);
+    assert_eq!(root["retry"]["attempts"], 5);
     assert_eq!(
-        all["retry"]["active"],
+        root["retry"]["active"],
         json!({ "share": "0%", "minimum": 3 })
     );
     assert_eq!(
-        all["bulkhead"],
+        root["bulkhead"],
         json!({ "permits": 40, "queue": 6, "wait": "15s" })
     );
     assert_eq!(
@@ -52,14 +55,20 @@ fn routes_inherit_from_their_virtual_host_and_join_their_cluster() {
     assert_eq!(pay["retry"]["attempts"], 2);
     assert_eq!(pay["retry"]["on"], json!(["refused", "timeout"]));
     assert!(pay.get("timeout").is_none());
-    assert_note(&found, "retry_policy.num_retrys: not understood");
-    assert_note(&found, "clusters[shop].lb_policy: MAGLEV is not modelled");
-    assert_note(&found, "default: the route timeout is 15s (mail, shop:/)");
-    assert!(!found.notes.concat().contains("admin"));
+    assert_note(&imported, "retry_policy.num_retrys: not understood");
+    assert_note(
+        &imported,
+        "clusters[shop].lb_policy: MAGLEV is not modelled",
+    );
+    assert_note(
+        &imported,
+        "default: the route timeout is 15s (mail, shop:/)",
+    );
+    assert!(!imported.notes.concat().contains("admin"));
 }
 
 #[test]
-fn a_choice_between_routes_is_offered_and_settled() {
+fn ambiguous_routes_are_listed_and_can_be_selected() {
     let choice = read(FILE)
         .settings_for("web->shop")
         .unwrap_err()
@@ -68,9 +77,9 @@ fn a_choice_between_routes_is_offered_and_settled() {
     assert_eq!(choice.option, "route");
     assert_eq!(choice.values, ["shop:/", "shop:/pay"]);
     for wanted in ["shop:/pay", "/pay"] {
-        let found = import_with(FILE, &route(wanted)).unwrap();
-        assert_eq!(names(&found), ["shop:/pay"]);
-        assert!(found.settings_for("web->shop").is_ok());
+        let imported = import_with(FILE, &route(wanted)).unwrap();
+        assert_eq!(names(&imported), ["shop:/pay"]);
+        assert!(imported.settings_for("web->shop").is_ok());
     }
     assert!(
         import_with(FILE, &route("/nope"))
@@ -105,25 +114,28 @@ fn config_dumps_join_dynamic_resources() {
 
 #[test]
 fn settings_without_effect_are_reported() {
-    let found = read(
+    let imported = read(
         "retry_policy: { retry_on: connect-failure, retriable_status_codes: [503] }
 outlier_detection: { consecutive_gateway_failure: 2 }",
     );
-    assert_eq!(found.policies[""]["retry"]["on"], json!(["refused"]));
-    assert_eq!(found.policies[""]["eject"]["failures"], 5);
-    assert_note(&found, "retriable_status_codes: has no effect");
-    assert_note(&found, "consecutive_gateway_failure: has no effect");
+    assert_eq!(imported.policies[""]["retry"]["on"], json!(["refused"]));
+    assert_eq!(imported.policies[""]["eject"]["failures"], 5);
+    assert_note(&imported, "retriable_status_codes: has no effect");
+    assert_note(&imported, "consecutive_gateway_failure: has no effect");
 }
 
 #[test]
 fn grpc_conditions_apply_only_to_an_http2_cluster() {
     let retried = |cluster: &str| {
-        let found = read(&format!(
+        let imported = read(&format!(
             "routes: [{{ route: {{ cluster: a, retry_policy: {{ retry_on: 'internal,resource-exhausted,cancelled,reset' }} }} }}]\n\
             ---\nclusters: [{{ name: a, {cluster} }}]"
         ));
-        assert_note(&found, "gRPC");
-        found.policies["a"]["retry"]["on"].as_array().unwrap().len()
+        assert_note(&imported, "gRPC");
+        imported.policies["a"]["retry"]["on"]
+            .as_array()
+            .unwrap()
+            .len()
     };
     assert_eq!(retried("type: STATIC"), 2);
     assert_eq!(retried("http2_protocol_options: {}"), 4);

@@ -14,17 +14,21 @@ const CONFIG: &str = r#"{ "loadBalancingPolicy": "ROUND_ROBIN", "methodConfig": 
 
 #[test]
 fn each_method_has_its_own_policy() {
-    let found = read(CONFIG);
-    assert_eq!(names(&found), ["/*", "/a.Shop/*", "/a.Shop/List"]);
+    let imported = read(CONFIG);
+    assert_eq!(names(&imported), ["/*", "/a.Shop/*", "/a.Shop/List"]);
     let reconnect = json!({ "base": "1s", "cap": "120s", "factor": 1.6, "jitter": "20%" });
     let hedged = json!({ "balance": "round-robin", "reconnect": reconnect, "hedge": { "after": "40ms", "budget": "100%" } });
-    assert_eq!(found.policies["/a.Shop/*"], hedged);
-    let list = &found.policies["/a.Shop/List"];
+    assert_eq!(imported.policies["/a.Shop/*"], hedged);
+    let list = &imported.policies["/a.Shop/List"];
     assert_eq!(list["deadline"], "2s");
     assert_eq!(list["retry"]["attempts"], 5);
     assert_eq!(list["retry"]["on"], json!(["error", "conflict"]));
-    assert_note(&found, "maxAttempts: found 7");
-    let choice = found.settings_for("web->shop").unwrap_err().choice.unwrap();
+    assert_note(&imported, "maxAttempts: found 7");
+    let choice = imported
+        .settings_for("web->shop")
+        .unwrap_err()
+        .choice
+        .unwrap();
     assert_eq!((choice.option, choice.values.len()), ("method", 3));
 }
 

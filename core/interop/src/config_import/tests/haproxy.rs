@@ -41,9 +41,9 @@ backend mail from base
 
 #[test]
 fn a_backend_inherits_from_the_latest_defaults() {
-    let found = read(FILE);
-    assert_eq!(names(&found), ["cart", "mail"]);
-    let call = &found.policies["cart"];
+    let imported = read(FILE);
+    assert_eq!(names(&imported), ["cart", "mail"]);
+    let call = &imported.policies["cart"];
     assert_eq!([&call["timeout"], &call["retry"]["host"]], ["4s", "other"]);
     assert_eq!([&call["retry"]["attempts"], &call["backups"]], [3, 1]);
     assert_eq!(call["weights"], json!([3, 1, 1, 1]));
@@ -51,13 +51,13 @@ fn a_backend_inherits_from_the_latest_defaults() {
     assert_eq!(call["health_check"], check);
     let bulkhead = json!({ "instance_permits": [10, 5, 5, 0], "permits": 100_000, "queue": 1_000_000, "wait": "2s" });
     assert_eq!(call["bulkhead"], bulkhead);
-    assert_note(&found, "slowstart is not modelled (line 24, column 5)");
+    assert_note(&imported, "slowstart is not modelled (line 24, column 5)");
 }
 
 #[test]
 fn without_redispatch_a_retry_waits_and_goes_to_the_same_server() {
-    let found = import_with(FILE, &route("mail")).unwrap();
-    let call = &found.policies["mail"];
+    let imported = import_with(FILE, &route("mail")).unwrap();
+    let call = &imported.policies["mail"];
     let retry = &call["retry"];
     assert_eq!(
         [&retry["host"], &retry["base"], &retry["cap"]],
@@ -65,7 +65,7 @@ fn without_redispatch_a_retry_waits_and_goes_to_the_same_server() {
     );
     assert_eq!(retry["on"], json!(["refused"]));
     assert_eq!(call["balance"], "least-outstanding");
-    assert!(!found.notes.concat().contains("slowstart"));
+    assert!(!imported.notes.concat().contains("slowstart"));
 }
 
 #[test]
@@ -79,16 +79,16 @@ fn consistent_hashing_has_bounded_loads() {
         read(&file("consistent")).policies["b"]["balance_factor"],
         1.25
     );
-    let found = read(&file("map-based"));
-    assert!(found.policies["b"].get("balance_factor").is_none());
-    assert_note(&found, "hash-balance-factor is imported only");
+    let imported = read(&file("map-based"));
+    assert!(imported.policies["b"].get("balance_factor").is_none());
+    assert_note(&imported, "hash-balance-factor is imported only");
 }
 
 #[test]
 fn anonymous_defaults_start_afresh() {
-    let found =
+    let imported =
         read("defaults\n retries 7\ndefaults\n timeout server 1m\nlisten l\n server a a:1\n");
-    assert_eq!(found.policies["l"]["retry"]["attempts"], 4);
+    assert_eq!(imported.policies["l"]["retry"]["attempts"], 4);
 }
 
 #[test]

@@ -7,7 +7,7 @@ use super::{assert_note, names, read};
 
 #[test]
 fn routes_join_the_subset_in_their_namespace() {
-    let found = read(
+    let imported = read(
         "
 kind: VirtualService
 metadata: { name: shop, namespace: eu }
@@ -44,8 +44,8 @@ spec:
         "shop.us",
         "shop.us:port-81",
     ];
-    assert_eq!(names(&found), expected);
-    let [canary, rest, us, port] = expected.map(|name| &found.policies[name]);
+    assert_eq!(names(&imported), expected);
+    let [canary, rest, us, port] = expected.map(|name| &imported.policies[name]);
     assert_eq!(
         canary["timeout"].as_str().unwrap().parse(),
         "90s".parse::<Span>()
@@ -61,12 +61,12 @@ spec:
     assert_eq!(us["eject"]["failures"], 9);
     assert_eq!(us["balance"], "two-choices");
     assert_eq!(*port, json!({ "balance": "random" }));
-    assert_note(&found, "has 2 retries (shop.eu:default)");
+    assert_note(&imported, "has 2 retries (shop.eu:default)");
 }
 
 #[test]
 fn a_rule_for_one_caller_uses_the_shared_route() {
-    let found = read(
+    let imported = read(
         "
 http: [{ retries: { attempts: 1, retryOn: '429' }, route: [{ destination: { host: shop } }] }]
 ---
@@ -75,16 +75,16 @@ workloadSelector: { matchLabels: { app: web } }
 trafficPolicy: { loadBalancer: { simple: RANDOM } }
 ",
     );
-    assert_eq!(names(&found), ["shop", "web-to-shop"]);
-    let call = &found.policies["web-to-shop"];
+    assert_eq!(names(&imported), ["shop", "web-to-shop"]);
+    let call = &imported.policies["web-to-shop"];
     assert_eq!(call["retry"]["on"], json!(["too many requests"]));
     assert_eq!(call["balance"], "random");
-    assert!(found.policies["shop"].get("balance").is_none());
+    assert!(imported.policies["shop"].get("balance").is_none());
 }
 
 #[test]
 fn defaults_do_not_hide_the_policies_of_subsets() {
-    let found = read(
+    let imported = read(
         "
 host: shop
 subsets:
@@ -92,13 +92,13 @@ subsets:
 - { name: b, trafficPolicy: { loadBalancer: { simple: ROUND_ROBIN } } }
 ",
     );
-    assert_eq!(names(&found), ["shop:a", "shop:b"]);
-    assert!(found.settings_for("web->shop").is_err());
+    assert_eq!(names(&imported), ["shop:a", "shop:b"]);
+    assert!(imported.settings_for("web->shop").is_err());
 }
 
 #[test]
 fn a_misspelt_kind_is_reported() {
-    let found = read(
+    let imported = read(
         "
 apiVersion: networking.istio.io/v1
 kind: VIRTUALSERVICE
@@ -108,5 +108,5 @@ kind: DestinationRule
 spec: { host: shop, trafficPolicy: { loadBalancer: { simple: RANDOM } } }
 ",
     );
-    assert_note(&found, "found \"VIRTUALSERVICE\"");
+    assert_note(&imported, "found \"VIRTUALSERVICE\"");
 }

@@ -33,8 +33,8 @@ fn names(import: &Import) -> Vec<&str> {
 
 #[track_caller]
 fn assert_note(import: &Import, part: &str) {
-    let is_said = import.notes.iter().any(|note| note.contains(part));
-    assert!(is_said, "{part}: {:#?}", import.notes);
+    let is_reported = import.notes.iter().any(|note| note.contains(part));
+    assert!(is_reported, "{part}: {:#?}", import.notes);
 }
 
 fn scenario(call: &Value) -> Document {
@@ -64,8 +64,8 @@ fn merged(call: &Value, import: &Import) -> Call {
 
 /// Exports and imports the settings that every product can express in the same sense.
 #[test]
-fn what_was_exported_comes_back() {
-    let own = call_of(&scenario(&json!({
+fn export_and_import_round_trip() {
+    let original = call_of(&scenario(&json!({
         "timeout": "250ms", "balance": "round-robin", "bulkhead": { "permits": 20, "queue": 0 },
         "retry": {
             "attempts": 3, "backoff": "exponential", "base": "50ms", "cap": "500ms", "jitter": "full",
@@ -73,18 +73,26 @@ fn what_was_exported_comes_back() {
         }
     })));
     for (name, format) in Format::ALL {
-        let made = export_call("web->shop", &own, format);
-        assert_eq!(detect(&made.text), Ok(format.into()));
-        let back = import(&made.text, format).unwrap();
-        let settings = back.settings("web->shop").unwrap();
+        let exported = export_call("web->shop", &original, format);
+        assert_eq!(detect(&exported.text), Ok(format.into()));
+        let reimported = import(&exported.text, format).unwrap();
+        let settings = reimported.settings("web->shop").unwrap();
         let mut paths = settings.iter().map(|(path, _)| path);
         assert!(paths.any(|path| path == "calls.web->shop.retry"), "{name}");
-        let found = merged(&json!({}), &back);
-        assert_eq!(found.retry.attempts, 3, "{name}");
-        assert_eq!(found.retry.base, own.retry.base, "{name}");
+        let imported = merged(&json!({}), &reimported);
+        assert_eq!(imported.retry.attempts, 3, "{name}");
+        assert_eq!(imported.retry.base, original.retry.base, "{name}");
         if format != Format::Grpc {
-            assert_eq!(found.timeout.or(found.deadline), own.timeout, "{name}");
-            assert_eq!(found.bulkhead.map(|own| own.permits), Some(20), "{name}");
+            assert_eq!(
+                imported.timeout.or(imported.deadline),
+                original.timeout,
+                "{name}"
+            );
+            assert_eq!(
+                imported.bulkhead.map(|bulkhead| bulkhead.permits),
+                Some(20),
+                "{name}"
+            );
         }
     }
 }
@@ -105,11 +113,16 @@ fn exports_import_without_notes() {
         for format in [Format::Envoy, Format::Istio, Format::Grpc] {
             let text = export(&document, format).unwrap().text;
             if text != "{}\n" && !text.starts_with("# This scenario has no policies") {
-                let mut back = read(&text);
+                let mut reimported = read(&text);
                 // A route without any time limit leaves the connect timeout to the product.
-                back.notes
+                reimported
+                    .notes
                     .retain(|note| !note.starts_with("default: the connect timeout is"));
-                assert!(back.notes.is_empty(), "{:#?}\n{text}", back.notes);
+                assert!(
+                    reimported.notes.is_empty(),
+                    "{:#?}\n{text}",
+                    reimported.notes
+                );
             }
         }
     }
@@ -132,8 +145,8 @@ fn exports_eject_one_of_three_hosts() {
 }
 
 #[test]
-fn retry_hosts_ejection_rules_and_health_checks_come_back() {
-    let own = call_of(&scenario(&json!({
+fn retry_hosts_ejection_rules_and_health_checks_round_trip() {
+    let original = call_of(&scenario(&json!({
         "retry": { "attempts": 2, "host": "any" },
         "health_check": { "check": "http", "check_timeout": "1s", "rise": 1, "panic": "40%" },
         "eject": {
@@ -142,14 +155,14 @@ fn retry_hosts_ejection_rules_and_health_checks_come_back() {
         }
     })));
     for format in [Format::Envoy, Format::Istio] {
-        let made = export_call("web->shop", &own, format).text;
-        let found = merged(&json!({}), &read(&made));
+        let exported = export_call("web->shop", &original, format).text;
+        let imported = merged(&json!({}), &read(&exported));
         assert_eq!(
-            (&found.eject, found.retry.host),
-            (&own.eject, own.retry.host)
+            (&imported.eject, imported.retry.host),
+            (&original.eject, original.retry.host)
         );
-        let is_reported = made.contains("health_check: no equivalent");
-        assert_eq!(found.health_check == own.health_check, !is_reported);
+        let is_reported = exported.contains("health_check: no equivalent");
+        assert_eq!(imported.health_check == original.health_check, !is_reported);
     }
 }
 
@@ -173,7 +186,7 @@ fn merging_keeps_the_values_that_the_file_does_not_set() {
     let rule = "connectionPool: { http: { maxRetries: 7 } }\noutlierDetection: { consecutive5xxErrors: 0 }";
     let after = merged(&before, &read(rule));
     assert_eq!(after.retry.attempts, 4);
-    assert_eq!(after.retry.active.map(|own| own.minimum), Some(7));
+    assert_eq!(after.retry.active.map(|active| active.minimum), Some(7));
     assert!(after.timeout.is_some() && after.eject.is_none());
 }
 
@@ -191,19 +204,19 @@ fn text_without_policies_is_refused_with_the_cause() {
         ("\u{0}\u{7}", ""),
     ] {
         for format in [Format::Envoy, Format::Istio] {
-            let said = import(text, format).unwrap_err();
+            let error = import(text, format).unwrap_err();
             assert!(
-                said.contains(part) && said.len() < 300,
-                "{text:.20}: {said}"
+                error.contains(part) && error.len() < 300,
+                "{text:.20}: {error}"
             );
         }
         assert_eq!(detect(text).unwrap_err().choice.unwrap().option, "as");
     }
-    let said = import(&" ".repeat(2_000_001), Format::Polly).unwrap_err();
-    assert!(said.contains("at most 2000000 bytes"), "{said}");
+    let error = import(&" ".repeat(2_000_001), Format::Polly).unwrap_err();
+    assert!(error.contains("at most 2000000 bytes"), "{error}");
     let routes = "- route: { cluster: a }\n".repeat(10_001);
-    let said = import(&routes, Format::Envoy).unwrap_err();
-    assert!(said.contains("at most 10000 routes"), "{said}");
+    let error = import(&routes, Format::Envoy).unwrap_err();
+    assert!(error.contains("at most 10000 routes"), "{error}");
 }
 
 #[test]
@@ -221,10 +234,10 @@ fn options_of_other_products_are_refused() {
 
 #[test]
 fn values_that_a_call_cannot_have_are_left_out_and_reported() {
-    let found = read("retry_policy: { retry_on: 5xx, num_retries: 4000000000 }");
-    assert!(found.policies[""]["retry"].get("attempts").is_none());
-    assert_note(&found, "retry.attempts: expected");
-    let found = import("a->b: { timeout: 1s }\nc->d: { timeout: 2s }", Format::Grpc);
-    let error = found.unwrap().settings("x->y").unwrap_err();
+    let imported = read("retry_policy: { retry_on: 5xx, num_retries: 4000000000 }");
+    assert!(imported.policies[""]["retry"].get("attempts").is_none());
+    assert_note(&imported, "retry.attempts: expected");
+    let imported = import("a->b: { timeout: 1s }\nc->d: { timeout: 2s }", Format::Grpc);
+    let error = imported.unwrap().settings("x->y").unwrap_err();
     assert!(error.contains("has policies for a->b, c->d"), "{error}");
 }

@@ -37,9 +37,9 @@ http {
 
 #[test]
 fn a_location_inherits_settings_whatever_their_order() {
-    let found = read(FILE);
-    assert_eq!(names(&found), ["cart:/", "cart:^/pay/[0-9]{4}"]);
-    let call = &found.policies["cart:/"];
+    let imported = read(FILE);
+    assert_eq!(names(&imported), ["cart:/", "cart:^/pay/[0-9]{4}"]);
+    let call = &imported.policies["cart:/"];
     assert_eq!(call["timeout"], "90s");
     let limit = json!({ "by": "token-bucket", "rate": "2/s", "burst": 3, "wait": "2s" });
     assert_eq!(call["limit"], limit);
@@ -55,17 +55,17 @@ fn a_location_inherits_settings_whatever_their_order() {
         "half_open": true, "on": ["refused", "timeout"]
     });
     assert_eq!(call["eject"], eject);
-    assert_note(&found, "upstream[cart].keepalive: not modelled");
+    assert_note(&imported, "upstream[cart].keepalive: not modelled");
     assert_note(
-        &found,
+        &imported,
         "no effect on calls: events, log_format, server_name",
     );
 }
 
 #[test]
 fn retry_conditions_decide_which_failures_count() {
-    let found = import_with(FILE, &route("^/pay/[0-9]{4}")).unwrap();
-    let call = found.policies.values().next().unwrap();
+    let imported = import_with(FILE, &route("^/pay/[0-9]{4}")).unwrap();
+    let call = imported.policies.values().next().unwrap();
     let has = |policy: &str, word: &str| {
         call[policy]["on"]
             .as_array()
@@ -112,9 +112,9 @@ fn errors_have_a_line_and_a_column() {
         let refusal = import_with(text, &ImportOptions::default()).unwrap_err();
         assert!(refusal.problem.starts_with(problem), "{refusal}");
     }
-    let found = read("proxy_pass http://u;\n  proxy_read_timeout soon; proxi 1;");
-    assert_note(&found, "found \"soon\" (line 2, column 3)");
-    assert_note(&found, "proxi: not understood (line 2, column 28)");
+    let imported = read("proxy_pass http://u;\n  proxy_read_timeout soon; proxi 1;");
+    assert_note(&imported, "found \"soon\" (line 2, column 3)");
+    assert_note(&imported, "proxi: not understood (line 2, column 28)");
 }
 
 #[test]
@@ -146,12 +146,16 @@ fn a_limit_key_is_followed_through_map_and_geo() {
         ("map $key $key { default $key$key; }", shared),
         ("map $http_user_agent $key { default ''; ~bot bots; }", None),
     ] {
-        let found = read(&format!(
+        let imported = read(&format!(
             "http {{ limit_req_zone $key zone=z:1m rate=5r/s; {maps} {geo} limit_req zone=z; proxy_pass http://a; }}"
         ));
-        let limit = found.policies["a"].get("limit");
-        assert_eq!(limit.map(|own| own["per_user"] == true), expected, "{maps}");
-        assert_note(&found, "$key");
+        let limit = imported.policies["a"].get("limit");
+        assert_eq!(
+            limit.map(|limit| limit["per_user"] == true),
+            expected,
+            "{maps}"
+        );
+        assert_note(&imported, "$key");
     }
 }
 

@@ -20,31 +20,34 @@ clusters:
 
 #[track_caller]
 fn assert_notes(text: &str, options: &ImportOptions, shown: &[&str], hidden: &[&str]) {
-    let found = import_with(text, options).unwrap();
+    let imported = import_with(text, options).unwrap();
     for part in shown {
-        assert_note(&found, part);
+        assert_note(&imported, part);
     }
     for part in hidden {
-        assert!(!found.notes.concat().contains(part), "{part}: {found:#?}");
+        assert!(
+            !imported.notes.concat().contains(part),
+            "{part}: {imported:#?}"
+        );
     }
 }
 
 #[test]
 fn envoy_timeouts_and_limits_outside_routes_are_reported() {
-    let found = read(ENVOY);
+    let imported = read(ENVOY);
     for key in [
         "request_timeout",
         "stream_idle_timeout",
         "max_stream_duration",
         "max_concurrent_streams",
     ] {
-        assert_note(&found, &format!("{key}: not modelled"));
+        assert_note(&imported, &format!("{key}: not modelled"));
     }
     assert_note(
-        &found,
+        &imported,
         "healthy_panic_threshold: the panic threshold is not modelled",
     );
-    assert!(!found.notes.concat().contains("request_headers_timeout"));
+    assert!(!imported.notes.concat().contains("request_headers_timeout"));
 }
 
 #[test]

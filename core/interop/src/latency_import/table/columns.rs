@@ -12,7 +12,7 @@ use crate::latency_import::values::{MILLISECOND, Value};
 pub(in crate::latency_import) struct Column {
     pub(in crate::latency_import) title: String,
     pub(in crate::latency_import) name: Name,
-    /// Its first values.
+    /// The column's first values.
     pub(super) values: Vec<Value>,
 }
 
@@ -38,7 +38,7 @@ impl Column {
         }
     }
 
-    /// Whether it may hold durations although it is not named as a latency. A clock does not: it only rises.
+    /// Whether the column may hold durations although it is not named as a latency. Values that only rise are timestamps.
     fn is_time(&self) -> bool {
         let has_units = self.values.iter().all(|value| !value.is_plain());
         let is_clock = self.values.len() > 3

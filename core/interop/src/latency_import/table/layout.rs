@@ -9,7 +9,7 @@ use crate::latency_import::request::Request;
 use crate::latency_import::values::{Notation, Value, unit, unit_cell};
 
 /// Number of rows from which the layout and the number format are inferred.
-const PREVIEW: usize = 1000;
+const PREVIEW_ROWS: usize = 1000;
 
 /// Maximum number of rows before the header.
 const MAX_TITLE_ROWS: usize = 50;
@@ -48,7 +48,7 @@ fn has_number(cells: &[String]) -> bool {
 
 fn preview(text: &str, delimiter: u8) -> Vec<Row> {
     let (mut reader, mut rows) = (Rows::new(text.as_bytes(), delimiter), Vec::new());
-    while rows.len() < PREVIEW
+    while rows.len() < PREVIEW_ROWS
         && let Ok(Some((line, cells))) = reader.next_row()
     {
         rows.push((line, cells.into_iter().map(str::to_owned).collect()));
@@ -113,7 +113,7 @@ fn is_known_header(cells: &[String], request: &Request<'_>) -> bool {
     })
 }
 
-/// A cell without brackets. In a row of units, `min` is no minimum.
+/// Strips the brackets from a cell in a row of units, where `min` means minutes.
 fn unit_word(cell: &str) -> &str {
     match cell.trim_matches(['(', ')', '[', ']']) {
         "min" => MINUTES,

@@ -86,7 +86,7 @@ pub(super) fn read_columns(
             .iter()
             .position(|column| column.name.is_mean_of(&layout.columns[*member].name))
     });
-    let (mut all, mut latest) = (Vec::new(), BTreeMap::new());
+    let (mut rows, mut latest) = (Vec::new(), BTreeMap::new());
     data_rows(layout, input, |line, cells| {
         let name = label
             .and_then(|label| cells.get(label))
@@ -114,9 +114,9 @@ pub(super) fn read_columns(
         if series.has_percentiles() && is_history {
             latest.insert(series.name.clone(), series);
         } else if series.has_percentiles() {
-            all.push(series);
+            rows.push(series);
         }
-        if all.len() + latest.len() > MAX_SERIES {
+        if rows.len() + latest.len() > MAX_SERIES {
             return Err(format!(
                 "line {line}: the table has more than {MAX_SERIES} rows of percentiles"
             )
@@ -124,8 +124,8 @@ pub(super) fn read_columns(
         }
         Ok(())
     })?;
-    all.extend(latest.into_values());
-    let mut extracted = select(format, &all, |name| Name::new(name).is_total(), request)?;
+    rows.extend(latest.into_values());
+    let mut extracted = select(format, &rows, |name| Name::new(name).is_total(), request)?;
     if is_locust {
         extracted.widen_ends();
     }

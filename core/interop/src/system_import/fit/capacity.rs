@@ -12,7 +12,7 @@ use super::replicas::instances;
 use super::statistics::Sorted;
 use crate::system_import::traces::{Name, Role, Visit, VisitId, Visits};
 
-/// The fewest visits of a node that a level needs.
+/// Minimum number of visits of a node that a level needs.
 const MIN_VISITS: usize = 30;
 
 /// Growth must exceed this many standard errors. That is more than usual, because successive waits are correlated.
@@ -22,10 +22,10 @@ const SIGNIFICANCE: f64 = 4.0;
 const MIN_GROWTH: f64 = 0.05;
 
 /// A queue for threads leaves the fastest requests alone. If they are slower than expected by this factor, growth is gradual.
-const GRADUAL: f64 = 1.1;
+const GRADUAL_SLOWDOWN: f64 = 1.1;
 
 /// The quantile that stands for the fastest requests.
-const FAST: f64 = 0.1;
+const FAST_QUANTILE: f64 = 0.1;
 
 type NodeKey = ((Name, Name), Role);
 
@@ -44,7 +44,7 @@ impl Limit {
     }
 }
 
-/// What recordings at several loads show. It is empty if there is only one load.
+/// The capacity limits fitted to recordings at several loads. Empty if there is only one load.
 #[derive(Default, Debug)]
 pub(crate) struct Capacity {
     /// Requests per second of the lowest level.
@@ -103,7 +103,10 @@ impl Moments {
         let seconds: Vec<_> = nanos.map(|nanos| nanos as f64 / 1e9).collect();
         let count = seconds.len() as f64;
         let mean = seconds.iter().sum::<f64>() / count;
-        let squares: f64 = seconds.iter().map(|one| (one - mean) * (one - mean)).sum();
+        let squares: f64 = seconds
+            .iter()
+            .map(|time| (time - mean) * (time - mean))
+            .sum();
         Self {
             count,
             mean,
@@ -131,28 +134,34 @@ struct Sample {
 fn samples(level: &Level) -> BTreeMap<NodeKey, Sample> {
     let visits = &level.visits;
     let per_trace = level.rate / visits.roots().count() as f64;
-    let sample = |own: &[VisitId]| {
-        let each = || own.iter().map(|id| &visits[*id]);
-        let times: Vec<_> = each().map(|visit| local_time(visit, visits)).collect();
+    let sample = |ids: &[VisitId]| {
+        let node_visits = || ids.iter().map(|id| &visits[*id]);
+        let times: Vec<_> = node_visits()
+            .map(|visit| local_time(visit, visits))
+            .collect();
         let operation = |(name, places): (Name, Vec<usize>)| {
-            (name, Moments::of(places.iter().map(|place| times[*place])))
+            (name, Moments::of(places.iter().map(|index| times[*index])))
         };
-        let operations = group(each().map(|visit| visit.operation).enumerate());
+        let operations = group(node_visits().map(|visit| visit.operation).enumerate());
         Sample {
-            rate: per_trace * own.len() as f64,
-            replicas: instances(own, visits).max(1) as f64,
+            rate: per_trace * ids.len() as f64,
+            replicas: instances(ids, visits).max(1) as f64,
             operations: operations.into_iter().map(operation).collect(),
             local: Moments::of(times.iter().copied()),
             quantiles: Sorted::of(times),
-            observed: Moments::of(each().map(|visit| visit.observed.max(visit.duration))),
-            excess: Moments::of(each().map(Visit::excess)).mean,
-            network: Sorted::of(each().map(Visit::excess)).quantile(0.25) as f64 / 1e9,
+            observed: Moments::of(node_visits().map(|visit| visit.observed.max(visit.duration))),
+            excess: Moments::of(node_visits().map(Visit::excess)).mean,
+            network: Sorted::of(node_visits().map(Visit::excess)).quantile(0.25) as f64 / 1e9,
         }
     };
-    let nodes = group(visits.iter().map(|(id, one)| (id, (one.node, one.role))));
+    let nodes = group(
+        visits
+            .iter()
+            .map(|(id, visit)| (id, (visit.node, visit.role))),
+    );
     (nodes.into_iter())
-        .filter(|((_, role), own)| *role != Role::Broker && own.len() >= MIN_VISITS)
-        .map(|(key, own)| (key, sample(&own)))
+        .filter(|((_, role), ids)| *role != Role::Broker && ids.len() >= MIN_VISITS)
+        .map(|(key, ids)| (key, sample(&ids)))
         .collect()
 }
 
@@ -183,7 +192,7 @@ fn demand(sample: &Sample, base: &Sample) -> Demand {
         replicas: sample.replicas,
         total: (sample.observed.mean - base.network).max(1e-9),
         variability: base.observed.variance / (base_total * base_total),
-        own: (sample.local.mean - base.network).max(1e-9),
+        self_time: (sample.local.mean - base.network).max(1e-9),
         growth,
         noise: f64::sqrt(variance),
     }
@@ -192,9 +201,10 @@ fn demand(sample: &Sample, base: &Sample) -> Demand {
 /// `None` if no limit is visible.
 fn limit(base: &Sample, others: &[&Sample], role: Role) -> Option<Limit> {
     let lowest = demand(base, base);
-    let higher: Vec<_> = others.iter().map(|one| demand(one, base)).collect();
+    let higher: Vec<_> = others.iter().map(|sample| demand(sample, base)).collect();
     let levels = higher.iter().zip(others);
-    let (highest, busiest) = levels.max_by(|one, other| one.0.rate.total_cmp(&other.0.rate))?;
+    let (highest, busiest) =
+        levels.max_by(|(left, _), (right, _)| left.rate.total_cmp(&right.rate))?;
     // A heavy tail makes the mean noisy, and can hide growth that the median shows.
     let is_significant = highest.growth > SIGNIFICANCE * highest.noise
         || busiest.quantiles.interval(0.5)[0] > base.quantiles.interval(0.5)[1];
@@ -204,10 +214,12 @@ fn limit(base: &Sample, others: &[&Sample], role: Role) -> Option<Limit> {
     };
     let threads = best(Resource::thread_counts(highest), lowest.total);
     let immediate = threads.map_or(1.0, |threads| 1.0 - threads.wait_probability(highest));
-    let expected = base.quantiles.quantile(FAST / immediate.max(FAST)) as f64;
-    let is_gradual = busiest.quantiles.quantile(FAST) as f64 > GRADUAL * expected;
+    let expected = base
+        .quantiles
+        .quantile(FAST_QUANTILE / immediate.max(FAST_QUANTILE)) as f64;
+    let is_gradual = busiest.quantiles.quantile(FAST_QUANTILE) as f64 > GRADUAL_SLOWDOWN * expected;
     let resource = if is_gradual && role == Role::Service {
-        best(Resource::cpu_shares(), lowest.own)?
+        best(Resource::cpu_shares(), lowest.self_time)?
     } else {
         threads?
     };
@@ -217,6 +229,9 @@ fn limit(base: &Sample, others: &[&Sample], role: Role) -> Option<Limit> {
     let kept = |time: f64, wait: f64| (1.0 - wait / time.max(1e-9)).clamp(0.0, 1.0);
     Some(Limit {
         resource,
-        kept: [kept(lowest.own - before, wait - before), kept(before, wait)],
+        kept: [
+            kept(lowest.self_time - before, wait - before),
+            kept(before, wait),
+        ],
     })
 }

@@ -18,10 +18,10 @@ use crate::system_import::report::{EntryFit, QuantileFit};
 use crate::system_import::traces::{Visit, Visits, Vocabulary};
 
 /// The number of visits that the check simulates, within its bounds on requests.
-const VISITS: f64 = 200_000.0;
+const VISIT_BUDGET: f64 = 200_000.0;
 
 /// The number of points of each distribution in the report.
-const POINTS: u32 = 50;
+const CURVE_POINTS: u32 = 50;
 
 /// The fit of each entry point at the scenario's rate, and then at each higher load level.
 pub(crate) fn entries(fit: Fit<'_>, document: &Document) -> Result<Vec<EntryFit>, Issues> {
@@ -61,14 +61,18 @@ fn scaled(document: &Document, factor: f64) -> Result<Document, Issues> {
 
 /// Gives each service the replicas that it had at a level, unless the manifests decide their number.
 fn set_replicas(document: &mut Document, fit: Fit<'_>, visits: &Visits) -> Result<(), Issues> {
-    let mut nodes = group(visits.iter().map(|(id, one)| (id, (one.node, one.role))));
+    let mut nodes = group(
+        visits
+            .iter()
+            .map(|(id, visit)| (id, (visit.node, visit.role))),
+    );
     for endpoint in &fit.graph.endpoints {
         let (node, visit) = (
             &fit.graph.nodes[endpoint.node],
             &fit.visits[endpoint.visits[0]],
         );
-        let own = nodes.remove(&(visit.node, visit.role)).unwrap_or_default();
-        let count = replicas::instances(&own, visits).min(MAX_REPLICAS);
+        let node_visits = nodes.remove(&(visit.node, visit.role)).unwrap_or_default();
+        let count = replicas::instances(&node_visits, visits).min(MAX_REPLICAS);
         let settings = &document.value()["nodes"][&node.id];
         if count > 0 && settings["replicas"] == node.instances && settings["autoscale"].is_null() {
             document.set(&format!("nodes.{}.replicas", node.id), json!(count))?;
@@ -86,7 +90,7 @@ fn at_level(
 ) -> Result<Vec<EntryFit>, Issues> {
     // Fifty times the traces make the run's sampling error negligible beside theirs.
     let enough = (50 * visits.roots().count()).clamp(1000, 10_000) as f64;
-    let requests = (VISITS / fit.visits_per_request()).clamp(20.0, enough);
+    let requests = (VISIT_BUDGET / fit.visits_per_request()).clamp(20.0, enough);
     let mut simulated = simulate(document, requests / (factor * fit.load.rate()))?;
     let operation = |root: &Visit| (root.node, root.operation);
     let roots = group(visits.roots().map(|(id, root)| (id, operation(root))));
@@ -95,8 +99,11 @@ fn at_level(
         let operations: BTreeSet<_> = (entry.roots.iter())
             .map(|root| operation(&fit.visits[*root]))
             .collect();
-        let own = operations.iter().filter_map(|one| roots.get(one)).flatten();
-        let durations: Vec<_> = own.map(|root| visits[*root].duration).collect();
+        let entry_visits = operations
+            .iter()
+            .filter_map(|operation| roots.get(operation))
+            .flatten();
+        let durations: Vec<_> = entry_visits.map(|root| visits[*root].duration).collect();
         let (traces, observed) = (durations.len() as u64, Sorted::of(durations));
         let simulated = simulated.remove(&endpoint.id).map(Sorted::of);
         let seconds = |nanos: u64| nanos as f64 / 1e9;
@@ -106,7 +113,7 @@ fn at_level(
             interval: observed.interval(probability).map(seconds),
             simulated: simulated
                 .as_ref()
-                .map(|own| seconds(own.quantile(probability))),
+                .map(|latencies| seconds(latencies.quantile(probability))),
         };
         let mut name = format!(
             "{} {}",
@@ -122,8 +129,8 @@ fn at_level(
             traces,
             rate: entry.rate * factor,
             quantiles: [0.5, 0.95, 0.99].map(quantile),
-            curve: (1..POINTS)
-                .map(|point| quantile(f64::from(point) / f64::from(POINTS)))
+            curve: (1..CURVE_POINTS)
+                .map(|point| quantile(f64::from(point) / f64::from(CURVE_POINTS)))
                 .collect(),
         }
     };
@@ -153,7 +160,7 @@ fn simulate(document: &Document, seconds: f64) -> Result<BTreeMap<String, Vec<u6
     for (request, kind) in run.recording.operations.iter().zip(&run.recording.kinds) {
         let name = usize::from(kind.0)
             .checked_sub(1)
-            .and_then(|place| types.get(place));
+            .and_then(|index| types.get(index));
         if let Some(name) = name.filter(|_| (from..to).contains(&request.arrived)) {
             let latency =
                 request.latency_until(netsplit_base::time::Instant((duration * 1e9) as u64));

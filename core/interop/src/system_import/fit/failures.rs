@@ -20,16 +20,16 @@ const MIN_TIMEOUT: u64 = 1_000_000;
 /// The policy of the calls from one node to another.
 #[derive(Debug)]
 pub(crate) struct Policy {
-    /// Nanoseconds.
+    /// The timeout in nanoseconds.
     pub(crate) timeout: Option<u64>,
     pub(crate) retry: Option<Retry>,
 }
 
 #[derive(Default, Debug)]
 pub(crate) struct Failures {
-    /// By caller and callee.
+    /// The call policies by caller and callee.
     pub(crate) policies: BTreeMap<(NodeId, NodeId), Policy>,
-    /// Endpoints, and the nodes without which they succeed.
+    /// Optional dependencies: each endpoint with a node whose failure it survives.
     pub(crate) optional: BTreeSet<(EndpointId, NodeId)>,
     /// The callers and callees of absorbed failures.
     pub(crate) absorbed: BTreeSet<(NodeId, NodeId)>,
@@ -40,7 +40,7 @@ pub(crate) struct Failures {
 }
 
 impl Failures {
-    /// Also rewrites the failed visits as the model is to reproduce them.
+    /// Infers the failure handling, and rewrites the failed visits into the form that the model reproduces.
     pub(super) fn fit(visits: &mut Visits, graph: &Graph) -> Self {
         let awaited = visits.iter().filter_map(|(id, visit)| {
             let caller = visit.caller?;
@@ -72,8 +72,10 @@ impl Failures {
         let endpoint = |id: VisitId| graph.endpoint_of[caller(id)];
         let mut repeats = Repeats::new();
         let timeout = timeout(calls, visits);
-        for (endpoint, own) in group(calls.iter().map(|id| (*id, endpoint(*id)))) {
-            let requests: Vec<_> = own.chunk_by(|a, b| caller(*a) == caller(*b)).collect();
+        for (endpoint, endpoint_calls) in group(calls.iter().map(|id| (*id, endpoint(*id)))) {
+            let requests: Vec<_> = endpoint_calls
+                .chunk_by(|a, b| caller(*a) == caller(*b))
+                .collect();
             repeats.extend(retries::find(&requests, visits));
             if is_optional(&requests, timeout, visits) {
                 self.optional.insert((endpoint, link.1));
@@ -125,7 +127,10 @@ impl Failures {
                 let mut failed = vec![id];
                 while let Some(id) = failed.pop() {
                     let link = [visits[id].caller.unwrap_or(id), id].map(|id| graph.node_of(id));
-                    let timeout = self.policies.get(&link.into()).and_then(|one| one.timeout);
+                    let timeout = self
+                        .policies
+                        .get(&link.into())
+                        .and_then(|policy| policy.timeout);
                     let max = timeout.map_or(u64::MAX, |timeout| timeout - timeout / 10);
                     if visits[id].observed > max {
                         self.stalled.extend(visits.subtree(id));
@@ -174,13 +179,17 @@ fn hit_timeout(id: VisitId, timeout: u64, visits: &Visits) -> bool {
 /// The time after which slow calls ended without a response. A busy caller ends its spans late, so this is their lower quartile,
 /// and a few successes may be longer.
 fn timeout(calls: &[VisitId], visits: &Visits) -> Option<u64> {
-    let each = || calls.iter().map(|id| &visits[*id]);
-    let successes = || each().filter(|one| !one.is_error).map(|one| one.observed);
+    let attempts = || calls.iter().map(|id| &visits[*id]);
+    let successes = || {
+        attempts()
+            .filter(|call| !call.is_error)
+            .map(|call| call.observed)
+    };
     let sorted = Sorted::of(successes());
     let (usual, slow) = (sorted.quantile(0.5), sorted.quantile(0.95));
     let min = usual.max(slow / 3 * 2).max(MIN_TIMEOUT);
-    let late = || each().filter(|one| one.is_unanswered && one.observed > min);
-    let times = Sorted::of(late().map(|one| one.observed));
+    let late = || attempts().filter(|call| call.is_unanswered && call.observed > min);
+    let times = Sorted::of(late().map(|call| call.observed));
     let (edge, count) = (times.quantile(0.25), late().count());
     let timeout = edge.max(slow);
     let is_cluster = times.quantile(0.6) - times.quantile(0.1) <= edge / 4;

@@ -14,14 +14,14 @@ use crate::system_import::traces::{Name, Names, Role, Visit, VisitId, Visits, Vo
 /// Maximum number of operations of a node; rarer ones are merged.
 const MAX_OPERATIONS: usize = 24;
 
-/// An endpoint is fitted separately for an entry point with at least this many visits...
-const ENOUGH: usize = 20;
+/// Minimum number of visits from an entry point for an endpoint to be fitted separately for it.
+const MIN_SPLIT_VISITS: usize = 20;
 
-/// ...if their median duration differs by more than this fraction.
-const DIFFERENCE: f64 = 0.15;
+/// The relative difference in median duration above which an endpoint is fitted separately for an entry point.
+const MIN_SPLIT_DIFFERENCE: f64 = 0.15;
 
-/// Number of rare paths from which the segment in which they differ is taken for an id.
-const SIBLINGS: usize = 5;
+/// If this many rare paths differ in only one segment, that segment is treated as an id.
+const MIN_SIBLINGS: usize = 5;
 
 /// Later segments of a path are not searched for ids.
 const MAX_SEGMENTS: usize = 12;
@@ -147,7 +147,7 @@ impl Graph {
         2 * self.links[&(caller, self.node_of(id))]
     }
 
-    /// The waiting before a visit's span that belongs to its node, because the node has a limit. Otherwise it is the caller's own time.
+    /// The waiting before a visit's span that belongs to its node, because the node has a limit. Otherwise it is the caller's self time.
     pub(super) fn waiting_before(&self, id: VisitId, visits: &Visits) -> u64 {
         let node = self.node_of(id);
         let caller = visits[id]
@@ -159,11 +159,11 @@ impl Graph {
         })
     }
 
-    /// A visit's own time, without the queueing that the model adds.
-    pub(super) fn service_time(&self, id: VisitId, own: u64, visits: &Visits) -> u64 {
+    /// A visit's self time, without the queueing that the model adds.
+    pub(super) fn service_time(&self, id: VisitId, self_time: u64, visits: &Visits) -> u64 {
         let limit = self.nodes[self.node_of(id)].limit;
-        limit.map_or(own, |limit| {
-            limit.service_time(own, self.waiting_before(id, visits))
+        limit.map_or(self_time, |limit| {
+            limit.service_time(self_time, self.waiting_before(id, visits))
         })
     }
 }
@@ -187,7 +187,7 @@ fn nodes(visits: &Visits, names: &Names, capacity: &Capacity) -> (Vec<Node>, Vec
     );
     let (mut nodes, mut node_of) = (Vec::new(), vec![0; visits.0.len()]);
     let mut slugs = Slugs::default();
-    for (((name, address), role), own) in &groups {
+    for (((name, address), role), node_visits) in &groups {
         let mut namesakes = groups.range(((*name, Name::default()), Role::Service)..);
         let is_ambiguous = namesakes.nth(1).is_some_and(|(key, _)| key.0.0 == *name);
         let label = match &names[*address] {
@@ -196,7 +196,7 @@ fn nodes(visits: &Visits, names: &Names, capacity: &Capacity) -> (Vec<Node>, Vec
             }
             _ => names[*name].to_owned(),
         };
-        for visit in own {
+        for visit in node_visits {
             node_of[*visit] = nodes.len();
         }
         nodes.push(Node {
@@ -204,7 +204,7 @@ fn nodes(visits: &Visits, names: &Names, capacity: &Capacity) -> (Vec<Node>, Vec
             label,
             address: names[*address].to_owned(),
             role: *role,
-            instances: replicas::instances(own, visits),
+            instances: replicas::instances(node_visits, visits),
             limit: capacity.limit(((*name, *address), *role)),
         });
     }
@@ -217,16 +217,16 @@ fn merge_rare(keys: &mut [Key], visits: &Visits, names: &mut Names) {
         |(id, key): &(VisitId, Key)| key.broker.is_none() && visits[*id].role != Role::Broker;
     let groups = |keys: &[Key]| group(keys.iter().copied().enumerate().filter(is_free));
     let mut siblings: BTreeMap<_, Vec<_>> = BTreeMap::new();
-    for (key, own) in groups(keys).into_iter().filter(|(_, own)| own.len() < 3) {
+    for (key, ids) in groups(keys).into_iter().filter(|(_, ids)| ids.len() < 3) {
         let segments: Vec<_> = names[key.operation].split('/').collect();
-        for place in 1..segments.len().min(MAX_SEGMENTS) {
+        for index in 1..segments.len().min(MAX_SEGMENTS) {
             let mut template = segments.clone();
-            template[place] = "{id}";
+            template[index] = "{id}";
             let paths = siblings.entry((key.node, template.join("/"))).or_default();
-            paths.push(own.clone());
+            paths.push(ids.clone());
         }
     }
-    siblings.retain(|_, paths| paths.len() >= SIBLINGS);
+    siblings.retain(|_, paths| paths.len() >= MIN_SIBLINGS);
     for ((_, template), paths) in siblings {
         let template = names.intern(&template);
         for visit in paths.into_iter().flatten() {
@@ -234,8 +234,8 @@ fn merge_rare(keys: &mut [Key], visits: &Visits, names: &mut Names) {
         }
     }
     let mut operations: Vec<_> = groups(keys).into_iter().collect();
-    operations.sort_by_key(|(key, own)| (key.node, usize::MAX - own.len()));
-    for of_node in operations.chunk_by(|one, other| one.0.node == other.0.node) {
+    operations.sort_by_key(|(key, ids)| (key.node, usize::MAX - ids.len()));
+    for of_node in operations.chunk_by(|(left, _), (right, _)| left.node == right.node) {
         for visit in of_node.iter().skip(MAX_OPERATIONS).flat_map(|rare| &rare.1) {
             keys[*visit].operation = names.intern("other");
         }
@@ -251,10 +251,12 @@ fn may_split(visit: &Visit, key: Key) -> bool {
 
 fn split_by_entry(keys: &mut [Key], visits: &Visits) {
     let median =
-        |own: &[VisitId]| Sorted::of(own.iter().map(|id| visits[*id].duration)).quantile(0.5);
+        |ids: &[VisitId]| Sorted::of(ids.iter().map(|id| visits[*id].duration)).quantile(0.5);
     let free = keys.iter().copied().enumerate();
-    for own in group(free.filter(|(id, key)| may_split(&visits[*id], *key))).into_values() {
-        let usual = median(&own) as f64;
+    for endpoint_visits in
+        group(free.filter(|(id, key)| may_split(&visits[*id], *key))).into_values()
+    {
+        let usual = median(&endpoint_visits) as f64;
         let entry = |id: &VisitId| {
             (
                 *id,
@@ -264,8 +266,10 @@ fn split_by_entry(keys: &mut [Key], visits: &Visits) {
                 ),
             )
         };
-        for (entry, part) in group(own.iter().map(entry)) {
-            if part.len() >= ENOUGH && (median(&part) as f64 - usual).abs() > DIFFERENCE * usual {
+        for (entry, part) in group(endpoint_visits.iter().map(entry)) {
+            if part.len() >= MIN_SPLIT_VISITS
+                && (median(&part) as f64 - usual).abs() > MIN_SPLIT_DIFFERENCE * usual
+            {
                 for visit in part {
                     keys[visit].entry = Some(entry);
                 }
@@ -304,10 +308,10 @@ fn endpoints(keys: &[Key], visits: &Visits, names: &Names, nodes: &[Node]) -> Ve
     // Request types and topics share one namespace, and every service handles them by name.
     let mut global = Slugs::reserving(&["read", "write", "any"]);
     let mut known = BTreeMap::new();
-    for (key, own) in &groups {
+    for (key, endpoint_visits) in &groups {
         let is_global =
             |id: &VisitId| visits[*id].caller.is_none() || visits[*id].role == Role::Broker;
-        if own.iter().any(is_global) {
+        if endpoint_visits.iter().any(is_global) {
             known.insert(*key, global.unique(&redacted(key)));
         }
     }
@@ -336,11 +340,11 @@ fn endpoints(keys: &[Key], visits: &Visits, names: &Names, nodes: &[Node]) -> Ve
 /// The time by which a caller's span exceeds its callee's, each way. The lower quartile is used, because the rest is waiting.
 fn links(visits: &Visits, node_of: &[NodeId]) -> BTreeMap<(NodeId, NodeId), u64> {
     let link = |(id, visit): (VisitId, &Visit)| Some((id, (node_of[visit.caller?], node_of[id])));
-    let latency = |(link, own): (_, Vec<VisitId>)| {
+    let latency = |(link, calls): (_, Vec<VisitId>)| {
         let excess = |id: &VisitId| visits[*id].excess() / 2;
         (
             link,
-            rounded(Sorted::of(own.iter().map(excess)).quantile(0.25)).0,
+            rounded(Sorted::of(calls.iter().map(excess)).quantile(0.25)).0,
         )
     };
     group(visits.iter().filter_map(link))

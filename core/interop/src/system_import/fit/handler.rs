@@ -41,7 +41,7 @@ impl<'a> Handlers<'a> {
     pub(super) fn new(visits: &'a Visits, graph: &'a Graph) -> Self {
         let endpoints = graph.endpoints.iter();
         let variants: Vec<_> = endpoints
-            .map(|one| variants::of(one, visits, graph))
+            .map(|endpoint| variants::of(endpoint, visits, graph))
             .collect();
         Self {
             correlations: variants::correlations(&variants, visits, graph),
@@ -60,7 +60,7 @@ impl<'a> Handlers<'a> {
     pub(super) fn steps(&self, endpoint: EndpointId) -> Vec<Value> {
         let caller = self.caller(endpoint);
         let steps = |variant: &Variant| {
-            let mut steps = vec![self.own_time(endpoint, variant)];
+            let mut steps = vec![self.self_time(endpoint, variant)];
             for (part, miss) in variant.shape.iter().zip(self.misses(endpoint, variant)) {
                 steps.push(match miss {
                     Some(miss) => self.lookup(&miss, &caller),
@@ -73,15 +73,14 @@ impl<'a> Handlers<'a> {
         match &self.variants[endpoint][..] {
             [only] => steps(only),
             several => {
-                let branch =
-                    |one: &Variant| json!({ "weight": one.visits.len(), "do": steps(one) });
+                let branch = |variant: &Variant| json!({ "weight": variant.visits.len(), "do": steps(variant) });
                 vec![json!({ "branch": several.iter().map(branch).collect::<Vec<_>>() })]
             }
         }
     }
 
-    /// If only a share of the own time needs the CPU, that share of the requests does. Two steps would narrow the distribution.
-    fn own_time(&self, endpoint: EndpointId, variant: &Variant) -> Value {
+    /// The self-time step. If only a fraction of the self time needs the CPU, that fraction of requests uses it; two steps would narrow the distribution.
+    fn self_time(&self, endpoint: EndpointId, variant: &Variant) -> Value {
         let node = &self.graph.nodes[self.graph.endpoints[endpoint].node];
         match node.limit.map(|limit| limit.resource) {
             Some(Resource::Cpu(share)) if share < 1.0 => {
@@ -95,7 +94,8 @@ impl<'a> Handlers<'a> {
 
     fn timed(&self, kind: &str, variant: &Variant) -> Value {
         let ids = variant.visits.iter().map(|(id, _)| *id);
-        let mut step = json!({ kind: self.graph.distribution(&variant.own, ids).to_string() });
+        let mut step =
+            json!({ kind: self.graph.distribution(&variant.self_times, ids).to_string() });
         let entries =
             (variant.visits.iter()).map(|(id, _)| self.graph.endpoint_of[self.visits[*id].root]);
         let sum: f64 = entries
@@ -118,7 +118,7 @@ impl<'a> Handlers<'a> {
 
     /// For each step of a variant, its miss path if it is a cache hit.
     fn misses(&self, endpoint: EndpointId, hit: &Variant) -> Vec<Option<Miss>> {
-        let miss = |place| cache_aside::miss(hit, place, &self.variants[endpoint], self.graph);
+        let miss = |index| cache_aside::miss(hit, index, &self.variants[endpoint], self.graph);
         (0..hit.shape.len()).map(miss).collect()
     }
 
@@ -127,7 +127,7 @@ impl<'a> Handlers<'a> {
         let optional = (graph.failures.optional).range((endpoint, 0)..(endpoint + 1, 0));
         let variants = self.variants[endpoint].iter();
         let misses = variants
-            .flat_map(|one| self.misses(endpoint, one))
+            .flat_map(|variant| self.misses(endpoint, variant))
             .flatten();
         let is_write = |id: VisitId| match visits[id].caller {
             Some(_) => visits[id].role == Role::Broker,

@@ -23,9 +23,9 @@ const SIGNIFICANCE: f64 = 4.0;
 
 /// A call between two instances.
 struct Call {
-    /// The time since the previous call between them ended.
+    /// The time since the previous call between the same instances ended.
     idle: u64,
-    /// The rank of its excess among their calls, from -0.5 to 0.5.
+    /// The rank of this call's excess (client span minus server span) within its instance pair, from -0.5 to 0.5.
     score: f64,
     /// The logarithm of its excess, so that slow links do not outweigh fast ones.
     log_excess: f64,
@@ -40,22 +40,22 @@ pub(super) fn idle_timeout(visits: &Visits, node_of: &[NodeId]) -> Option<u64> {
         is_request.then_some((id, ((node_of[caller], node_of[id]), instances)))
     });
     let pairs = group(pairs);
-    let pairs: Vec<_> = pairs.into_values().map(|own| calls(own, visits)).collect();
+    let pairs: Vec<_> = pairs.into_values().map(|ids| calls(ids, visits)).collect();
     let timeouts = std::iter::successors(Some(MIN_TIMEOUT), |time| Some(time + time / 4));
     let is_significant = |time: &u64| significance(&pairs, *time) > SIGNIFICANCE;
     let timeouts = timeouts.take(CANDIDATES).filter(is_significant);
     let errors = timeouts.map(|time| (time, step_error(&pairs, time)));
     // Of timeouts that fit equally well, the longest is taken.
-    let (timeout, _) = errors.max_by(|one, other| other.1.total_cmp(&one.1))?;
+    let (timeout, _) = errors.max_by(|(_, left), (_, right)| right.total_cmp(left))?;
     Some(rounded(timeout).0)
 }
 
 /// The calls between two instances, except for the first, whose idle time is unknown. They are sorted by excess.
-fn calls(mut own: Vec<VisitId>, visits: &Visits) -> Vec<Call> {
-    own.sort_by_key(|id| visits[*id].start);
+fn calls(mut ids: Vec<VisitId>, visits: &Visits) -> Vec<Call> {
+    ids.sort_by_key(|id| visits[*id].start);
     let end = |id: VisitId| visits[id].start.saturating_add(visits[id].observed);
-    let mut last_end = end(own[0]);
-    let excess = Sorted::of(own[1..].iter().map(|id| visits[*id].excess()));
+    let mut last_end = end(ids[0]);
+    let excess = Sorted::of(ids[1..].iter().map(|id| visits[*id].excess()));
     let call = |id: &VisitId| {
         let idle = visits[*id].start.saturating_sub(last_end);
         last_end = last_end.max(end(*id));
@@ -65,8 +65,8 @@ fn calls(mut own: Vec<VisitId>, visits: &Visits) -> Vec<Call> {
             log_excess: libm::log(visits[*id].excess() as f64),
         }
     };
-    let mut calls: Vec<_> = own[1..].iter().map(call).collect();
-    calls.sort_by(|one, other| one.log_excess.total_cmp(&other.log_excess));
+    let mut calls: Vec<_> = ids[1..].iter().map(call).collect();
+    calls.sort_by(|left, right| left.log_excess.total_cmp(&right.log_excess));
     calls
 }
 
@@ -76,7 +76,8 @@ fn step_error(pairs: &[Vec<Call>], timeout: u64) -> f64 {
         let side = calls.iter().filter(|call| (call.idle > timeout) == is_late);
         let side = side.map(|call| call.log_excess);
         let median = side.clone().nth(side.clone().count() / 2);
-        side.map(|one| (one - median.unwrap_or(one)).abs()).sum()
+        side.map(|excess| (excess - median.unwrap_or(excess)).abs())
+            .sum()
     };
     let both = |calls: &Vec<Call>| deviations(calls, false) + deviations(calls, true);
     pairs.iter().map(both).sum()
@@ -87,9 +88,9 @@ fn significance(pairs: &[Vec<Call>], timeout: u64) -> f64 {
     let (mut sum, mut variance) = (0.0, 0.0);
     for calls in pairs.iter().filter(|calls| !calls.is_empty()) {
         let late = calls.iter().filter(|call| call.idle > timeout);
-        let (count, all) = (late.clone().count() as f64, calls.len() as f64);
+        let (count, total) = (late.clone().count() as f64, calls.len() as f64);
         sum += late.map(|call| call.score).sum::<f64>();
-        variance += count * (all - count) * (all + 1.0) / (12.0 * all * all);
+        variance += count * (total - count) * (total + 1.0) / (12.0 * total * total);
     }
     sum / f64::sqrt(variance).max(1e-9)
 }

@@ -10,7 +10,7 @@ use crate::system_import::traces::{VisitId, Visits};
 const MIN_TRACES: usize = 100;
 
 /// Recordings whose rates differ by less than this factor are one level.
-const STEP: f64 = 1.3;
+const MIN_RATE_RATIO: f64 = 1.3;
 
 /// The traces of one load.
 #[derive(Debug)]
@@ -53,11 +53,11 @@ pub(super) fn of(visits: &Visits, sampling: f64) -> (Vec<Level>, usize) {
     let (mut recordings, short): (Vec<_>, Vec<_>) = recordings
         .map(|roots| Group::of(&roots, visits, sampling))
         .partition(|files| files.traces >= MIN_TRACES && files.seconds > 0.0);
-    recordings.sort_by(|one, other| one.rate().total_cmp(&other.rate()));
+    recordings.sort_by(|left, right| left.rate().total_cmp(&right.rate()));
     let mut levels: Vec<Group> = Vec::new();
     for recording in recordings {
         match levels.last_mut() {
-            Some(level) if recording.rate() < STEP * level.rate() => {
+            Some(level) if recording.rate() < MIN_RATE_RATIO * level.rate() => {
                 level.files.extend(recording.files);
                 level.requests += recording.requests;
                 level.seconds += recording.seconds;
@@ -89,11 +89,11 @@ fn recordings(visits: &Visits) -> Vec<Vec<VisitId>> {
     let mut recordings: Vec<(u64, u64, Vec<VisitId>)> = Vec::new();
     for (from, to, roots) in files {
         match recordings.last_mut() {
-            Some((start, end, all))
+            Some((start, end, recording_roots))
                 if from <= *end && *end - from >= (to - from).min(*end - *start) / 2 =>
             {
                 *end = to.max(*end);
-                all.extend(roots);
+                recording_roots.extend(roots);
             }
             _ => recordings.push((from, to, roots)),
         }

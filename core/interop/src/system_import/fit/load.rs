@@ -5,12 +5,12 @@ use super::statistics::Sorted;
 use crate::system_import::traces::{VisitId, Visits};
 
 /// A longer gap between traces separates two recordings, in nanoseconds, unless traces are that rare anyway.
-const PAUSE: u64 = 60_000_000_000;
+const MIN_PAUSE: u64 = 60_000_000_000;
 
 /// The rate that is assumed if all traces start at the same time, per second.
 const ASSUMED_RATE: f64 = 1.0;
 
-/// The most entry points of a model; rarer ones are left out.
+/// Maximum number of entry points of a model; rarer ones are left out.
 const MAX_ENTRIES: usize = 100;
 
 /// An endpoint that receives requests from outside.
@@ -24,7 +24,7 @@ pub(crate) struct Entry {
 
 #[derive(Debug)]
 pub(crate) struct Load {
-    /// The most frequent first.
+    /// The entry points, most frequent first.
     pub(crate) entries: Vec<Entry>,
     /// The number of entry points that were left out.
     pub(crate) omitted: usize,
@@ -41,7 +41,7 @@ pub(super) fn gaps(mut starts: Vec<u64>) -> Vec<u64> {
     starts.sort_unstable();
     let mut gaps: Vec<_> = starts.windows(2).map(|pair| pair[1] - pair[0]).collect();
     let usual = Sorted::of(gaps.iter().copied()).quantile(0.5);
-    gaps.retain(|gap| *gap <= PAUSE.max(usual.saturating_mul(30)));
+    gaps.retain(|gap| *gap <= MIN_PAUSE.max(usual.saturating_mul(30)));
     gaps
 }
 
@@ -72,7 +72,7 @@ impl Load {
         for entry in &mut entries {
             entry.rate *= total.map_or(1.0, |total| total / sum);
         }
-        entries.sort_by(|one, other| other.rate.total_cmp(&one.rate));
+        entries.sort_by(|left, right| right.rate.total_cmp(&left.rate));
         let omitted = entries.len().saturating_sub(MAX_ENTRIES);
         entries.truncate(MAX_ENTRIES);
         Self {

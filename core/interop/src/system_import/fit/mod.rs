@@ -7,15 +7,15 @@
 //! | [`failures`], [`retries`] | timeouts, retries and optional dependencies |
 //! | [`cache_aside`] | the calls that follow a cache miss |
 //! | [`replicas`] | the instances that ran at the same time |
-//! | [`shape`] | the order of one visit's calls, and its own time |
+//! | [`shape`] | the order of one visit's calls, and its self time |
 //! | [`variants`] | the variants of an endpoint, and the correlation within a request |
 //! | [`handler`], [`scenario`], [`slos`] | the steps and the scenario that express these |
 //! | [`load`] | request rates |
 //! | [`levels`], [`capacity`], [`queueing`] | thread counts and CPU shares, from recordings at several loads |
 //! | [`check`] | observed against simulated latency |
 //!
-//! Own time already includes the queueing that occurred, so a service without a fitted limit gets enough threads not to queue again.
-//! A service with one has that queueing taken out of its own time.
+//! Self time already includes the queueing that occurred, so a service without a fitted limit gets enough threads not to queue again.
+//! A service with one has that queueing taken out of its self time.
 
 mod cache_aside;
 pub(super) mod capacity;

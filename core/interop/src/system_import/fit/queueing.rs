@@ -1,17 +1,17 @@
 //! Queueing formulas, and the limit whose waiting time grows with load as the observed one does. Times are seconds.
 
-/// The most busy threads per replica for which a thread count is searched.
+/// Maximum number of busy threads per replica for which a thread count is searched.
 const MAX_BUSY: f64 = 1000.0;
 
-/// The CPU share is a multiple of one over this.
-const SHARES: u32 = 20;
+/// The number of evenly spaced CPU shares that are tried.
+const CPU_SHARE_STEPS: u32 = 20;
 
-/// What limits the capacity of a replica.
+/// The resource that limits a replica's capacity.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub(crate) enum Resource {
     /// A pool of this many threads, which are held during downstream calls.
     Threads(u32),
-    /// One core, which this share of the own time needs.
+    /// One core, and the fraction of the self time that runs on it.
     Cpu(f64),
 }
 
@@ -26,8 +26,8 @@ pub(super) struct Demand {
     /// The squared coefficient of variation of that time, at the lowest load.
     pub(super) variability: f64,
     /// The time at the node, excluding its downstream calls.
-    pub(super) own: f64,
-    /// By how much `own` exceeds that of the lowest load.
+    pub(super) self_time: f64,
+    /// The increase in `self_time` over the lowest load.
     pub(super) growth: f64,
     /// The standard error of `growth`.
     pub(super) noise: f64,
@@ -37,13 +37,13 @@ impl Resource {
     /// Every thread count that could cause a visible wait at the highest load.
     pub(super) fn thread_counts(highest: &Demand) -> Vec<Self> {
         let busy = (highest.rate * highest.total).min(MAX_BUSY);
-        let most = (busy + 4.0 * busy.sqrt()) as u32 + 1;
-        (1..=most).map(Self::Threads).collect()
+        let max_threads = (busy + 4.0 * busy.sqrt()) as u32 + 1;
+        (1..=max_threads).map(Self::Threads).collect()
     }
 
     pub(super) fn cpu_shares() -> Vec<Self> {
-        let share = |step| Self::Cpu(f64::from(step) / f64::from(SHARES));
-        (1..=SHARES).map(share).collect()
+        let share = |step| Self::Cpu(f64::from(step) / f64::from(CPU_SHARE_STEPS));
+        (1..=CPU_SHARE_STEPS).map(share).collect()
     }
 
     /// The mean wait, if `included` of the demand's times is waiting. It is infinite beyond saturation.
@@ -57,7 +57,7 @@ impl Resource {
             }
             Self::Cpu(share) => {
                 // Processor sharing stretches work by 1 / (1 - utilisation).
-                let work = share * (demand.own - included).max(0.0);
+                let work = share * (demand.self_time - included).max(0.0);
                 let utilisation = demand.rate * work;
                 work * utilisation / (1.0 - utilisation).max(0.0)
             }
@@ -75,9 +75,9 @@ impl Resource {
         }
     }
 
-    /// The part of the lowest load's own time that is waiting, by bisection.
+    /// The part of the lowest load's self time that is waiting, by bisection.
     pub(super) fn included_wait(self, lowest: &Demand) -> f64 {
-        let (mut low, mut high) = (0.0, lowest.own);
+        let (mut low, mut high) = (0.0, lowest.self_time);
         for _ in 0..20 {
             let middle = f64::midpoint(low, high);
             if self.wait(lowest, middle) > middle {
@@ -94,7 +94,9 @@ impl Resource {
         let error = |resource: Option<Self>| -> f64 {
             let included = resource.map_or(0.0, |resource| resource.included_wait(lowest));
             let square = |demand: &Demand| {
-                let wait = resource.map_or(0.0, |one| one.wait(demand, included + demand.growth));
+                let wait = resource.map_or(0.0, |resource| {
+                    resource.wait(demand, included + demand.growth)
+                });
                 let [predicted, observed] = [wait - included, demand.growth]
                     .map(|growth| libm::log(growth.max(0.0) + demand.noise + 1e-9));
                 (predicted - observed) * (predicted - observed)
@@ -103,7 +105,9 @@ impl Resource {
         };
         let options = [None].into_iter().chain(candidates.into_iter().map(Some));
         let errors = options.map(|resource| (resource, error(resource)));
-        errors.min_by(|one, other| one.1.total_cmp(&other.1))?.0
+        errors
+            .min_by(|(_, left), (_, right)| left.total_cmp(right))?
+            .0
     }
 }
 
@@ -142,13 +146,13 @@ mod tests {
     #[test]
     fn a_cpu_share_is_recovered_from_two_loads() {
         // 10 ms of work and 10 ms of sleep. The work takes 12.5 ms at 20/s, and 25 ms at 60/s.
-        let demand = |rate, own| Demand {
+        let demand = |rate, self_time| Demand {
             rate,
             replicas: 1.0,
-            total: own,
+            total: self_time,
             variability: 1.0,
-            own,
-            growth: own - 0.0225,
+            self_time,
+            growth: self_time - 0.0225,
             noise: 1e-4,
         };
         let (lowest, higher) = (demand(20.0, 0.0225), [demand(60.0, 0.035)]);

@@ -8,18 +8,18 @@ use crate::system_import::traces::{VisitId, Visits};
 const MIN_VISITS: usize = 10;
 
 /// The most replicas of a node that the traces of one file show; 0 if spans do not name their instance.
-pub(super) fn instances(own: &[VisitId], visits: &Visits) -> usize {
-    let named = own.iter().filter(|id| !visits[**id].instance.is_empty());
+pub(super) fn instances(ids: &[VisitId], visits: &Visits) -> usize {
+    let named = ids.iter().filter(|id| !visits[**id].instance.is_empty());
     let files = group(named.map(|id| (*id, visits[visits[*id].root].file)));
-    let counts = files.values().map(|own| concurrent(own, visits));
+    let counts = files.values().map(|ids| concurrent(ids, visits));
     counts.max().unwrap_or_default()
 }
 
 /// The median number of running instances that a visit finds, which leaves out the surge of a rollout.
-fn concurrent(own: &[VisitId], visits: &Visits) -> usize {
-    let instances = group(own.iter().map(|id| (*id, visits[*id].instance)));
+fn concurrent(ids: &[VisitId], visits: &Visits) -> usize {
+    let instances = group(ids.iter().map(|id| (*id, visits[*id].instance)));
     let time = |id: &VisitId| visits[visits[*id].root].start;
-    if own.len() < MIN_VISITS * instances.len() {
+    if ids.len() < MIN_VISITS * instances.len() {
         return instances.len();
     }
     let lifetime = |served: &Vec<VisitId>| {
@@ -36,5 +36,5 @@ fn concurrent(own: &[VisitId], visits: &Visits) -> usize {
         let started = starts.partition_point(|start| *start <= now);
         (started - ends.partition_point(|end| *end < now)) as u64
     };
-    Sorted::of(own.iter().map(time).map(running)).quantile(0.5) as usize
+    Sorted::of(ids.iter().map(time).map(running)).quantile(0.5) as usize
 }

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use super::statistics::{Sorted, rounded};
 use crate::system_import::traces::{VisitId, Visits};
 
-/// The most attempts that a scenario allows.
+/// Maximum number of attempts that a scenario allows.
 const MAX_ATTEMPTS: usize = 100;
 
 /// A shorter delay before a retry is not a backoff, in nanoseconds.
@@ -38,8 +38,8 @@ pub(super) fn find(requests: &[&[VisitId]], visits: &Visits) -> Repeats {
     let mut counts = [(0.0, 0.0); 2];
     for calls in requests {
         let before = previous.len();
-        for (place, id) in calls.iter().enumerate() {
-            let mut later = calls[place + 1..].iter().take(LOOKAHEAD);
+        for (index, id) in calls.iter().enumerate() {
+            let mut later = calls[index + 1..].iter().take(LOOKAHEAD);
             let is_retry = |next: &&VisitId| {
                 visits[*id].is_repeated_by(&visits[**next]) && !previous.contains_key(*next)
             };

@@ -14,21 +14,21 @@ use crate::system_import::draft::Draft;
 use crate::system_import::traces::{Role, Visit, Visits};
 use netsplit_model::scenario::Provenance::{Assumed, Measured};
 
-/// The least number of threads that a replica is assumed to have; it is Tomcat's default.
-const THREADS: f64 = 200.0;
+/// Minimum number of threads that a replica is assumed to have; it is Tomcat's default.
+const MIN_THREADS: f64 = 200.0;
 
-/// The most replicas that are taken from the names of instances.
+/// Maximum number of replicas that are taken from the names of instances.
 pub(super) const MAX_REPLICAS: usize = 50;
 
 /// Fewer requests may all reach one of several replicas by chance.
 const MIN_REQUESTS: usize = 10;
 
 /// The number of visits that one run simulates, if it then has a reasonable number of requests.
-const VISITS: f64 = 40_000.0;
+const VISIT_BUDGET: f64 = 40_000.0;
 
-/// HTTP methods.
-const READS: [&str; 3] = ["GET", "HEAD", "OPTIONS"];
-const WRITES: [&str; 4] = ["POST", "PUT", "PATCH", "DELETE"];
+/// The HTTP methods that do not change data.
+const READ_METHODS: [&str; 3] = ["GET", "HEAD", "OPTIONS"];
+const WRITE_METHODS: [&str; 4] = ["POST", "PUT", "PATCH", "DELETE"];
 
 /// The visits, and what was estimated from them.
 #[derive(Clone, Copy)]
@@ -139,7 +139,7 @@ impl<'a> Fit<'a> {
             .map(|entry| entry.roots.len())
             .sum();
         let in_service = busy / roots as f64 * self.load.rate() * self.capacity.peak();
-        ((in_service / 10.0).ceil() * 100.0).clamp(THREADS, 100_000.0) as u32
+        ((in_service / 10.0).ceil() * 100.0).clamp(MIN_THREADS, 100_000.0) as u32
     }
 
     fn limits(self, draft: &mut Draft, node: &Node, endpoints: &[EndpointId]) {
@@ -165,16 +165,16 @@ impl<'a> Fit<'a> {
         endpoints: &[EndpointId],
         handlers: &Handlers<'_>,
     ) {
-        let each = |value: &dyn Fn(EndpointId) -> Value| -> Map<_, _> {
+        let by_endpoint = |value: &dyn Fn(EndpointId) -> Value| -> Map<_, _> {
             let named = |id: &EndpointId| (self.graph.endpoints[*id].id.clone(), value(*id));
             endpoints.iter().map(named).collect()
         };
         let mut value = match node.role {
             Role::Service | Role::Telemetry => {
-                json!({ "kind": "service", "handlers": each(&|id| handlers.steps(id).into()) })
+                json!({ "kind": "service", "handlers": by_endpoint(&|id| handlers.steps(id).into()) })
             }
             Role::Database => {
-                let statements = each(&|id| json!([{ "work": self.service_time(&[id]) }]));
+                let statements = by_endpoint(&|id| json!([{ "work": self.service_time(&[id]) }]));
                 json!({ "kind": "database", "values": { "value": 0 }, "transactions": statements, "statement": "0s", "fsync": "0s" })
             }
             Role::Cache => {
@@ -187,12 +187,12 @@ impl<'a> Fit<'a> {
                     let consumers = handlers.callees(id).into_iter();
                     let node = |consumer: EndpointId| self.graph.endpoints[consumer].node;
                     let mut to: Vec<_> = consumers
-                        .map(|one| &*self.graph.nodes[node(one)].id)
+                        .map(|consumer| &*self.graph.nodes[node(consumer)].id)
                         .collect();
                     to.extend(untraced.filter(|_| to.is_empty()));
-                    json!({ "to": to, "parallel": THREADS as u32 })
+                    json!({ "to": to, "parallel": MIN_THREADS as u32 })
                 };
-                json!({ "kind": "broker", "topics": each(&topic) })
+                json!({ "kind": "broker", "topics": by_endpoint(&topic) })
             }
         };
         if node.label != node.id {
@@ -259,7 +259,9 @@ impl<'a> Fit<'a> {
                 let share = significant(100.0 * entry.rate / rate);
                 let request = json!({ "share": share, "does": operation(&endpoint.label) });
                 draft.set(&format!("requests.{}", endpoint.id), request, Measured);
-                if !has_method(&endpoint.label, &READS) && !has_method(&endpoint.label, &WRITES) {
+                if !has_method(&endpoint.label, &READ_METHODS)
+                    && !has_method(&endpoint.label, &WRITE_METHODS)
+                {
                     draft.mark(&format!("requests.{}.does", endpoint.id), Assumed);
                 }
                 types.push(&endpoint.id);
@@ -284,8 +286,8 @@ impl<'a> Fit<'a> {
     /// The length of a run, and SLOs that leave the recorded system a margin.
     fn run(self, draft: &mut Draft) {
         let latencies = Sorted::of(self.visits.roots().map(|(_, root)| root.duration));
-        let least = (5.0 * VISITS / self.visits_per_request()).clamp(20.0, 500.0);
-        let requests = (VISITS / self.visits_per_request()).clamp(least, 3000.0);
+        let min_requests = (5.0 * VISIT_BUDGET / self.visits_per_request()).clamp(20.0, 500.0);
+        let requests = (VISIT_BUDGET / self.visits_per_request()).clamp(min_requests, 3000.0);
         let cool_down = (2.0 * latencies.quantile(0.99) as f64 / 1e9)
             .ceil()
             .clamp(1.0, 7200.0);
@@ -302,7 +304,12 @@ impl<'a> Fit<'a> {
 
     /// The visits of the traces that the model was fitted to.
     pub(crate) fn covered(self) -> impl Iterator<Item = &'a Visit> {
-        let entries: BTreeSet<_> = self.load.entries.iter().map(|one| one.endpoint).collect();
+        let entries: BTreeSet<_> = self
+            .load
+            .entries
+            .iter()
+            .map(|entry| entry.endpoint)
+            .collect();
         let is_kept = move |visit: &&Visit| entries.contains(&self.graph.endpoint_of[visit.root]);
         let higher = self
             .capacity
@@ -319,7 +326,7 @@ impl<'a> Fit<'a> {
 
 /// The operation of a request type, by its HTTP method.
 pub(super) fn operation(label: &str) -> &'static str {
-    if has_method(label, &WRITES) {
+    if has_method(label, &WRITE_METHODS) {
         "write"
     } else {
         "read"
@@ -327,7 +334,11 @@ pub(super) fn operation(label: &str) -> &'static str {
 }
 
 fn has_method(label: &str, methods: &[&str]) -> bool {
-    let is_method = |word: &str| methods.iter().any(|own| word.eq_ignore_ascii_case(own));
+    let is_method = |word: &str| {
+        methods
+            .iter()
+            .any(|method| word.eq_ignore_ascii_case(method))
+    };
     label.split(' ').any(is_method)
 }
 

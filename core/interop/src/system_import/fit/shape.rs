@@ -11,7 +11,7 @@ const MAX_STEPS: usize = 40;
 /// The longest sequence that is recognised as the body of a loop.
 const MAX_PERIOD: usize = 6;
 
-/// The most iterations of a loop that a scenario allows.
+/// Maximum number of iterations of a loop that a scenario allows.
 pub(crate) const MAX_COUNT: usize = 1000;
 
 /// A step that calls, or contains steps that do.
@@ -68,7 +68,7 @@ impl Call {
     }
 }
 
-/// The shape of a visit, and its own time: the part of its duration that the calls of the shape do not explain.
+/// The shape of a visit, and its self time: the part of its duration that the calls of the shape do not explain.
 pub(super) fn of(id: VisitId, visits: &Visits, graph: &Graph) -> (Vec<Part>, u64) {
     let (unawaited, awaited): (Vec<_>, Vec<_>) =
         (visits[id].callees.clone()).partition(|callee| visits[*callee].is_async);
@@ -88,8 +88,8 @@ pub(super) fn of(id: VisitId, visits: &Visits, graph: &Graph) -> (Vec<Part>, u64
             counts.into_iter().take(MAX_STEPS).map(at_once).collect(),
         ));
     }
-    let own = visits[id].duration.saturating_sub(waited);
-    (parts, graph.service_time(id, own, visits))
+    let self_time = visits[id].duration.saturating_sub(waited);
+    (parts, graph.service_time(id, self_time, visits))
 }
 
 /// The awaited calls of a visit. All attempts of a retried call are one call.
@@ -223,7 +223,7 @@ fn by_callee(calls: &[Call], waited: u64) -> (Vec<Part>, u64) {
     let concurrency = (busy.div_ceil(waited.max(1)) as usize).clamp(1, MAX_COUNT);
     let mut calls = calls.to_vec();
     calls.sort_by_key(|call| call.endpoint);
-    let same = calls.chunk_by(|one, other| one.endpoint == other.endpoint);
+    let same = calls.chunk_by(|left, right| left.endpoint == right.endpoint);
     let step = |same: &[Call]| {
         let part = repeated(same[0].endpoint, same.len(), concurrency);
         (part, makespan(same, concurrency))

@@ -10,7 +10,7 @@ const AVAILABILITY: f64 = 99.0;
 /// No lower availability is assumed as an SLO, in per cent.
 const MIN_AVAILABILITY: f64 = 95.0;
 
-/// The most entry points that get an SLO of their own.
+/// Maximum number of entry points that get an SLO of their own.
 const MAX_ENTRIES: usize = 5;
 
 impl Fit<'_> {

@@ -19,7 +19,7 @@ const HOUR: u64 = 3_600_000_000_000;
 pub(crate) struct Sorted(Vec<u64>);
 
 impl Sorted {
-    /// Sorts samples. No samples are treated as one of 0.
+    /// Sorts samples. An empty input becomes a single sample of 0.
     pub(crate) fn of(samples: impl IntoIterator<Item = u64>) -> Self {
         let mut samples: Vec<_> = samples.into_iter().collect();
         samples.sort_unstable();
@@ -77,8 +77,8 @@ impl Sorted {
     pub(crate) fn bimodal_distribution(&self) -> Distribution {
         let floor = self.quantile(0.5) as f64 + 1.0;
         let ratio =
-            |place: &usize| (self.0[*place] as f64 + floor) / (self.0[place - 1] as f64 + floor);
-        let gap = (1..self.0.len()).max_by(|one, other| ratio(one).total_cmp(&ratio(other)));
+            |index: &usize| (self.0[*index] as f64 + floor) / (self.0[index - 1] as f64 + floor);
+        let gap = (1..self.0.len()).max_by(|left, right| ratio(left).total_cmp(&ratio(right)));
         let Some(gap) = gap.filter(|gap| ratio(gap) > 1.5) else {
             return self.distribution();
         };
@@ -89,12 +89,12 @@ impl Sorted {
         let (fast, slow) = self.0.split_at(gap);
         let mut points = Vec::new();
         for (samples, from, to) in [(fast, 0.0, split), (slow, split + 1.0, 1e6)] {
-            let own = match Self(samples.to_vec()).distribution() {
-                Distribution::Quantiles(own) => own,
+            let mode_points = match Self(samples.to_vec()).distribution() {
+                Distribution::Quantiles(quantiles) => quantiles,
                 _ => [0.0, 1.0].map(|at| (at, rounded(samples[0]))).to_vec(),
             };
             let scaled = |(at, time): (f64, Span)| ((from + at * (to - from)).round() as u32, time);
-            points.extend(own.into_iter().map(scaled));
+            points.extend(mode_points.into_iter().map(scaled));
         }
         points.dedup_by_key(|point| point.0);
         let points = points
@@ -106,9 +106,9 @@ impl Sorted {
     /// The quantile with each sample at the middle of its share of the probability, which preserves the mean.
     fn interpolated(&self, probability: f64) -> f64 {
         let last = self.0.len() - 1;
-        let place = (probability * self.0.len() as f64 - 0.5).clamp(0.0, last as f64);
-        let [low, high] = [place.floor(), place.ceil()].map(|place| self.0[place as usize] as f64);
-        low + (high - low) * place.fract()
+        let index = (probability * self.0.len() as f64 - 0.5).clamp(0.0, last as f64);
+        let [low, high] = [index.floor(), index.ceil()].map(|index| self.0[index as usize] as f64);
+        low + (high - low) * index.fract()
     }
 }
 

@@ -1,4 +1,4 @@
-//! Groups the visits of an endpoint by shape, and estimates how own times correlate within a request.
+//! Groups the visits of an endpoint by shape, and estimates how self times correlate within a request.
 
 use std::collections::BTreeMap;
 
@@ -13,25 +13,29 @@ const MAX_SHAPES: usize = 12;
 /// The other visits are divided into this many groups by duration, each represented by its median visit.
 const STRATA: usize = 8;
 
-/// Steps that the frequent shapes may have together, and the strata too.
+/// Maximum total steps of the frequent shapes. The same limit applies to the strata.
 const MAX_STEPS: usize = 200;
 
 /// Minimum number of traces for estimating a correlation.
-const ENOUGH: usize = 30;
+const MIN_CORRELATION_TRACES: usize = 30;
 
 /// Visits of an endpoint that make the same calls.
 #[derive(Debug)]
 pub(super) struct Variant {
     pub(super) shape: Vec<Part>,
-    /// Each visit with its own time.
+    /// Each visit with its self time.
     pub(super) visits: Vec<(VisitId, u64)>,
-    pub(super) own: Sorted,
+    pub(super) self_times: Sorted,
 }
 
 impl Variant {
     fn new(shape: Vec<Part>, visits: Vec<(VisitId, u64)>) -> Self {
-        let own = Sorted::of(visits.iter().map(|visit| visit.1));
-        Self { shape, visits, own }
+        let self_times = Sorted::of(visits.iter().map(|visit| visit.1));
+        Self {
+            shape,
+            visits,
+            self_times,
+        }
     }
 }
 
@@ -53,11 +57,11 @@ pub(super) fn of(endpoint: &Endpoint, visits: &Visits, graph: &Graph) -> Vec<Var
     };
     let mut by_shape: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for id in fitted {
-        let (shape, own) = shape::of(*id, visits, graph);
-        by_shape.entry(shape).or_default().push((*id, own));
+        let (shape, self_time) = shape::of(*id, visits, graph);
+        by_shape.entry(shape).or_default().push((*id, self_time));
     }
     let mut shapes: Vec<_> = by_shape.into_iter().collect();
-    shapes.sort_by_key(|(_, own)| usize::MAX - own.len());
+    shapes.sort_by_key(|(_, members)| usize::MAX - members.len());
     let mut steps = 0;
     let fits = |(shape, _): &&(Vec<Part>, _)| {
         steps += shape::size(shape);
@@ -67,16 +71,16 @@ pub(super) fn of(endpoint: &Endpoint, visits: &Visits, graph: &Graph) -> Vec<Var
     let rare = shapes.split_off(kept);
     let frequent = shapes
         .into_iter()
-        .map(|(shape, own)| Variant::new(shape, own));
+        .map(|(shape, members)| Variant::new(shape, members));
     frequent.chain(strata(&rare, visits)).collect()
 }
 
-/// A shape, and its visits with their own times.
+/// A shape, and its visits with their self times.
 type Group = (Vec<Part>, Vec<(VisitId, u64)>);
 
 fn strata(rare: &[Group], visits: &Visits) -> Vec<Variant> {
     let members =
-        (rare.iter()).flat_map(|(shape, own)| own.iter().map(move |visit| (shape, *visit)));
+        (rare.iter()).flat_map(|(shape, members)| members.iter().map(move |visit| (shape, *visit)));
     let mut members: Vec<_> = members.collect();
     members.sort_by_key(|(_, (id, _))| visits[*id].duration);
     let largest = rare.iter().map(|(shape, _)| shape::size(shape)).max();
@@ -112,7 +116,7 @@ fn pairs([sum, squares]: [f64; 2]) -> f64 {
     sum * sum - squares
 }
 
-/// For each entry point, the mean rank correlation between two own times of one request, weighted by their spreads.
+/// For each entry point, the mean rank correlation between two self times of one request, weighted by their spreads.
 pub(super) fn correlations(
     variants: &[Vec<Variant>],
     visits: &Visits,
@@ -120,11 +124,11 @@ pub(super) fn correlations(
 ) -> BTreeMap<EndpointId, f64> {
     let mut requests: BTreeMap<VisitId, Sums> = BTreeMap::new();
     for variant in variants.iter().flatten() {
-        let spread = (variant.own.quantile(0.9) - variant.own.quantile(0.1)) as f64;
-        for (id, own) in &variant.visits {
+        let spread = (variant.self_times.quantile(0.9) - variant.self_times.quantile(0.1)) as f64;
+        for (id, self_time) in &variant.visits {
             let visit = &visits[*id];
             if visit.role == Role::Service && (!visit.is_async || visit.caller.is_none()) {
-                let score = (variant.own.rank(*own) - 0.5) * 12.0_f64.sqrt();
+                let score = (variant.self_times.rank(*self_time) - 0.5) * 12.0_f64.sqrt();
                 requests.entry(visit.root).or_default().add(spread, score);
             }
         }
@@ -138,7 +142,7 @@ pub(super) fn correlations(
             entry.2 + pairs(sums.spreads),
         );
     }
-    entries.retain(|_, (count, _, weight)| *count >= ENOUGH && *weight > 0.0);
+    entries.retain(|_, (count, _, weight)| *count >= MIN_CORRELATION_TRACES && *weight > 0.0);
     let correlation =
         |(entry, (_, sum, weight)): (_, (_, f64, f64))| (entry, (sum / weight).clamp(0.0, 1.0));
     entries.into_iter().map(correlation).collect()

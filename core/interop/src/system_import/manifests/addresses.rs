@@ -106,15 +106,15 @@ impl System {
     pub(super) fn resolve_addresses(&mut self) {
         for (id, workload) in self.workloads.iter().enumerate() {
             for address in &workload.addresses {
-                let own = workload.id.namespace.as_deref();
+                let caller_namespace = workload.id.namespace.as_deref();
                 let namespace = address.namespace.as_deref();
                 let has_name = |name: &String| name.eq_ignore_ascii_case(&address.name);
-                let found = self.services.iter().position(|service| {
+                let target = self.services.iter().position(|service| {
                     // `redis.io` is not the Service `redis`, nor is `pod-0.redis` in the namespace `redis`.
                     let is_known = service.id.namespace.is_some() || address.is_certain;
                     let is_reached = match namespace {
                         Some(namespace) if !is_known => namespace == "default",
-                        _ => service.id.is_in(namespace.or(own)),
+                        _ => service.id.is_in(namespace.or(caller_namespace)),
                     };
                     let is_pod = namespace == Some(service.id.name.as_str())
                         && address
@@ -124,7 +124,7 @@ impl System {
                         || is_reached
                             && (has_name(&service.id.name) || service.aliases.iter().any(has_name))
                 });
-                match found {
+                match target {
                     Some(service) if self.services[service].workloads.contains(&id) => {}
                     Some(service) => _ = self.edges.insert((id, service)),
                     None if address.is_certain => {

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use super::kubernetes::identity;
 use super::lag;
 use super::pod::cores;
-use super::system::{Notes, System, Workload, items, printable, whole};
+use super::system::{Notes, System, Workload, items, printable, whole_number};
 
 pub(super) fn read(autoscalers: &[Value], system: &mut System) {
     let mut by_target = BTreeMap::<_, Vec<_>>::new();
@@ -15,8 +15,10 @@ pub(super) fn read(autoscalers: &[Value], system: &mut System) {
         let (id, target) = (identity(autoscaler), &autoscaler["spec"]["scaleTargetRef"]);
         let field = |key: &str| printable(target[key].as_str().unwrap_or_default());
         let (kind, name) = (field("kind"), field("name"));
-        let is_target = |one: &Workload| {
-            one.id.name == name && one.kind == kind && one.id.is_in(id.namespace.as_deref())
+        let is_target = |workload: &Workload| {
+            workload.id.name == name
+                && workload.kind == kind
+                && workload.id.is_in(id.namespace.as_deref())
         };
         match system.workloads.iter().position(is_target) {
             Some(workload) => by_target
@@ -29,13 +31,13 @@ pub(super) fn read(autoscalers: &[Value], system: &mut System) {
             )),
         }
     }
-    for (workload, own) in by_target {
+    for (workload, targeting) in by_target {
         let workload = &mut system.workloads[workload];
-        if let [(name, spec)] = &own[..] {
+        if let [(name, spec)] = &targeting[..] {
             apply(name, spec, workload, &mut system.notes);
             continue;
         }
-        let names: Vec<_> = own.iter().map(|(name, _)| name.as_str()).collect();
+        let names: Vec<_> = targeting.iter().map(|(name, _)| name.as_str()).collect();
         system.notes.mistake(&format!(
             "the autoscalers {} share the target {}; they conflict, so none is simulated",
             names.join(" and "),
@@ -45,8 +47,8 @@ pub(super) fn read(autoscalers: &[Value], system: &mut System) {
 }
 
 fn apply(name: &str, spec: &Value, workload: &mut Workload, notes: &mut Notes) {
-    let min = whole(&spec["minReplicas"]).unwrap_or(1).max(1);
-    let Some(max) = whole(&spec["maxReplicas"]).filter(|max| *max >= min) else {
+    let min = whole_number(&spec["minReplicas"]).unwrap_or(1).max(1);
+    let Some(max) = whole_number(&spec["maxReplicas"]).filter(|max| *max >= min) else {
         return notes.mistake(&format!(
             "autoscaler {name} needs a maxReplicas of at least {min}, so it is not imported"
         ));
@@ -75,9 +77,11 @@ fn target(
     notes: &mut Notes,
 ) -> Option<(&'static str, Value)> {
     let metrics = items(&spec["metrics"]);
-    let resources = metrics
-        .iter()
-        .map(|one| one.get("containerResource").unwrap_or(&one["resource"]));
+    let resources = metrics.iter().map(|metric| {
+        metric
+            .get("containerResource")
+            .unwrap_or(&metric["resource"])
+    });
     let mut cpu: Vec<_> = resources.filter(|metric| metric["name"] == "cpu").collect();
     let lags: Vec<_> = metrics.iter().filter_map(lag::target).collect();
     if metrics.is_empty() {
@@ -105,7 +109,10 @@ fn cpu_target(
     let (requests, target) = (&workload.requests, &workload.id.name);
     let mut measured = requests.total;
     if let Some(container) = metric["container"].as_str() {
-        let Some((_, request)) = requests.containers.iter().find(|(own, _)| own == container)
+        let Some((_, request)) = requests
+            .containers
+            .iter()
+            .find(|(candidate, _)| candidate == container)
         else {
             let container = printable(container);
             notes.mistake(&format!(
@@ -126,7 +133,7 @@ fn cpu_target(
         &metric["targetAverageUtilization"],
         &spec["targetCPUUtilizationPercentage"],
     ];
-    let percent = f64::from(versions.into_iter().find_map(whole).unwrap_or(80));
+    let percent = f64::from(versions.into_iter().find_map(whole_number).unwrap_or(80));
     let relative = measured
         .filter(|request| *request > 0.0)
         .map(|request| request * percent / 100.0);
@@ -151,7 +158,7 @@ fn cpu_target(
 /// The rules for one direction.
 fn limits(rules: &Value, name: &str, notes: &mut Notes) -> Value {
     let mut limits = json!({});
-    if let Some(window) = whole(&rules["stabilizationWindowSeconds"]) {
+    if let Some(window) = whole_number(&rules["stabilizationWindowSeconds"]) {
         limits["window"] = json!(format!("{window}s"));
     }
     if let Some(select) = rules["selectPolicy"].as_str() {
@@ -161,10 +168,10 @@ fn limits(rules: &Value, name: &str, notes: &mut Notes) -> Value {
         limits["tolerance"] = json!(format!("{}%", (tolerance * 1e4).round() / 100.0));
     }
     for policy in items(&rules["policies"]) {
-        let count = whole(&policy["value"]).unwrap_or(0);
+        let count = whole_number(&policy["value"]).unwrap_or(0);
         let period = json!(format!(
             "{}s",
-            whole(&policy["periodSeconds"]).unwrap_or(15)
+            whole_number(&policy["periodSeconds"]).unwrap_or(15)
         ));
         let (field, value) = if policy["type"] == "Pods" {
             ("pods", json!(count))

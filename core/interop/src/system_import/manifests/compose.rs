@@ -3,11 +3,12 @@
 use serde_json::{Map, Value, json};
 
 use super::system::{
-    Identity, MEMORY_LIMITS, Notes, Service, System, Workload, items, pairs, printable, text, whole,
+    Identity, MEMORY_LIMITS, Notes, Service, System, Workload, items, pairs, printable, text,
+    whole_number,
 };
 use super::{images, pod};
 
-/// The most services in a chain of `extends`.
+/// Maximum number of services in a chain of `extends`.
 const MAX_EXTENDS: usize = 32;
 
 /// The services of a document, if it is a Compose file. The first version of the format has them at the top level.
@@ -17,16 +18,19 @@ pub(super) fn services(document: &Value) -> Option<Value> {
         .unwrap_or(document)
         .as_object()?
         .clone();
-    let is_service = |one: &Value| one["image"].is_string() || one.get("build").is_some();
+    let is_service =
+        |service: &Value| service["image"].is_string() || service.get("build").is_some();
     let is_compose = match document.get("services") {
         Some(_) => services
             .values()
-            .all(|one| one.is_object() || one.is_null()),
+            .all(|service| service.is_object() || service.is_null()),
         None => services.values().all(is_service),
     };
     for service in services.values_mut().filter(|_| is_compose) {
         if let Some(Value::Array(list)) = service.get("environment") {
-            let pairs = list.iter().filter_map(|one| one.as_str()?.split_once('='));
+            let pairs = list
+                .iter()
+                .filter_map(|variable| variable.as_str()?.split_once('='));
             let map: Map<_, _> = pairs
                 .map(|(key, value)| (key.to_owned(), json!(value)))
                 .collect();
@@ -124,13 +128,13 @@ fn workload(name: &str, service: &Value, notes: &mut Notes) -> Workload {
         },
         kind: "Compose service".to_owned(),
         role: images::role(service["image"].as_str().unwrap_or_default(), name),
-        replicas: whole(&deploy["replicas"]).or_else(|| whole(&service["scale"])),
+        replicas: whole_number(&deploy["replicas"]).or_else(|| whole_number(&service["scale"])),
         ..Workload::default()
     };
     let resources = &deploy["resources"];
     // The quota and its period are microseconds.
-    let period = whole(&service["cpu_period"]).filter(|period| *period > 0);
-    let quota = whole(&service["cpu_quota"]);
+    let period = whole_number(&service["cpu_period"]).filter(|period| *period > 0);
+    let quota = whole_number(&service["cpu_quota"]);
     let quota = json!(quota.map(|quota| f64::from(quota) / f64::from(period.unwrap_or(100_000))));
     let limit = resources["limits"].get("cpus").or(service.get("cpus"));
     pod::set_cpu(
@@ -152,7 +156,7 @@ fn workload(name: &str, service: &Value, notes: &mut Notes) -> Workload {
     if check.is_object() && check["disable"] != true && check["test"][0] != "NONE" {
         let [period, timeout] =
             ["interval", "timeout"].map(|key| duration(&check[key], 30, name, notes));
-        let failures = whole(&check["retries"])
+        let failures = whole_number(&check["retries"])
             .filter(|count| *count > 0)
             .unwrap_or(3);
         let probe = json!({ "period": period, "timeout": timeout, "failures": failures });
@@ -165,7 +169,7 @@ fn workload(name: &str, service: &Value, notes: &mut Notes) -> Workload {
         .insert("shutdown", json!({ "grace": grace }));
     let update = &deploy["update_config"];
     if update.is_object() {
-        let batch = match whole(&update["parallelism"]).unwrap_or(1) {
+        let batch = match whole_number(&update["parallelism"]).unwrap_or(1) {
             0 => workload.count().max(1),
             batch => batch,
         };

@@ -11,7 +11,7 @@ use netsplit_model::scenario::Document;
 use netsplit_model::scenario::Provenance::{Assumed, Measured};
 use serde_json::{Value, json};
 
-use super::own_time::{self, Pool, mapped};
+use super::self_time::{self, Pool, mapped};
 use super::system::{System, items};
 use super::top::Usage;
 use crate::system_import::draft::Draft;
@@ -123,10 +123,10 @@ fn set_demand(draft: &mut Draft, fit: Fit<'_>, pool: &Pool, demand: f64) {
     let node = &draft.scenario["nodes"][&pool.name];
     let times = self_times(node, fit, pool);
     let mean = |cap: Span| -> f64 {
-        let capped = |own: &Distribution| mapped(own, &|time| time.min(cap))?.mean();
+        let capped = |self_time: &Distribution| mapped(self_time, &|time| time.min(cap))?.mean();
         times
             .iter()
-            .filter_map(|(share, own)| Some(share * capped(own)?))
+            .filter_map(|(share, self_time)| Some(share * capped(self_time)?))
             .sum()
     };
     let (mut low, mut cap) = (Span::ZERO, Span(1 << BISECTIONS));
@@ -143,9 +143,9 @@ fn set_demand(draft: &mut Draft, fit: Fit<'_>, pool: &Pool, demand: f64) {
     let delay = cpu_delay(node, pool.rate(fit), demand).unwrap_or_default();
     let kept = (1.0 - delay / idle.max(1e-9)).clamp(0.0, 1.0);
     let cap = whole_micros(cap.as_secs()).max(Span(1000));
-    own_time::rewrite(draft, &pool.name, Measured, &|own| {
+    self_time::rewrite(draft, &pool.name, Measured, &|self_time| {
         let wait = |time: Span| whole_micros(kept * (time.as_secs() - cap.as_secs()));
-        mapped(own, &|time| time.min(cap)).zip(mapped(own, &wait))
+        mapped(self_time, &|time| time.min(cap)).zip(mapped(self_time, &wait))
     });
     let background = whole_micros(-idle);
     let handlers = draft.scenario["nodes"][&pool.name]["handlers"].as_object_mut();
@@ -169,21 +169,21 @@ fn self_times(node: &Value, fit: Fit<'_>, pool: &Pool) -> Vec<(f64, Distribution
         fit.graph
             .endpoints
             .iter()
-            .filter(|one| one.node == pool.traced)
+            .filter(|endpoint| endpoint.node == pool.traced)
     };
-    let visits: usize = endpoints().map(|one| one.visits.len()).sum();
+    let visits: usize = endpoints().map(|endpoint| endpoint.visits.len()).sum();
     let mut open: Vec<_> = endpoints()
-        .map(|one| {
+        .map(|endpoint| {
             (
-                one.visits.len() as f64 / visits as f64,
-                &node["handlers"][&one.id],
+                endpoint.visits.len() as f64 / visits as f64,
+                &node["handlers"][&endpoint.id],
             )
         })
         .collect();
     let mut times = Vec::new();
     while let Some((share, steps)) = open.pop() {
         for step in items(steps) {
-            times.extend(own_time::work_of(step).map(|own| (share, own)));
+            times.extend(self_time::work_of(step).map(|work| (share, work)));
             let weight = |arm: &Value| arm["weight"].as_f64().unwrap_or(1.0);
             let arms = items(&step["branch"]);
             let total: f64 = arms.iter().map(weight).sum();

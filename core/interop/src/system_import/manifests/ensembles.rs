@@ -11,16 +11,16 @@ use super::system::{STORE_SETTINGS, System, Workload, WorkloadId};
 use crate::products::node_defaults;
 use crate::system_import::draft::Draft;
 
-/// The most replicas of a store.
+/// Maximum number of replicas of a store.
 const MAX_VOTERS: u64 = 9;
 
 /// The workloads of one cluster.
 #[derive(Debug)]
 pub(super) struct Ensemble {
     product: Product,
-    /// In ascending order, with agents, proxies and observers.
+    /// All members in ascending order, including agents, proxies and observers.
     workloads: Vec<WorkloadId>,
-    /// Never empty.
+    /// The voting members; never empty.
     voters: Vec<WorkloadId>,
 }
 
@@ -43,7 +43,7 @@ impl Workload {
             .any(|pair| pair[0].ends_with(key) && pair[1] == value)
     }
 
-    /// Whether it votes; `None` if its manifest does not say.
+    /// Whether the member votes; `None` if its manifest does not say.
     fn votes(&self, product: Product) -> Option<bool> {
         let has_any = |words: &[&str]| {
             self.launch_words
@@ -157,8 +157,8 @@ impl System {
 
     /// Workloads form a cluster if they name each other. Single instances that name no peer do if only a number tells their names apart.
     fn clusters(&self, product: Product) -> Vec<Vec<WorkloadId>> {
-        let all = self.workloads.iter().enumerate();
-        let members: Vec<_> = all
+        let workloads = self.workloads.iter().enumerate();
+        let members: Vec<_> = workloads
             .filter(|(_, workload)| {
                 workload.role == Role::Consensus(product) && workload.count() > 0
             })

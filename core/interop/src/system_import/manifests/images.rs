@@ -49,8 +49,8 @@ impl Product {
 /// Words that may accompany the name of a [`Product`].
 const EDITIONS: &str = "cp docker kubernetes mirrored coreos bitnami apache enterprise fips server cluster node alpine amd arm";
 
-/// Words that tell a role. The first match wins: `redis-exporter` is telemetry, and `mongo-express` is a service.
-const WORDS: [(Role, &str); 6] = [
+/// Keywords that identify a role. The first match wins: `redis-exporter` is telemetry, and `mongo-express` is a service.
+const ROLE_KEYWORDS: [(Role, &str); 6] = [
     (
         Role::Telemetry,
         "jaeger zipkin prometheus grafana tempo loki promtail alloy otelcol opentelemetry-collector exporter fluentd fluent-bit \
@@ -84,29 +84,29 @@ fn has_any(name: &str, words: &str) -> bool {
     (words.split_whitespace()).any(|word| name.contains(&format!("-{word}-")))
 }
 
-fn by_words(name: &str) -> Option<Role> {
-    let found = WORDS.iter().find(|(_, words)| has_any(name, words));
-    found.map(|(role, _)| *role)
+fn role_by_keyword(name: &str) -> Option<Role> {
+    let entry = ROLE_KEYWORDS.iter().find(|(_, words)| has_any(name, words));
+    entry.map(|(role, _)| *role)
 }
 
 /// The image's own name decides, or else the workload's. The publisher and the tag do not count.
 pub(super) fn role(image: &str, name: &str) -> Role {
-    let own = base_name(image);
-    if let Some(product) = Product::named(own).or_else(|| Product::named(name)) {
+    let image_name = base_name(image);
+    if let Some(product) = Product::named(image_name).or_else(|| Product::named(name)) {
         return Role::Consensus(product);
     }
-    let by_publisher = || match own {
+    let by_publisher = || match image_name {
         "all-in-one" if image.contains("jaegertracing/") => Some(Role::Telemetry),
         "server" if image.contains("mssql/") => Some(Role::Database),
         _ => None,
     };
-    let role = by_words(own).or_else(by_publisher);
-    role.or_else(|| by_words(name)).unwrap_or_default()
+    let role = role_by_keyword(image_name).or_else(by_publisher);
+    role.or_else(|| role_by_keyword(name)).unwrap_or_default()
 }
 
 fn base_name(image: &str) -> &str {
-    let own = image.rsplit('/').next().unwrap_or_default();
-    own.split([':', '@']).next().unwrap_or_default()
+    let last_segment = image.rsplit('/').next().unwrap_or_default();
+    last_segment.split([':', '@']).next().unwrap_or_default()
 }
 
 pub(super) fn is_sidecar(image: &str, name: &str) -> bool {

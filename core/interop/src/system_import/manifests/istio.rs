@@ -86,22 +86,26 @@ impl System {
         let callers = self
             .workloads
             .iter()
-            .filter(|one| one.node.as_deref() == Some(from));
-        let callers = callers.filter_map(|one| one.labels.get("app"));
+            .filter(|workload| workload.node.as_deref() == Some(from));
+        let callers = callers.filter_map(|workload| workload.labels.get("app"));
         let prefixes = callers
             .map(|app| format!("{app}-to-"))
             .chain([String::new()]);
-        let mut found = prefixes.map(|prefix| {
+        let mut candidates = prefixes.map(|prefix| {
             let is_for_host = |name: &&String| {
                 let host = name
                     .split(':')
                     .next()
                     .and_then(|callee| callee.strip_prefix(prefix.as_str()));
-                hosts.iter().any(|own| Some(own.as_str()) == host)
+                hosts
+                    .iter()
+                    .any(|candidate| Some(candidate.as_str()) == host)
             };
             policies.keys().filter(is_for_host).collect::<Vec<_>>()
         });
-        found.find(|names| !names.is_empty()).unwrap_or_default()
+        candidates
+            .find(|names| !names.is_empty())
+            .unwrap_or_default()
     }
 
     /// Reports competing rules, and the routing that the scenario does not express.
@@ -132,8 +136,8 @@ impl System {
                 }
                 let destinations = items(&route["route"]);
                 if destinations.len() > 1 {
-                    let weights = destinations.iter().map(|one| {
-                        let to = &one["destination"];
+                    let weights = destinations.iter().map(|route| {
+                        let to = &route["destination"];
                         let name = to["subset"]
                             .as_str()
                             .or(to["host"].as_str())
@@ -141,14 +145,14 @@ impl System {
                         format!(
                             "{} {} %",
                             printable(name),
-                            one["weight"].as_u64().unwrap_or(0)
+                            route["weight"].as_u64().unwrap_or(0)
                         )
                     });
                     let (name, weights) = (&id.name, weights.collect::<Vec<_>>().join(", "));
                     self.notes.others.push(format!("The weights of VirtualService {name} ({weights}) are not simulated; traffic is split by replica count instead. Traffic weights are simulated only on a default route with one simulated workload per destination, and only if the service has no capacity estimated from traces and consumes no topic."));
                 } else if destinations
                     .iter()
-                    .any(|one| one["destination"]["subset"].is_string())
+                    .any(|route| route["destination"]["subset"].is_string())
                 {
                     let introduction = "Routing to DestinationRule subsets is not simulated for these VirtualServices";
                     self.notes.list(introduction, &id.name);

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde_json::Value;
 
 use super::system::{
-    Identity, Service, System, Workload, WorkloadId, items, pairs, printable, whole,
+    Identity, Service, System, Workload, WorkloadId, items, pairs, printable, whole_number,
 };
 use super::{autoscaler, lag, pod};
 
@@ -23,7 +23,9 @@ pub(super) fn kind(resource: &Value) -> &str {
 }
 
 fn is_any(resource: &Value, kinds: &str) -> bool {
-    kinds.split_whitespace().any(|one| one == kind(resource))
+    kinds
+        .split_whitespace()
+        .any(|listed| listed == kind(resource))
 }
 
 pub(super) fn identity(resource: &Value) -> Identity {
@@ -36,44 +38,50 @@ pub(super) fn identity(resource: &Value) -> Identity {
 
 /// The resource of a kind and name that `user` can refer to.
 pub(super) fn find<'a>(
-    all: &[&'a Value],
+    manifests: &[&'a Value],
     wanted: &str,
     name: &Value,
     user: &Identity,
 ) -> Option<&'a Value> {
-    all.iter().copied().find(|one| {
-        kind(one) == wanted
-            && one["metadata"]["name"] == *name
-            && identity(one).is_in(user.namespace.as_deref())
+    manifests.iter().copied().find(|resource| {
+        kind(resource) == wanted
+            && resource["metadata"]["name"] == *name
+            && identity(resource).is_in(user.namespace.as_deref())
     })
 }
 
 pub(super) fn read(resources: &[Value], system: &mut System) {
-    let (hooks, all): (Vec<_>, Vec<_>) = distinct(resources, system)
+    let (hooks, manifests): (Vec<_>, Vec<_>) = distinct(resources, system)
         .into_iter()
-        .partition(|one| is_transient_hook(one));
+        .partition(|resource| is_transient_hook(resource));
     for hook in hooks {
         let introduction = "These Helm tests and hooks are not part of the running system, so they are not imported";
         system.notes.list(introduction, &identity(hook).name);
     }
     let (mut services, mut autoscalers, mut specs) = (Vec::new(), Vec::new(), BTreeMap::new());
-    let rollouts = all.iter().filter(|one| kind(one) == "Rollout");
-    let templates: Vec<_> = rollouts.filter_map(|one| referenced(&all, one)).collect();
-    for resource in all.iter().copied() {
+    let rollouts = manifests
+        .iter()
+        .filter(|resource| kind(resource) == "Rollout");
+    let templates: Vec<_> = rollouts
+        .filter_map(|rollout| referenced(&manifests, rollout))
+        .collect();
+    for resource in manifests.iter().copied() {
         let group = resource["apiVersion"].as_str().unwrap_or_default();
         if is_any(resource, WORKLOADS) {
             // A listing of a cluster also has the ReplicaSets and Pods of each Deployment.
             let is_owned = is_any(resource, "Pod ReplicaSet ReplicationController")
                 && !items(&resource["metadata"]["ownerReferences"]).is_empty();
             if !is_owned && !templates.contains(&resource) {
-                specs.extend(add_workload(resource, &all, system).zip(Some(&resource["spec"])));
+                specs.extend(
+                    add_workload(resource, &manifests, system).zip(Some(&resource["spec"])),
+                );
             }
         } else if kind(resource) == "Service" && group == "v1" {
             services.push(resource);
         } else if kind(resource) == "HorizontalPodAutoscaler" {
             // A listing of a cluster also has the autoscaler of each ScaledObject.
             let owner = &resource["metadata"]["ownerReferences"][0]["name"];
-            if find(&all, "ScaledObject", owner, &identity(resource)).is_none() {
+            if find(&manifests, "ScaledObject", owner, &identity(resource)).is_none() {
                 autoscalers.push(resource.clone());
             }
         } else if kind(resource) == "ScaledObject" {
@@ -89,7 +97,7 @@ pub(super) fn read(resources: &[Value], system: &mut System) {
     }
     autoscaler::read(&autoscalers, system);
     for service in services {
-        add_service(service, &all, system);
+        add_service(service, &manifests, system);
     }
     // A strategy's percentages refer to the number of replicas, which an autoscaler may have changed.
     for (id, spec) in specs {
@@ -107,35 +115,35 @@ fn is_transient_hook(resource: &Value) -> bool {
 
 /// The resources, each in its last version, as `kubectl apply` leaves them.
 fn distinct<'a>(resources: &'a [Value], system: &mut System) -> Vec<&'a Value> {
-    let (mut all, mut places) = (Vec::new(), BTreeMap::new());
+    let (mut latest, mut indices) = (Vec::new(), BTreeMap::new());
     for resource in resources {
         let (kind, id) = (kind(resource), identity(resource));
-        let place = *places.entry((kind, id.clone())).or_insert(all.len());
-        if place == all.len() {
-            all.push(resource);
+        let index = *indices.entry((kind, id.clone())).or_insert(latest.len());
+        if index == latest.len() {
+            latest.push(resource);
             continue;
         }
-        all[place] = resource;
+        latest[index] = resource;
         if kind == "ConfigMap" || id.name != "unnamed" && !is_any(resource, PASSIVE) {
             let (kind, name) = (printable(kind), id.name);
             let sentence = format!("{kind} {name} is defined twice; the last definition is used");
             system.notes.mistake(&sentence);
         }
     }
-    all
+    latest
 }
 
 /// The Deployment from which an Argo Rollout takes its pod template.
-fn referenced<'a>(all: &[&'a Value], rollout: &Value) -> Option<&'a Value> {
+fn referenced<'a>(manifests: &[&'a Value], rollout: &Value) -> Option<&'a Value> {
     let name = rollout["spec"]["workloadRef"].get("name")?;
-    find(all, "Deployment", name, &identity(rollout))
+    find(manifests, "Deployment", name, &identity(rollout))
 }
 
-fn add_workload(resource: &Value, all: &[&Value], system: &mut System) -> Option<WorkloadId> {
+fn add_workload(resource: &Value, manifests: &[&Value], system: &mut System) -> Option<WorkloadId> {
     let (id, kind, spec) = (identity(resource), kind(resource), &resource["spec"]);
     let template = match kind {
         "Pod" => resource,
-        _ => &referenced(all, resource).unwrap_or(resource)["spec"]["template"],
+        _ => &referenced(manifests, resource).unwrap_or(resource)["spec"]["template"],
     };
     let name = id.name.clone();
     if items(&template["spec"]["containers"]).is_empty() {
@@ -144,14 +152,14 @@ fn add_workload(resource: &Value, all: &[&Value], system: &mut System) -> Option
         ));
         return None;
     }
-    let mut replicas = whole(&spec["replicas"]);
+    let mut replicas = whole_number(&spec["replicas"]);
     if replicas.is_none() && !spec["replicas"].is_null() {
         system.notes.mistake(&format!(
             "`spec.replicas` of {kind} {name} is not a whole number"
         ));
     }
     if kind == "DaemonSet" {
-        replicas = whole(&resource["status"]["desiredNumberScheduled"]);
+        replicas = whole_number(&resource["status"]["desiredNumberScheduled"]);
         if replicas.is_none() {
             let introduction = "The replica count of these DaemonSets is assumed, because they run one pod per host and the number of hosts is unknown";
             system.notes.list(introduction, &name);
@@ -161,22 +169,27 @@ fn add_workload(resource: &Value, all: &[&Value], system: &mut System) -> Option
         id,
         kind: kind.to_owned(),
         replicas,
-        first_ordinal: whole(&spec["ordinals"]["start"]).unwrap_or(0),
+        first_ordinal: whole_number(&spec["ordinals"]["start"]).unwrap_or(0),
         labels: pairs(&template["metadata"]["labels"]),
         ..Workload::default()
     };
-    pod::read(&template["spec"], all, &mut workload, &mut system.notes);
+    pod::read(
+        &template["spec"],
+        manifests,
+        &mut workload,
+        &mut system.notes,
+    );
     system.workloads.push(workload);
     Some(system.workloads.len() - 1)
 }
 
-fn add_service(resource: &Value, all: &[&Value], system: &mut System) {
+fn add_service(resource: &Value, manifests: &[&Value], system: &mut System) {
     let (id, spec) = (identity(resource), &resource["spec"]);
     let selector = pairs(&spec["selector"]);
-    let is_selected = |one: &Workload| {
+    let is_selected = |workload: &Workload| {
         !selector.is_empty()
-            && one.id.is_in(id.namespace.as_deref())
-            && (selector.iter()).all(|(key, value)| has_label(one, key, value))
+            && workload.id.is_in(id.namespace.as_deref())
+            && (selector.iter()).all(|(key, value)| has_label(workload, key, value))
     };
     let workloads = (0..system.workloads.len()).filter(|id| is_selected(&system.workloads[*id]));
     let workloads: Vec<_> = workloads.collect();
@@ -190,9 +203,11 @@ fn add_service(resource: &Value, all: &[&Value], system: &mut System) {
         let introduction = "These Services select one pod of a StatefulSet, but simulated calls reach all of its pods";
         system.notes.list(introduction, &id.name);
     }
-    let is_gateway =
-        |one: &&&Value| is_any(one, "Ingress HTTPRoute") || one["spec"]["gateways"].is_array();
-    let is_routed = (all.iter().filter(is_gateway)).any(|one| mentions(&one["spec"], &id.name));
+    let is_gateway = |resource: &&&Value| {
+        is_any(resource, "Ingress HTTPRoute") || resource["spec"]["gateways"].is_array()
+    };
+    let is_routed =
+        (manifests.iter().filter(is_gateway)).any(|gateway| mentions(&gateway["spec"], &id.name));
     system.services.push(Service {
         is_exposed: is_routed || spec["type"] == "LoadBalancer" || spec["type"] == "NodePort",
         id,
@@ -203,14 +218,14 @@ fn add_service(resource: &Value, all: &[&Value], system: &mut System) {
 
 /// Whether a pod of a workload may have a label, from its template or from its controller.
 fn has_label(workload: &Workload, key: &str, value: &str) -> bool {
-    if let Some(own) = workload.labels.get(key) {
-        return own == value;
+    if let Some(label) = workload.labels.get(key) {
+        return label == value;
     }
     let is_ordinal = |text: &str| {
         let index = text
             .parse::<u32>()
             .ok()
-            .and_then(|own| own.checked_sub(workload.first_ordinal));
+            .and_then(|ordinal| ordinal.checked_sub(workload.first_ordinal));
         index
             .is_some_and(|index| index < workload.bounds().map_or(workload.count(), |(_, max)| max))
     };

@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use super::images::Role;
 use super::kubernetes::identity;
-use super::system::{Notes, System, WorkloadId, items, text, whole};
+use super::system::{Notes, System, WorkloadId, items, text, whole_number};
 
 /// Introduces the services whose lag cannot be measured.
 pub(super) const NO_SUBSCRIPTION: &str = "These services scale on consumer lag but consume no simulated topic, so their autoscalers are left out; subscribe each to a broker's topic and set `autoscale.lag`";
@@ -52,7 +52,7 @@ pub(super) fn target(metric: &Value) -> Option<u32> {
 /// The Horizontal Pod Autoscaler that KEDA creates for a `ScaledObject`.
 pub(super) fn autoscaler(scaled: &Value, notes: &mut Notes) -> Value {
     let spec = &scaled["spec"];
-    if whole(&spec["minReplicaCount"]).unwrap_or(0) == 0 {
+    if whole_number(&spec["minReplicaCount"]).unwrap_or(0) == 0 {
         notes.list(
             "Scaling to zero is not modelled, so at least one replica runs for these ScaledObjects",
             &identity(scaled).name,
@@ -66,7 +66,7 @@ pub(super) fn autoscaler(scaled: &Value, notes: &mut Notes) -> Value {
         "spec": {
             "scaleTargetRef": { "kind": kind, "name": spec["scaleTargetRef"]["name"] },
             "minReplicas": spec["minReplicaCount"],
-            "maxReplicas": whole(&spec["maxReplicaCount"]).unwrap_or(100),
+            "maxReplicas": whole_number(&spec["maxReplicaCount"]).unwrap_or(100),
             "behavior": spec["advanced"]["horizontalPodAutoscalerConfig"]["behavior"],
             "metrics": items(&spec["triggers"]).iter().map(metric).collect::<Value>(),
         },
@@ -87,7 +87,7 @@ fn metric(trigger: &Value) -> Value {
     let mut known = TRIGGERS
         .iter()
         .filter(|(name, ..)| trigger["type"] == *name);
-    let lag = known.find_map(|(_, key, default)| settings.get(key).map_or(*default, whole));
+    let lag = known.find_map(|(_, key, default)| settings.get(key).map_or(*default, whole_number));
     let is_average_length = metric_type != "Value"
         && settings
             .get("mode")
@@ -98,15 +98,16 @@ fn metric(trigger: &Value) -> Value {
 impl System {
     /// The broker that a workload with a lag target consumes from: one that it has the address of, or else the only one.
     pub(super) fn consumed_broker(&self, id: WorkloadId) -> Option<WorkloadId> {
-        let workload = Some(&self.workloads[id]).filter(|own| own.role == Role::Service)?;
+        let workload =
+            Some(&self.workloads[id]).filter(|workload| workload.role == Role::Service)?;
         workload.settings.get("autoscale")?.get("lag")?;
-        let is_broker = |own: &WorkloadId| self.workloads[*own].role == Role::Broker;
+        let is_broker = |id: &WorkloadId| self.workloads[*id].role == Role::Broker;
         let addressed = self.edges.iter().filter(|(from, _)| *from == id);
         let mut addressed =
             addressed.flat_map(|(_, to)| self.services[*to].workloads.iter().copied());
-        let mut all = (0..self.workloads.len()).filter(is_broker);
+        let mut brokers = (0..self.workloads.len()).filter(is_broker);
         addressed
             .find(is_broker)
-            .or(all.next().filter(|_| all.next().is_none()))
+            .or(brokers.next().filter(|_| brokers.next().is_none()))
     }
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::images::Role;
-use super::own_time::{self, Pool};
+use super::self_time::{self, Pool};
 use super::system::{STORE_SETTINGS, System, Workload, WorkloadId};
 use super::top::Top;
 use crate::system_import::draft::Draft;
@@ -41,20 +41,23 @@ impl System {
             .collect();
         // Exact names go first, so that a similar name cannot take their workload.
         for is_exact in [true, false] {
-            for (_, node, found) in nodes.iter_mut().filter(|one| one.2.is_empty()) {
-                *found = self.find(node, is_exact);
-                for id in found {
+            for (_, node, matched) in nodes
+                .iter_mut()
+                .filter(|(_, _, workloads)| workloads.is_empty())
+            {
+                *matched = self.find(node, is_exact);
+                for id in matched {
                     self.workloads[*id].node = Some(node.id.clone());
                 }
             }
         }
         let mut pools = self.add_traced_splits(draft, fit, names);
-        for (traced, node, found) in nodes {
-            if found.is_empty() {
+        for (traced, node, matched) in nodes {
+            if matched.is_empty() {
                 let introduction = "These services and dependencies appear in the traces but match no workload in the manifests";
                 self.notes.list(introduction, &node.label);
             } else if !pools.iter().any(|pool| pool.traced == traced) {
-                self.attach(draft, node, &found);
+                self.attach(draft, node, &matched);
                 let (name, share) = (node.id.clone(), 1.0);
                 pools.push(Pool {
                     name,
@@ -96,9 +99,9 @@ impl System {
             }
             let has_cpu =
                 draft.scenario["provenance"][format!("nodes.{}.cpu", pool.name)] == "declared";
-            if has_cpu && own_time::split(draft, fit, &pool) {
+            if has_cpu && self_time::split(draft, fit, &pool) {
                 let label = &fit.graph.nodes[pool.traced].label;
-                self.notes.list(own_time::ASSUMPTION, label);
+                self.notes.list(self_time::ASSUMPTION, label);
             }
         }
     }
@@ -137,9 +140,9 @@ impl System {
         let is_store =
             |id: &WorkloadId| matches!(self.workloads[*id].role, Role::Database | Role::Cache);
         let is_free = |id: &WorkloadId| {
-            let one = &self.workloads[*id];
-            let is_similar = one.role == Role::Service || !is_traced;
-            one.node.is_none() && one.count() > 0 && (is_exact || is_similar)
+            let workload = &self.workloads[*id];
+            let is_similar = workload.role == Role::Service || !is_traced;
+            workload.node.is_none() && workload.count() > 0 && (is_exact || is_similar)
         };
         let names = [(host, None), (label, None), short].into_iter();
         for (name, namespace) in names.filter(|(name, _)| !name.is_empty()) {
@@ -152,29 +155,29 @@ impl System {
             let services = self
                 .services
                 .iter()
-                .filter(|one| is_same(&one.id.name) || one.aliases.iter().any(is_same));
+                .filter(|service| is_same(&service.id.name) || service.aliases.iter().any(is_same));
             let selected: BTreeSet<_> = services
-                .flat_map(|one| one.workloads.iter().copied())
+                .flat_map(|service| service.workloads.iter().copied())
                 .collect();
             let by_name = [
-                having(&|one| one.traced_as.iter().any(is_same)),
+                having(&|workload| workload.traced_as.iter().any(is_same)),
                 selected.into_iter().collect(),
-                having(&|one| is_same(&one.id.name)),
+                having(&|workload| is_same(&workload.id.name)),
             ];
             let by_label =
-                LABELS.map(|key| having(&|one| one.labels.get(key).is_some_and(is_same)));
-            for mut found in by_name.into_iter().chain(by_label) {
+                LABELS.map(|key| having(&|workload| workload.labels.get(key).is_some_and(is_same)));
+            for mut candidates in by_name.into_iter().chain(by_label) {
                 // An address without a host is the name of a database, which an application may share.
-                found.retain(|id| is_free(id) && (name != host || is_store(id)));
+                candidates.retain(|id| is_free(id) && (name != host || is_store(id)));
                 // The traces may come from another namespace than the manifests name.
                 let namespace_of = |id: &WorkloadId| self.workloads[*id].id.namespace.as_deref();
-                let best = found
+                let best = candidates
                     .iter()
                     .find(|id| namespace_of(id) == namespace)
-                    .or(found.first());
+                    .or(candidates.first());
                 if let Some(best) = best.map(namespace_of) {
-                    found.retain(|id| self.workloads[*id].id.is_in(best));
-                    return found;
+                    candidates.retain(|id| self.workloads[*id].id.is_in(best));
+                    return candidates;
                 }
             }
         }

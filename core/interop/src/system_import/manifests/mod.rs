@@ -7,7 +7,7 @@
 //! | [`addresses`], [`images`] | find the addresses that a workload has, and its kind |
 //! | [`ensembles`] | groups the members of etcd, Consul and `ZooKeeper` clusters |
 //! | [`sketch`] | a scenario from manifests alone |
-//! | [`matching`], [`own_time`] | add manifests to a scenario that was fitted to traces |
+//! | [`matching`], [`self_time`] | add manifests to a scenario that was fitted to traces |
 //! | [`top`], [`cpu_demand`] | read measured CPU usage, and turn it into CPU time per request |
 //! | [`istio`], [`subsets`], [`traced_splits`] | call policies and traffic splits |
 //!
@@ -23,10 +23,10 @@ mod istio;
 mod kubernetes;
 mod lag;
 mod matching;
-mod own_time;
 mod pod;
 mod read;
 mod resources;
+mod self_time;
 mod sketch;
 mod subsets;
 mod system;

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde_json::{Value, json};
 
 use super::kubernetes::find;
-use super::system::{MEMORY_LIMITS, Notes, Workload, items, pairs, text, whole};
+use super::system::{MEMORY_LIMITS, Notes, Workload, items, pairs, text, whole_number};
 use super::{images, resources};
 
 /// A CPU quantity such as `250m` or `0.5`, in cores.
@@ -34,16 +34,20 @@ pub(super) fn set_cpu(request: &Value, limit: &Value, workload: &mut Workload, n
 }
 
 /// Reads the `spec` of a pod, which has a container. The main container stands for the pod.
-pub(super) fn read(pod: &Value, all: &[&Value], workload: &mut Workload, notes: &mut Notes) {
+pub(super) fn read(pod: &Value, manifests: &[&Value], workload: &mut Workload, notes: &mut Notes) {
     let (containers, name) = (items(&pod["containers"]), workload.id.name.clone());
     let field = |container: &Value, key: &str| text(&container[key]).unwrap_or_default();
-    let is_main = |one: &&Value| !images::is_sidecar(&field(one, "image"), &field(one, "name"));
-    let named = containers.iter().find(|one| one["name"] == name);
+    let is_main = |container: &&Value| {
+        !images::is_sidecar(&field(container, "image"), &field(container, "name"))
+    };
+    let named = containers
+        .iter()
+        .find(|container| container["name"] == name);
     let main = named
         .or_else(|| containers.iter().find(is_main))
         .unwrap_or(&containers[0]);
     workload.role = images::role(&field(main, "image"), &name);
-    resources::read(pod, main, all, workload, notes);
+    resources::read(pod, main, manifests, workload, notes);
     if !main["resources"]["limits"]["memory"].is_null() {
         notes.list(MEMORY_LIMITS, &name);
     }
@@ -52,7 +56,7 @@ pub(super) fn read(pod: &Value, all: &[&Value], workload: &mut Workload, notes: 
         notes.list("Topology spread constraints and pod anti-affinity are not modelled, so all pods run in one zone for", &name);
     }
     for container in containers {
-        for (key, value) in environment(container, all, workload) {
+        for (key, value) in environment(container, manifests, workload) {
             workload.search(&key, &value);
         }
         let words = items(&container["command"])
@@ -78,7 +82,7 @@ pub(super) fn read(pod: &Value, all: &[&Value], workload: &mut Workload, notes: 
         .entry("startup")
         .or_insert_with(|| json!({ "takes": "0s", "probe": false }));
     workload.settings.insert("remove_exited", json!(true));
-    let grace = whole(&pod["terminationGracePeriodSeconds"]).unwrap_or(30);
+    let grace = whole_number(&pod["terminationGracePeriodSeconds"]).unwrap_or(30);
     let mut shutdown = json!({ "grace": format!("{grace}s") });
     let hook = &main["lifecycle"]["preStop"];
     if let Some(delay) = sleep(hook) {
@@ -96,9 +100,13 @@ pub(super) fn read(pod: &Value, all: &[&Value], workload: &mut Workload, notes: 
 }
 
 /// The variables of a container, with references to a `ConfigMap` or a label resolved.
-fn environment(container: &Value, all: &[&Value], workload: &Workload) -> BTreeMap<String, String> {
+fn environment(
+    container: &Value,
+    manifests: &[&Value],
+    workload: &Workload,
+) -> BTreeMap<String, String> {
     let data = |reference: &Value| {
-        Some(&find(all, "ConfigMap", reference.get("name")?, &workload.id)?["data"])
+        Some(&find(manifests, "ConfigMap", reference.get("name")?, &workload.id)?["data"])
     };
     let maps = items(&container["envFrom"])
         .iter()
@@ -135,7 +143,7 @@ fn probe(declared: &Value, is_startup: bool) -> Value {
         ("successes", "successThreshold"),
     ] {
         let applies = !is_startup || !matches!(field, "timeout" | "successes");
-        match whole(&declared[key]).filter(|number| applies && *number > 0) {
+        match whole_number(&declared[key]).filter(|number| applies && *number > 0) {
             Some(seconds) if key.ends_with("Seconds") => {
                 probe[field] = json!(format!("{seconds}s"));
             }
@@ -168,23 +176,25 @@ fn sleep(hook: &Value) -> Option<f64> {
         "while",
         "until",
     ];
-    whole(&hook["sleep"]["seconds"]).map(f64::from).or_else(|| {
-        let command: Vec<_> = items(&hook["exec"]["command"])
-            .iter()
-            .filter_map(text)
-            .collect();
-        let command = command.join(" ");
-        let words = command
-            .split([' ', ';', '&', '\n'])
-            .filter(|word| !word.is_empty());
-        let words = words.filter_map(|word| word.rsplit('/').next());
-        let mut words = words.take_while(|word| !ENDS.contains(word));
-        words.find(|word| *word == "sleep")?;
-        let time = words.next()?;
-        let unit = if time.ends_with('m') { 60.0 } else { 1.0 };
-        let count: f64 = time.trim_end_matches(['s', 'm']).parse().ok()?;
-        (count >= 0.0).then_some(count * unit)
-    })
+    whole_number(&hook["sleep"]["seconds"])
+        .map(f64::from)
+        .or_else(|| {
+            let command: Vec<_> = items(&hook["exec"]["command"])
+                .iter()
+                .filter_map(text)
+                .collect();
+            let command = command.join(" ");
+            let words = command
+                .split([' ', ';', '&', '\n'])
+                .filter(|word| !word.is_empty());
+            let words = words.filter_map(|word| word.rsplit('/').next());
+            let mut words = words.take_while(|word| !ENDS.contains(word));
+            words.find(|word| *word == "sleep")?;
+            let time = words.next()?;
+            let unit = if time.ends_with('m') { 60.0 } else { 1.0 };
+            let count: f64 = time.trim_end_matches(['s', 'm']).parse().ok()?;
+            (count >= 0.0).then_some(count * unit)
+        })
 }
 
 /// Reads the update strategy in the `spec` of a workload.
@@ -194,8 +204,8 @@ pub(super) fn read_strategy(spec: &Value, workload: &mut Workload, notes: &mut N
     let count = |value: &Value, round: fn(f64) -> f64| {
         let percent = value
             .as_str()
-            .and_then(|own| own.strip_suffix('%')?.parse::<f64>().ok());
-        whole(value).or(percent.map(|percent| round(replicas * percent / 100.0) as u32))
+            .and_then(|text| text.strip_suffix('%')?.parse::<f64>().ok());
+        whole_number(value).or(percent.map(|percent| round(replicas * percent / 100.0) as u32))
     };
     let limits = strategy.get("canary").unwrap_or(&strategy["rollingUpdate"]);
     let mut surge = count(&limits["maxSurge"], f64::ceil);
@@ -242,10 +252,10 @@ pub(super) fn read_strategy(spec: &Value, workload: &mut Workload, notes: &mut N
             name,
         );
     }
-    if whole(&spec["minReadySeconds"]).is_some_and(|seconds| seconds > 0) {
+    if whole_number(&spec["minReadySeconds"]).is_some_and(|seconds| seconds > 0) {
         notes.list("`minReadySeconds` is not modelled, so new pods count as available as soon as they are ready in", name);
     }
-    if whole(&limits["partition"]).is_some_and(|partition| partition > 0) {
+    if whole_number(&limits["partition"]).is_some_and(|partition| partition > 0) {
         notes.list("`rollingUpdate.partition` is not modelled, so a rolling update replaces every pod of these StatefulSets", name);
     }
     if matches!(workload.kind.as_str(), "StatefulSet" | "DaemonSet")
@@ -262,7 +272,7 @@ fn keep_percentages(limits: &Value, rollout: &mut Value) {
         ("max_surge", "maxSurge"),
         ("max_unavailable", "maxUnavailable"),
     ] {
-        let is_percentage = limits[key].as_str().is_some_and(|own| own.ends_with('%'));
+        let is_percentage = limits[key].as_str().is_some_and(|text| text.ends_with('%'));
         if is_percentage && rollout.get(field).is_some() {
             rollout[field] = limits[key].clone();
         }

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use super::{System, compose, kubernetes};
 use crate::system_import::Refusal;
-use crate::system_import::traces::damaged;
+use crate::system_import::traces::read_error;
 use netsplit_formats::internal::yaml;
 
 /// The number of bytes that decide between traces and manifests.
@@ -48,7 +48,7 @@ struct Layer {
 pub(crate) fn peek(input: impl Read) -> Result<Vec<u8>, String> {
     let mut start = Vec::new();
     let read = input.take(PEEK).read_to_end(&mut start);
-    read.map_err(|error| damaged(&error))?;
+    read.map_err(|error| read_error(&error))?;
     Ok(start)
 }
 
@@ -65,14 +65,14 @@ pub(crate) fn is_manifest(start: &[u8]) -> bool {
 
 impl Manifests {
     pub(crate) fn is_empty(&self) -> bool {
-        self.resources.is_empty() && self.layers.iter().all(|one| one.services.is_empty())
+        self.resources.is_empty() && self.layers.iter().all(|layer| layer.services.is_empty())
     }
 
     /// Adds a file, and describes its contents.
     pub(crate) fn add(&mut self, name: &str, input: impl Read) -> Result<String, Refusal> {
         let mut bytes = Vec::new();
         let read = input.take(MAX_BYTES + 1).read_to_end(&mut bytes);
-        read.map_err(|error| damaged(&error))?;
+        read.map_err(|error| read_error(&error))?;
         if bytes.len() as u64 > MAX_BYTES {
             return Err("expected traces as JSON, or a manifest of at most 20 MB, found a larger file; split it".to_owned().into());
         }
@@ -89,7 +89,9 @@ impl Manifests {
             }
         })?;
         let (mut resources, mut layers) = (Vec::new(), Vec::new());
-        let has_include = documents.iter().any(|one| one.0.get("include").is_some());
+        let has_include = documents
+            .iter()
+            .any(|(document, _)| document.get("include").is_some());
         for (document, mask) in documents {
             let (mut services, mask) = (Vec::new(), mask["services"].clone());
             unpack(vec![document], &mut resources, &mut services);
@@ -155,7 +157,11 @@ impl Manifests {
 
     /// A note on the order of the Compose files, unless they are what Compose reads by default: a base file and its override.
     fn merge_order(&self) -> Option<String> {
-        let mut stems: Vec<_> = self.layers.iter().map(|one| one.stem.as_str()).collect();
+        let mut stems: Vec<_> = self
+            .layers
+            .iter()
+            .map(|layer| layer.stem.as_str())
+            .collect();
         stems.dedup();
         let has_variant = stems
             .iter()
@@ -176,10 +182,10 @@ impl Manifests {
             let note = "The files under Compose's `include` are not read; import them too, or import the output of `docker compose config`.";
             system.notes.others.push(note.to_owned());
         }
-        let found = system.workloads.len() + services.as_object().map_or(0, serde_json::Map::len);
-        if found > MAX_WORKLOADS {
+        let count = system.workloads.len() + services.as_object().map_or(0, serde_json::Map::len);
+        if count > MAX_WORKLOADS {
             return Err(format!(
-                "expected at most {MAX_WORKLOADS} workloads, found {found}; import one namespace"
+                "expected at most {MAX_WORKLOADS} workloads, found {count}; import one namespace"
             ));
         }
         compose::read(&services, &replaced, &mut system);

@@ -21,16 +21,18 @@ pub(super) struct Requests {
 pub(super) fn read(
     pod: &Value,
     main: &Value,
-    all: &[&Value],
+    manifests: &[&Value],
     workload: &mut Workload,
     notes: &mut Notes,
 ) {
     let namespace = workload.id.namespace.as_deref();
-    let ranges = all
+    let ranges = manifests
         .iter()
-        .filter(|one| kind(one) == "LimitRange" && identity(one).is_in(namespace));
-    let ranges = ranges.flat_map(|one| items(&one["spec"]["limits"]));
-    let ranges: Vec<_> = ranges.filter(|one| one["type"] == "Container").collect();
+        .filter(|resource| kind(resource) == "LimitRange" && identity(resource).is_in(namespace));
+    let ranges = ranges.flat_map(|resource| items(&resource["spec"]["limits"]));
+    let ranges: Vec<_> = ranges
+        .filter(|range| range["type"] == "Container")
+        .collect();
     let ([request, limit], [pod_request, pod_limit]) = (cpu(main, &ranges), cpu(pod, &[]));
     let request = if limit.is_null() {
         or(request, pod_request)
@@ -41,12 +43,12 @@ pub(super) fn read(
     let name = |container: &Value| text(&container["name"]).unwrap_or_default();
     let sidecars = items(&pod["initContainers"])
         .iter()
-        .filter(|one| one["restartPolicy"] == "Always");
+        .filter(|container| container["restartPolicy"] == "Always");
     let running = items(&pod["containers"]).iter().chain(sidecars);
     let containers: Vec<_> = running
-        .map(|one| {
-            let [request, limit] = cpu(one, &ranges);
-            (name(one), cores(or(request, limit)))
+        .map(|container| {
+            let [request, limit] = cpu(container, &ranges);
+            (name(container), cores(or(request, limit)))
         })
         .collect();
     if containers.len() > 1 {
@@ -74,10 +76,10 @@ fn cpu<'a>(container: &'a Value, ranges: &[&'a Value]) -> [&'a Value; 2] {
         return [request, limit];
     }
     let default = |keys: &[&str]| {
-        let found = ranges
+        let declared = ranges
             .iter()
             .find_map(|range| keys.iter().find_map(|key| range[*key].get("cpu")));
-        found.unwrap_or(&Value::Null)
+        declared.unwrap_or(&Value::Null)
     };
     [
         or(

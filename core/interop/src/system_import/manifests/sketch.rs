@@ -17,11 +17,11 @@ const ASSUMPTIONS: &str = "Manifests do not specify the request rate, service ti
 
 const CLIENT: &str = "users";
 
-/// The most calls that one request may cause.
+/// Maximum number of calls that one request may cause.
 const MAX_CALLS: usize = 100;
 
 /// Parts of the names of services that usually receive the users' requests.
-const FRONTS: [&str; 7] = ["front", "gateway", "ingress", "edge", "web", "-ui", "page"];
+const FRONTEND_WORDS: [&str; 7] = ["front", "gateway", "ingress", "edge", "web", "-ui", "page"];
 
 /// For each caller, the workloads behind each of its addresses.
 type Calls = BTreeMap<WorkloadId, Vec<Vec<WorkloadId>>>;
@@ -55,7 +55,10 @@ impl System {
         }
         self.add_ensembles(&mut draft);
         let to = entry.and_then(|id| {
-            let split = self.splits.iter().find(|one| one.workloads.contains(&id));
+            let split = self
+                .splits
+                .iter()
+                .find(|split| split.workloads.contains(&id));
             split
                 .map(|split| split.node.clone())
                 .or(self.workloads[id].node.clone())
@@ -118,18 +121,21 @@ impl System {
     }
 
     fn list_unreached(&mut self, entry: Option<WorkloadId>, calls: &Calls) {
-        let all = 0..self.workloads.len();
-        let brokers: Vec<_> = all.clone().map(|id| self.consumed_broker(id)).collect();
+        let ids = 0..self.workloads.len();
+        let brokers: Vec<_> = ids.clone().map(|id| self.consumed_broker(id)).collect();
         let (mut reached, mut open) = (BTreeSet::new(), Vec::from_iter(entry));
         while let Some(id) = open.pop() {
             if reached.insert(id) {
-                let splits = self.splits.iter().filter(|one| one.workloads.contains(&id));
+                let splits = self
+                    .splits
+                    .iter()
+                    .filter(|split| split.workloads.contains(&id));
                 open.extend(splits.flat_map(|split| &split.workloads));
                 open.extend(calls.get(&id).into_iter().flatten().flatten());
-                open.extend(all.clone().filter(|other| brokers[*other] == Some(id)));
+                open.extend(ids.clone().filter(|other| brokers[*other] == Some(id)));
             }
         }
-        for id in all.filter(|id| !reached.contains(id)) {
+        for id in ids.filter(|id| !reached.contains(id)) {
             if self.workloads[id].node.is_some() && self.representative(id) == id {
                 let label = self.node_label(id);
                 self.notes.list("No simulated request reaches these nodes, so faults in them cannot be tested until you connect them", &label);
@@ -162,9 +168,9 @@ impl System {
                 .edges
                 .iter()
                 .any(|(from, to)| is_simulated(from) && selects(*to));
-            let is_exposed =
-                (0..self.services.len()).any(|own| self.services[own].is_exposed && selects(own));
-            let is_front = FRONTS
+            let is_exposed = (0..self.services.len())
+                .any(|service| self.services[service].is_exposed && selects(service));
+            let is_front = FRONTEND_WORDS
                 .iter()
                 .any(|part| self.workloads[*id].id.name.contains(part));
             let callees = self.edges.iter().filter(|(from, _)| from == id).count();
@@ -188,15 +194,15 @@ impl System {
             let (caller, mut group) = (&self.workloads[from], Vec::from_iter(group));
             let consumed = self.consumed_broker(from);
             group.retain(|id| self.workloads[*id].node.is_some() && Some(*id) != consumed);
-            let own = calls.entry(from).or_default();
+            let callees = calls.entry(from).or_default();
             if caller.role != Role::Service
                 || caller.node.is_none()
                 || group.is_empty()
-                || own.contains(&group)
+                || callees.contains(&group)
             {
                 continue;
             }
-            own.push(group);
+            callees.push(group);
             if !entry
                 .into_iter()
                 .chain([from])
@@ -260,8 +266,9 @@ impl System {
 
     /// The nodes that scale on their lag behind a broker, or else a placeholder.
     fn consumers(&self, draft: &mut Draft, broker: WorkloadId) -> Vec<&str> {
-        let all = (0..self.workloads.len()).filter(|id| self.consumed_broker(*id) == Some(broker));
-        let mut nodes: Vec<_> = all
+        let consumers =
+            (0..self.workloads.len()).filter(|id| self.consumed_broker(*id) == Some(broker));
+        let mut nodes: Vec<_> = consumers
             .filter_map(|id| self.workloads[id].node.as_deref())
             .collect();
         if nodes.is_empty() {

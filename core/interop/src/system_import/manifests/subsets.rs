@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use super::images::Role;
 use super::kubernetes::{identity, kind};
-use super::system::{Service, System, WorkloadId, items, pairs, whole};
+use super::system::{Service, System, WorkloadId, items, pairs, whole_number};
 use crate::system_import::draft::Draft;
 use crate::system_import::slug::Slugs;
 
@@ -42,8 +42,8 @@ impl System {
         let route = |service: &Service| {
             let mut workloads = service.workloads.clone();
             workloads.retain(|id| {
-                let one = &self.workloads[*id];
-                one.node.is_some() && one.role == Role::Service
+                let workload = &self.workloads[*id];
+                workload.node.is_some() && workload.role == Role::Service
             });
             let spec = self
                 .specs("VirtualService", service)
@@ -62,8 +62,11 @@ impl System {
     /// Adds a balancer for each of the routes.
     pub(super) fn add_splits(&mut self, draft: &mut Draft) {
         for route in self.routes() {
-            let names = self.workloads.iter().filter_map(|one| one.node.as_deref());
-            let taken = names.chain(self.splits.iter().map(|one| one.node.as_str()));
+            let names = self
+                .workloads
+                .iter()
+                .filter_map(|workload| workload.node.as_deref());
+            let taken = names.chain(self.splits.iter().map(|split| split.node.as_str()));
             let mut slugs = Slugs::reserving(&taken.collect::<Vec<_>>());
             let node = slugs.unique(&format!("{}-split", route.service));
             let pool =
@@ -101,8 +104,8 @@ impl System {
         workloads: &[WorkloadId],
     ) -> Option<BTreeMap<WorkloadId, u64>> {
         let (destinations, mut weights) = (items(&route["route"]), BTreeMap::new());
-        for one in destinations {
-            let to = &one["destination"];
+        for destination in destinations {
+            let to = &destination["destination"];
             let service = self.services.iter().find(|service| {
                 is_host(&to["host"], &Value::Null, service)
                     && service.workloads.iter().any(|id| workloads.contains(id))
@@ -117,12 +120,12 @@ impl System {
             };
             let mut members = service.workloads.clone();
             members.retain(|id| {
-                let own = &self.workloads[*id].labels;
+                let pod_labels = &self.workloads[*id].labels;
                 workloads.contains(id)
-                    && (labels.iter()).all(|(key, value)| own.get(key) == Some(value))
+                    && (labels.iter()).all(|(key, value)| pod_labels.get(key) == Some(value))
             });
             let [only] = members[..] else { return None };
-            let weight = whole(&one["weight"]).filter(|_| destinations.len() > 1);
+            let weight = whole_number(&destination["weight"]).filter(|_| destinations.len() > 1);
             let default = if destinations.len() == 1 { 100 } else { 0 };
             *weights.entry(only).or_default() += u64::from(weight.unwrap_or(default));
         }
@@ -141,7 +144,9 @@ impl System {
 /// True if a host in a resource names a Service. A short name is in the namespace of the resource.
 fn is_host(host: &Value, resource: &Value, service: &Service) -> bool {
     let mut labels = host.as_str().unwrap_or_default().split('.');
-    let own = identity(resource).namespace;
+    let resource_namespace = identity(resource).namespace;
     labels.next() == Some(service.id.name.as_str())
-        && service.id.is_in(labels.next().or(own.as_deref()))
+        && service
+            .id
+            .is_in(labels.next().or(resource_namespace.as_deref()))
 }

@@ -35,12 +35,12 @@ pub(super) struct Identity {
 impl Identity {
     /// Whether it may be in a namespace. A resource without a namespace goes wherever it is applied.
     pub(super) fn is_in(&self, namespace: Option<&str>) -> bool {
-        (self.namespace.as_deref().zip(namespace)).is_none_or(|(own, other)| own == other)
+        (self.namespace.as_deref().zip(namespace)).is_none_or(|(declared, other)| declared == other)
     }
 
-    /// The name, with its namespace if `all` has the name more than once.
-    fn label<'a>(&self, all: impl Iterator<Item = &'a Self>) -> String {
-        let is_shared = all.filter(|other| other.name == self.name).count() > 1;
+    /// The name, qualified by its namespace if it occurs more than once in `identities`.
+    fn label<'a>(&self, identities: impl Iterator<Item = &'a Self>) -> String {
+        let is_shared = identities.filter(|other| other.name == self.name).count() > 1;
         match &self.namespace {
             Some(namespace) if is_shared => format!("{}.{namespace}", self.name),
             _ => self.name.clone(),
@@ -85,7 +85,7 @@ impl Workload {
 
     pub(super) fn bounds(&self) -> Option<(u32, u32)> {
         let autoscale = self.settings.get("autoscale")?;
-        whole(&autoscale["min"]).zip(whole(&autoscale["max"]))
+        whole_number(&autoscale["min"]).zip(whole_number(&autoscale["max"]))
     }
 }
 
@@ -141,13 +141,13 @@ pub(crate) struct System {
 
 impl System {
     pub(super) fn label(&self, workload: WorkloadId) -> String {
-        let all = self.workloads.iter().map(|one| &one.id);
-        self.workloads[workload].id.label(all)
+        let identities = self.workloads.iter().map(|workload| &workload.id);
+        self.workloads[workload].id.label(identities)
     }
 
     fn service_label(&self, service: usize) -> String {
-        let all = self.services.iter().map(|one| &one.id);
-        self.services[service].id.label(all)
+        let identities = self.services.iter().map(|service| &service.id);
+        self.services[service].id.label(identities)
     }
 
     /// Gives a service node the replicas and settings of its workloads. Several are versions of one service; the largest stands for all.
@@ -159,24 +159,38 @@ impl System {
         ids: &[WorkloadId],
         has_capacity: bool,
     ) {
-        let all: Vec<_> = ids.iter().map(|id| &self.workloads[*id]).collect();
-        let Some(largest) = all.iter().rev().max_by_key(|one| one.count()) else {
+        let workloads: Vec<_> = ids.iter().map(|id| &self.workloads[*id]).collect();
+        let Some(largest) = workloads
+            .iter()
+            .rev()
+            .max_by_key(|workload| workload.count())
+        else {
             return;
         };
         let mut settings = largest.settings.clone();
-        if all.iter().any(|one| one.settings != settings) {
+        if workloads
+            .iter()
+            .any(|workload| workload.settings != settings)
+        {
             let introduction = "Each of these nodes combines several workloads with different settings, and uses the settings of the workload with the most replicas";
             self.notes.list(introduction, node);
         }
         if let Some(autoscale) = settings.get_mut("autoscale") {
-            let bounds = (all.iter()).map(|one| one.bounds().unwrap_or((one.count(), one.count())));
+            let bounds = (workloads.iter()).map(|workload| {
+                workload
+                    .bounds()
+                    .unwrap_or((workload.count(), workload.count()))
+            });
             autoscale["min"] = json!(bounds.clone().map(|(min, _)| u64::from(min)).sum::<u64>());
             autoscale["max"] = json!(bounds.map(|(_, max)| u64::from(max)).sum::<u64>());
         }
-        let count: u64 = all.iter().map(|one| u64::from(one.count())).sum();
+        let count: u64 = workloads
+            .iter()
+            .map(|workload| u64::from(workload.count()))
+            .sum();
         let traced = draft.scenario["nodes"][node]["replicas"].as_u64();
-        let is_open = |one: &&Workload| one.replicas.is_none();
-        if !all.iter().all(is_open) || count > traced.unwrap_or(1) {
+        let is_open = |workload: &&Workload| workload.replicas.is_none();
+        if !workloads.iter().all(is_open) || count > traced.unwrap_or(1) {
             settings.insert("replicas", json!(count));
         }
         if has_capacity {
@@ -191,7 +205,10 @@ impl System {
 
     /// Removes and reports the declared settings that a scenario cannot have.
     pub(super) fn remove_invalid(&mut self, draft: &mut Draft) {
-        while let Err(issues) = draft.document().and_then(|own| runner::plan(&own)) {
+        while let Err(issues) = draft
+            .document()
+            .and_then(|document| runner::plan(&document))
+        {
             let mut has_removed = false;
             for issue in &issues.0 {
                 let ends = issue.path.match_indices('.').map(|(end, _)| end);
@@ -277,7 +294,7 @@ pub(super) fn text(value: &Value) -> Option<String> {
 }
 
 /// A count, which may be quoted.
-pub(super) fn whole(value: &Value) -> Option<u32> {
+pub(super) fn whole_number(value: &Value) -> Option<u32> {
     text(value)?.trim().parse().ok()
 }
 

@@ -8,7 +8,7 @@ use netsplit_base::params::{counted, shorten};
 use super::pod::cores;
 use super::system::{System, Workload, WorkloadId, printable};
 use crate::input::Decoder;
-use crate::system_import::traces::damaged;
+use crate::system_import::traces::read_error;
 
 const CPU_COLUMN: &str = "CPU(cores)";
 
@@ -17,7 +17,7 @@ const MAX_BYTES: u64 = 2_000_000;
 const MAX_CORES: f64 = 1024.0;
 
 /// The length of the random suffix of a pod's name.
-const SUFFIX: usize = 5;
+const SUFFIX_LENGTH: usize = 5;
 
 /// Maximum number of lines above the first table, such as a date and the command.
 const MAX_PREAMBLE: usize = 5;
@@ -56,7 +56,7 @@ struct Row {
 /// The measured CPU usage of a node, averaged over the tables that list it.
 #[derive(Clone, Copy, Default, Debug)]
 pub(super) struct Usage {
-    /// Of all its pods together.
+    /// The cores used by all of the node's pods together.
     pub(super) cores: f64,
     pub(super) pods: f64,
 }
@@ -84,7 +84,7 @@ impl Top {
     pub(crate) fn add(&mut self, input: impl Read) -> Result<String, String> {
         let mut text = String::new();
         let read = input.take(MAX_BYTES + 1).read_to_string(&mut text);
-        if read.map_err(|error| damaged(&error))? as u64 > MAX_BYTES {
+        if read.map_err(|error| read_error(&error))? as u64 > MAX_BYTES {
             return Err("expected at most 2 MB of `kubectl top pods` output, found more; list one namespace".to_owned());
         }
         let (mut tables, skipped) = samples(&text)?;
@@ -161,7 +161,7 @@ fn samples(text: &str) -> Result<(Vec<Vec<Row>>, usize), String> {
 impl Row {
     fn read(header: &[&str], words: &[&str]) -> Option<Self> {
         let cell = |name: &str| {
-            let column = header.iter().position(|own| *own == name)?;
+            let column = header.iter().position(|title| *title == name)?;
             (words.len() == header.len()).then(|| words[column].to_owned())
         };
         let (pod, container) = match cell("POD") {
@@ -173,7 +173,7 @@ impl Row {
             pod,
             container,
             cores: cores(&cell(CPU_COLUMN)?.into())
-                .filter(|own| (0.0..=MAX_CORES).contains(own))?,
+                .filter(|cores| (0.0..=MAX_CORES).contains(cores))?,
         })
     }
 
@@ -185,8 +185,8 @@ impl Row {
         let has_name = match rest.split('-').collect::<Vec<_>>()[..] {
             [""] => true,
             ["", ordinal] if ordinal.parse::<u32>().is_ok() => true,
-            ["", suffix] => suffix.len() == SUFFIX && is_generated(suffix),
-            ["", hash, suffix] => suffix.len() == SUFFIX && is_generated(hash),
+            ["", suffix] => suffix.len() == SUFFIX_LENGTH && is_generated(suffix),
+            ["", hash, suffix] => suffix.len() == SUFFIX_LENGTH && is_generated(hash),
             _ => false,
         };
         has_name && workload.id.is_in(self.namespace.as_deref())
@@ -196,7 +196,7 @@ impl Row {
 /// Whether part of a pod's name is a hash or a random suffix, and not a word such as `backup`. Kubernetes generates no vowels.
 fn is_generated(part: &str) -> bool {
     let has_digit = part.bytes().any(|byte| byte.is_ascii_digit());
-    part.len() >= SUFFIX && (has_digit || !part.contains(['a', 'e', 'i', 'o', 'u']))
+    part.len() >= SUFFIX_LENGTH && (has_digit || !part.contains(['a', 'e', 'i', 'o', 'u']))
 }
 
 impl System {
@@ -224,13 +224,13 @@ impl System {
             self.notes.list(introduction, &node);
             samples.remove(&node);
         }
-        let mean = |all: &[Usage]| Usage {
-            cores: all.iter().map(|one| one.cores).sum::<f64>() / all.len() as f64,
-            pods: all.iter().map(|one| one.pods).sum::<f64>() / all.len() as f64,
+        let mean = |usages: &[Usage]| Usage {
+            cores: usages.iter().map(|usage| usage.cores).sum::<f64>() / usages.len() as f64,
+            pods: usages.iter().map(|usage| usage.pods).sum::<f64>() / usages.len() as f64,
         };
         samples
             .into_iter()
-            .map(|(node, all)| (node, mean(&all)))
+            .map(|(node, usages)| (node, mean(&usages)))
             .collect()
     }
 
@@ -248,7 +248,7 @@ impl System {
         let is_main = row
             .container
             .as_ref()
-            .is_none_or(|own| *own == workload.requests.main);
+            .is_none_or(|container| *container == workload.requests.main);
         workload.node.clone().filter(|_| is_main)
     }
 }

@@ -9,7 +9,7 @@ use netsplit_base::params::{counted, listed, shorten};
 use netsplit_model::scenario::Provenance::{Assumed, Declared};
 use serde_json::json;
 
-use super::own_time::Pool;
+use super::self_time::Pool;
 use super::subsets::Route;
 use super::system::{System, WorkloadId};
 use crate::system_import::draft::Draft;
@@ -17,10 +17,10 @@ use crate::system_import::fit::graph::NodeId;
 use crate::system_import::fit::scenario::Fit;
 use crate::system_import::traces::Names;
 
-/// A measured share contradicts a weight if it differs by this many standard errors...
+/// A measured share contradicts a weight if it differs by this many standard errors plus [`TOLERANCE`].
 const SIGNIFICANCE: f64 = 4.0;
 
-/// ...plus this much, which routes for a few test users may cause.
+/// The allowance for routes that divert a few test users.
 const TOLERANCE: f64 = 0.01;
 
 /// The number of traced calls that each workload served.
@@ -56,7 +56,10 @@ impl System {
         for route in self.routes() {
             let traced = |id: &WorkloadId| {
                 let node = self.workloads[*id].node.as_ref();
-                fit.graph.nodes.iter().position(|one| Some(&one.id) == node)
+                fit.graph
+                    .nodes
+                    .iter()
+                    .position(|traced| Some(&traced.id) == node)
             };
             let Some(nodes) = route
                 .workloads
@@ -101,7 +104,7 @@ impl System {
     ) -> Option<Calls> {
         let mut by_instance: BTreeMap<_, u64> = BTreeMap::new();
         let endpoints = fit.graph.endpoints.iter();
-        for endpoint in endpoints.filter(|one| nodes.contains(&one.node)) {
+        for endpoint in endpoints.filter(|endpoint| nodes.contains(&endpoint.node)) {
             for visit in &endpoint.visits {
                 let key = (endpoint.node, fit.visits[*visit].instance);
                 *by_instance.entry(key).or_default() += 1;
@@ -125,16 +128,17 @@ impl System {
     }
 
     fn workloads_of(&self, node: &str) -> Vec<WorkloadId> {
-        let all = 0..self.workloads.len();
-        (all.filter(|id| self.workloads[*id].node.as_deref() == Some(node))).collect()
+        let ids = 0..self.workloads.len();
+        (ids.filter(|id| self.workloads[*id].node.as_deref() == Some(node))).collect()
     }
 
     /// The declared split and the traced one, in two sentences.
     fn comparison(&self, route: &Route, calls: Option<&Calls>) -> String {
         let shares = |share: &dyn Fn(WorkloadId) -> f64| {
-            let one = |id: &WorkloadId| format!("{} {:.0} %", self.label(*id), 100.0 * share(*id));
-            let all: Vec<_> = route.workloads.iter().map(one).collect();
-            listed(all.iter().map(String::as_str))
+            let describe =
+                |id: &WorkloadId| format!("{} {:.0} %", self.label(*id), 100.0 * share(*id));
+            let parts: Vec<_> = route.workloads.iter().map(describe).collect();
+            listed(parts.iter().map(String::as_str))
         };
         let traced = calls.map_or_else(
             || {

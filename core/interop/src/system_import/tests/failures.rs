@@ -18,8 +18,8 @@ fn metric(model: &Model, name: &str, crashed: Option<&str>) -> f64 {
 
 #[track_caller]
 fn assert_availability(model: &Model, crashed: Option<&str>, expected: f64) {
-    let found = metric(model, "availability", crashed);
-    assert!((found - expected).abs() < 0.025, "{found}");
+    let actual = metric(model, "availability", crashed);
+    assert!((actual - expected).abs() < 0.025, "{actual}");
 }
 
 /// `a` calls `b` once per letter, 10 ms apart: `o` succeeds, `e` fails, `r` is refused, `n` gets a 404, and `t` times out after 200 ms,
@@ -46,7 +46,7 @@ fn calls(outcomes: &str) -> Vec<(Row, Value)> {
 }
 
 /// One request in ten makes the `rare` calls.
-fn mostly(usual: &str, rare: &str) -> Vec<Value> {
+fn with_rare_outcome(usual: &str, rare: &str) -> Vec<Value> {
     tagged(50, |trace| {
         calls(if trace % 10 == 0 { rare } else { usual })
     })
@@ -59,7 +59,7 @@ fn policy(model: &Model) -> &Value {
 #[test]
 fn a_retried_dependency_is_required() {
     for rare in ["eo", "ro", "to", "lo"] {
-        let model = model(&mostly("o", rare));
+        let model = model(&with_rare_outcome("o", rare));
         let retry = &policy(&model)["retry"];
         assert_eq!(
             (&retry["attempts"], &retry["base"]),
@@ -79,7 +79,7 @@ fn a_retried_dependency_is_required() {
 #[test]
 fn retries_that_never_helped_keep_the_error_rate() {
     for rare in ["eee!", "ttt!"] {
-        let model = model(&mostly("o", rare));
+        let model = model(&with_rare_outcome("o", rare));
         assert_eq!(policy(&model)["retry"]["attempts"], 3);
         assert!(!model.document.is_assumed("calls.a->b.retry"));
         assert_availability(&model, None, 0.9);
@@ -89,7 +89,7 @@ fn retries_that_never_helped_keep_the_error_rate() {
 #[test]
 fn a_handled_error_is_neither_a_retry_nor_a_fallback() {
     for (usual, rare) in [("ooo", "oeo"), ("o", "n")] {
-        let model = model(&mostly(usual, rare));
+        let model = model(&with_rare_outcome(usual, rare));
         assert!(policy(&model).is_null(), "{rare}");
         assert_availability(&model, None, 1.0);
         assert_availability(&model, Some("b"), 0.0);
@@ -99,7 +99,7 @@ fn a_handled_error_is_neither_a_retry_nor_a_fallback() {
 #[test]
 fn a_timeout_ends_as_many_calls_as_in_the_traces() {
     for (rare, healthy, crashed) in [("t!", 0.9, 0.0), ("l!", 0.9, 0.0), ("t", 1.0, 1.0)] {
-        let model = model(&mostly("o", rare));
+        let model = model(&with_rare_outcome("o", rare));
         assert_eq!(policy(&model), &json!({ "timeout": "200ms" }));
         assert_eq!(model.report.entries[0].quantiles[2].simulated, Some(0.21));
         assert_availability(&model, None, healthy);
@@ -109,7 +109,7 @@ fn a_timeout_ends_as_many_calls_as_in_the_traces() {
 
 #[test]
 fn a_span_that_ends_late_does_not_move_the_timeout() {
-    let mut spans = mostly("o", "t!");
+    let mut spans = with_rare_outcome("o", "t!");
     // The client spans of a timeout and of a success.
     for client in [0, 3] {
         spans[client]["duration"] = json!(400_000);
@@ -123,7 +123,7 @@ fn a_span_that_ends_late_does_not_move_the_timeout() {
 #[test]
 fn a_mesh_policy_keeps_the_traced_timeout() {
     let mesh = "{apiVersion: networking.istio.io/v1, kind: VirtualService, metadata: {name: b}, spec: {hosts: [b], http: [{timeout: 5s, route: [{destination: {host: b}}]}]}}";
-    let traces = json!(mostly("o", "t")).to_string();
+    let traces = json!(with_rare_outcome("o", "t")).to_string();
     let model = import_files(&[("a.json", &traces), ("b.yaml", &format!("---\n{mesh}"))]).unwrap();
     assert_eq!(
         [&policy(&model)["timeout"], &policy(&model)["deadline"]],

@@ -27,9 +27,11 @@ fn the_order_of_compose_variants_is_reported() {
     let local = ("app/compose.override.yaml", "services: {web: {scale: 5}}");
     let test = ("app/compose.test.yaml", "services: {web: {scale: 9}}");
     let notes = |files| import_files(files).unwrap().report.notes.concat();
-    let (usual, all) = ([local, BASE], [local, test, BASE]);
+    let (usual, with_variant) = ([local, BASE], [local, test, BASE]);
     assert!(!notes(&usual[..]).contains("were merged"));
-    assert!(notes(&all[..]).contains("app/compose, app/compose.override, app/compose.test."));
+    assert!(
+        notes(&with_variant[..]).contains("app/compose, app/compose.override, app/compose.test.")
+    );
 }
 
 #[test]

@@ -185,6 +185,8 @@ fn a_post_is_a_write_even_if_the_span_name_omits_the_method() {
         )]
     }));
     let requests = model.document.value()["requests"].as_object().unwrap();
-    let writes = requests.values().filter(|own| own["does"] == "write");
+    let writes = requests
+        .values()
+        .filter(|request| request["does"] == "write");
     assert_eq!((requests.len(), writes.count()), (2, 1));
 }

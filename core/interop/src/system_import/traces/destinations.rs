@@ -6,15 +6,15 @@ use super::span::{Name, Role, Span};
 use super::tree::Forest;
 use super::vocabulary::Vocabulary;
 
-/// Number of topics from which the unknown word in which they differ is taken for an id.
-const SIBLINGS: usize = 4;
+/// If this many topics differ in only one unknown word, that word is treated as an id.
+const MIN_SIBLINGS: usize = 4;
 
 const SEPARATORS: [char; 5] = ['.', '/', ':', '-', '_'];
 
 /// Later segments of a topic are not searched for ids.
 const MAX_SEGMENTS: usize = 8;
 
-/// The most untraced hosts that are taken from URLs; rarer ones are merged.
+/// Maximum number of untraced hosts that are taken from URLs; rarer ones are merged.
 const MAX_HOSTS: usize = 24;
 
 impl Forest {
@@ -22,8 +22,8 @@ impl Forest {
     pub(super) fn merge_topics(&mut self) {
         let is_publish = |span: &Span| span.peer.role == Role::Broker;
         let mut consumers: BTreeMap<Name, BTreeSet<Name>> = BTreeMap::new();
-        for (place, span) in (0..).zip(&self.spans).filter(|one| is_publish(one.1)) {
-            let services = (self.children(place)).map(|child| self.spans[child as usize].service);
+        for (index, span) in (0..).zip(&self.spans).filter(|(_, span)| is_publish(span)) {
+            let services = (self.children(index)).map(|child| self.spans[child as usize].service);
             (consumers.entry(span.operation).or_default()).extend(services);
         }
         if consumers.is_empty() {
@@ -38,7 +38,7 @@ impl Forest {
                 (siblings.entry((template, services)).or_default()).push(*topic);
             }
         }
-        siblings.retain(|_, topics| topics.len() >= SIBLINGS);
+        siblings.retain(|_, topics| topics.len() >= MIN_SIBLINGS);
         // The template that covers the most topics wins, because `chat.ann.{id}` still names a user.
         let mut siblings = Vec::from_iter(siblings);
         siblings.sort_by_key(|(_, topics)| topics.len());
@@ -56,17 +56,17 @@ impl Forest {
     /// Merges the rarest untraced hosts that only URLs name.
     pub(super) fn merge_hosts(&mut self) {
         let mut calls: BTreeMap<Name, Vec<usize>> = BTreeMap::new();
-        for (place, span) in self.spans.iter().enumerate() {
+        for (index, span) in self.spans.iter().enumerate() {
             let is_host = span.peer.is_from_url && span.peer.role == Role::Service;
-            if is_host && self.is_leaf_call(place as u32) && self.peer_name(span) == span.peer.name
+            if is_host && self.is_leaf_call(index as u32) && self.peer_name(span) == span.peer.name
             {
-                calls.entry(span.peer.name).or_default().push(place);
+                calls.entry(span.peer.name).or_default().push(index);
             }
         }
         let mut hosts: Vec<_> = calls.into_values().collect();
         hosts.sort_by_key(|calls| usize::MAX - calls.len());
-        for place in hosts.into_iter().skip(MAX_HOSTS).flatten() {
-            self.spans[place].peer.name = self.names.intern("other hosts");
+        for index in hosts.into_iter().skip(MAX_HOSTS).flatten() {
+            self.spans[index].peer.name = self.names.intern("other hosts");
         }
     }
 }
@@ -78,8 +78,8 @@ fn templates(topic: &str, vocabulary: &Vocabulary) -> BTreeSet<String> {
     if vocabulary.redact(&masked) != masked {
         templates.insert(format!("{{id}}{}", &topic[masked.len()..]));
     }
-    for (place, separator) in topic.match_indices(SEPARATORS).take(MAX_SEGMENTS) {
-        let (before, rest) = topic.split_at(place + 1);
+    for (index, separator) in topic.match_indices(SEPARATORS).take(MAX_SEGMENTS) {
+        let (before, rest) = topic.split_at(index + 1);
         let (word, after) = rest.split_at(rest.find(SEPARATORS).unwrap_or(rest.len()));
         // Events are named in the past tense, as in `order.created`.
         let stems = [Some(word), word.strip_suffix('d'), word.strip_suffix("ed")];

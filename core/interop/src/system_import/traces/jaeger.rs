@@ -50,10 +50,10 @@ pub(super) struct Process {
 }
 
 impl Process {
-    fn assign(&self, place: usize, spans: &mut Spans) {
+    fn assign(&self, index: usize, spans: &mut Spans) {
         let service = spans.names.intern(&self.service_name.0);
         let instance = spans.names.intern(self.tags.instance());
-        spans.all[place].assign(service, instance);
+        spans.all[index].assign(service, instance);
     }
 }
 
@@ -61,7 +61,8 @@ impl JaegerSpan {
     /// Adds the span, with the id of its process in place of the service until [`resolve`] replaces it.
     pub(super) fn add(self, spans: &mut Spans) -> Result<(), String> {
         let references = self.references.iter().flatten();
-        let local = references.filter(|one| one.trace.is_none_or(|id| id.0 == self.trace.0));
+        let local =
+            references.filter(|reference| reference.trace.is_none_or(|id| id.0 == self.trace.0));
         let follows = |reference: &&Reference| reference.kind.0 == "FOLLOWS_FROM";
         let parent = local.min_by_key(follows);
         let span = Span {
@@ -90,9 +91,9 @@ impl JaegerSpan {
 
 /// Gives the spans from `first` on the services of their processes.
 pub(super) fn resolve(spans: &mut Spans, first: usize, processes: &BTreeMap<String, Process>) {
-    for place in first..spans.all.len() {
-        if let Some(process) = processes.get(&spans.names[spans.all[place].service]) {
-            process.assign(place, spans);
+    for index in first..spans.all.len() {
+        if let Some(process) = processes.get(&spans.names[spans.all[index].service]) {
+            process.assign(index, spans);
         }
     }
 }

@@ -6,7 +6,7 @@ use serde::Deserialize;
 use serde::de::{self, Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
 
 /// Nanoseconds per microsecond.
-const MICRO: u64 = 1000;
+const NANOS_PER_MICRO: u64 = 1000;
 
 /// Passes a string, number or boolean to a function as text, without copying a string. Any other value is empty.
 struct Scalar<F> {
@@ -123,7 +123,7 @@ pub(super) struct Time(pub(super) u64);
 impl Time {
     /// The nanoseconds of a time that is given in microseconds.
     pub(super) fn micros(self) -> u64 {
-        self.0.saturating_mul(MICRO)
+        self.0.saturating_mul(NANOS_PER_MICRO)
     }
 
     fn parse(text: &str) -> Result<Self, String> {

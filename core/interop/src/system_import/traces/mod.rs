@@ -18,7 +18,7 @@ mod zipkin;
 
 pub(super) use read::read;
 pub(super) use span::{Name, Names, Role, Spans};
-pub(super) use stream::damaged;
+pub(super) use stream::read_error;
 pub(super) use tree::Forest;
 pub(super) use visits::{Visit, VisitId, Visits};
 pub(super) use vocabulary::Vocabulary;

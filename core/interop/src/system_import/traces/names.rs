@@ -70,15 +70,18 @@ pub(super) fn template(name: &str) -> String {
 pub(super) fn without_owners(path: &str) -> String {
     const OWNERS: &str = "u user account customer member profile session token key invite reset";
     const ACTIONS: &str = "me login logout register signup search list new";
-    let is_among = |word: &str, all: &str| all.split(' ').any(|one| word.eq_ignore_ascii_case(one));
+    let is_among = |word: &str, list: &str| {
+        list.split(' ')
+            .any(|listed| word.eq_ignore_ascii_case(listed))
+    };
     let mut segments: Vec<_> = path.split('/').collect();
-    for place in 2..segments.len() {
-        let (before, segment) = (segments[place - 1], segments[place]);
+    for index in 2..segments.len() {
+        let (before, segment) = (segments[index - 1], segments[index]);
         if is_among(before.strip_suffix('s').unwrap_or(before), OWNERS)
             && segment.starts_with(char::is_alphanumeric)
             && !is_among(segment, ACTIONS)
         {
-            segments[place] = "{id}";
+            segments[index] = "{id}";
         }
     }
     segments.join("/")

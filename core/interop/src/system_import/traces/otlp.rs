@@ -93,12 +93,14 @@ impl OtlpSpan {
 /// The sampling probability in a trace state: `ot=th:c` rejects the hexadecimal fraction 0.c of all traces.
 fn probability(trace_state: &str) -> Option<f32> {
     let mut vendors = trace_state.split(',');
-    let own = vendors.find_map(|entry| entry.trim().strip_prefix("ot="))?;
-    let threshold = own.split(';').find_map(|one| one.strip_prefix("th:"))?;
+    let otel_state = vendors.find_map(|entry| entry.trim().strip_prefix("ot="))?;
+    let threshold = otel_state
+        .split(';')
+        .find_map(|field| field.strip_prefix("th:"))?;
     let digits = Some(threshold.len()).filter(|digits| *digits <= 14)?;
-    let all = 1_u64 << (4 * digits);
+    let denominator = 1_u64 << (4 * digits);
     let rejected = u64::from_str_radix(threshold, 16).ok()?;
-    Some((all - rejected) as f32 / all as f32)
+    Some((denominator - rejected) as f32 / denominator as f32)
 }
 
 #[cfg(test)]

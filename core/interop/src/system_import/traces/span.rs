@@ -77,8 +77,8 @@ impl Index<Name> for Names {
     type Output = str;
 
     fn index(&self, name: Name) -> &str {
-        let place = name.0.checked_sub(1);
-        place.map_or("", |place| &self.texts[place as usize])
+        let index = name.0.checked_sub(1);
+        index.map_or("", |index| &self.texts[index as usize])
     }
 }
 
@@ -104,9 +104,9 @@ impl Kind {
             ("5", "consumer", Self::Consumer),
         ];
         let mut kinds = kinds.into_iter();
-        let found =
+        let entry =
             kinds.find(|(number, name, _)| word == *number || word.eq_ignore_ascii_case(name));
-        found.map_or(Self::Internal, |found| found.2)
+        entry.map_or(Self::Internal, |(_, _, kind)| kind)
     }
 }
 
@@ -157,7 +157,9 @@ impl Role {
         let words = label.rsplit(|letter: char| !letter.is_ascii_alphabetic());
         let after = words.take_while(|word| Self::of(word) != role);
         match after.filter(|word| !word.is_empty()).last() {
-            Some(next) if !COMPONENTS.split(' ').any(|one| one == next) => Self::Service,
+            Some(next) if !COMPONENTS.split(' ').any(|component| component == next) => {
+                Self::Service
+            }
             _ => role,
         }
     }
@@ -268,7 +270,9 @@ impl Spans {
     /// Fails if the latest spans are mostly copies of each other.
     fn check_copies(&self) -> Result<(), String> {
         let latest = self.all.iter().rev().take(WINDOW);
-        let distinct: BTreeSet<_> = latest.map(|one| (one.trace, one.id, one.start)).collect();
+        let distinct: BTreeSet<_> = latest
+            .map(|span| (span.trace, span.id, span.start))
+            .collect();
         if distinct.len() * MAX_COPIES < WINDOW {
             return Err(format!(
                 "expected distinct span ids, found only {} in {WINDOW} successive spans; remove the duplicate spans from the file",

@@ -8,7 +8,7 @@ use std::io::{self, Read};
 use serde::de::{DeserializeOwned, IgnoredAny};
 use serde_json::error::Category;
 
-/// The least number of bytes by which the window advances.
+/// Minimum number of bytes by which the window advances.
 const CHUNK: usize = 256 * 1024;
 
 /// Maximum number of bytes between two spans. It stops a gzip bomb early.
@@ -79,7 +79,7 @@ impl<R: Read> Stream<R> {
         let wanted = CHUNK.max(self.window.len() + self.pending.len());
         let mut chunk = self.input.by_ref().take(wanted as u64);
         let length = chunk.read_to_end(&mut self.pending);
-        let length = length.map_err(|error| damaged(&error))?;
+        let length = length.map_err(|error| read_error(&error))?;
         self.idle += length as u64;
         self.is_exhausted = length < wanted;
         let is_end = |byte: &u8| {
@@ -87,7 +87,7 @@ impl<R: Read> Stream<R> {
         };
         let end = (self.pending.iter().rposition(is_end)).map_or(0, |last| last + 1);
         let text = str::from_utf8(&self.pending[..end]);
-        self.window += text.map_err(|error| damaged(&io::Error::other(error)))?;
+        self.window += text.map_err(|error| read_error(&io::Error::other(error)))?;
         self.pending.drain(..end);
         Ok(())
     }
@@ -276,7 +276,7 @@ fn without_lone_surrogates(text: &str) -> Option<String> {
 }
 
 /// The message for an error in reading or decompressing a file.
-pub(crate) fn damaged(error: &io::Error) -> String {
+pub(crate) fn read_error(error: &io::Error) -> String {
     let cause = error.to_string();
     if cause.starts_with("expected ") {
         return cause;
@@ -291,10 +291,10 @@ mod tests {
     use super::*;
 
     fn elements(text: &str) -> Result<Vec<Value>, String> {
-        let mut all = Vec::new();
-        let element = |json: &mut Stream<_>| json.value().map(|value| all.push(value));
+        let mut elements = Vec::new();
+        let element = |json: &mut Stream<_>| json.value().map(|value| elements.push(value));
         Stream::new(text.as_bytes()).list("a list", element)?;
-        Ok(all)
+        Ok(elements)
     }
 
     #[test]
@@ -324,9 +324,9 @@ mod tests {
             for end in ["1 2]", "{\"a\": ?}]", "{\n \"a\" 1}]", "1,]", "{\"a\""] {
                 let text = format!("[{}{end}", filler.repeat(CHUNK / 2));
                 let error = serde_json::from_str::<Value>(&text).unwrap_err();
-                let place = format!("line {}, column {}: expected", error.line(), error.column());
+                let index = format!("line {}, column {}: expected", error.line(), error.column());
                 let problem = elements(&text).unwrap_err();
-                assert!(problem.starts_with(&place), "{problem}, not {place}");
+                assert!(problem.starts_with(&index), "{problem}, not {index}");
             }
         }
     }

@@ -199,7 +199,8 @@ impl Tags {
     /// The full method of an RPC. The span name stands for it only if it has nothing else.
     fn rpc_method(&self, name: &str) -> Option<String> {
         let is_rpc = self.get(Key::Rpc).is_some()
-            || (self.get(Key::Component)).is_some_and(|one| one.eq_ignore_ascii_case("grpc"));
+            || (self.get(Key::Component))
+                .is_some_and(|component| component.eq_ignore_ascii_case("grpc"));
         match (self.get(Key::RpcService), self.get(Key::RpcMethod)) {
             (_, Some(method)) if is_rpc_method(name) && name.ends_with(method) => {
                 Some(name.to_owned())
@@ -276,7 +277,7 @@ impl Tags {
             }
             (_, Some(_)) => template(&self.with_write_method(name)),
             _ => without_owners(&match self.get(Key::Topic).zip(self.topic()) {
-                Some((own, shared)) => template(&name.replacen(own, shared, 1)),
+                Some((raw, shared)) => template(&name.replacen(raw, shared, 1)),
                 None => template(&self.with_write_method(name)),
             }),
         }

@@ -75,8 +75,8 @@ impl Forest {
 
     /// Makes entry points of server spans behind an untraced caller, such as a proxy.
     fn assume_roots(&mut self, tops: &[u32]) {
-        let operation = |place: u32| {
-            let span = &self.spans[place as usize];
+        let operation = |index: u32| {
+            let span = &self.spans[index as usize];
             (span.service, span.operation, span.kind)
         };
         if tops.is_empty() {
@@ -84,11 +84,14 @@ impl Forest {
         }
         // A trace with several top spans has lost spans, if one of them has a traced caller elsewhere.
         let called: BTreeSet<_> = self.links.iter().map(|link| operation(link.1)).collect();
-        let trace = |place: &u32| self.spans[*place as usize].trace;
-        let is_whole = |own: &&[u32]| {
-            own.len() == 1 || own.iter().all(|top| !called.contains(&operation(*top)))
+        let trace = |index: &u32| self.spans[*index as usize].trace;
+        let is_whole = |trace_tops: &&[u32]| {
+            trace_tops.len() == 1
+                || trace_tops
+                    .iter()
+                    .all(|top| !called.contains(&operation(*top)))
         };
-        let traces = tops.chunk_by(|one, other| trace(one) == trace(other));
+        let traces = tops.chunk_by(|left, right| trace(left) == trace(right));
         let mut top_servers: Vec<_> = traces.filter(is_whole).flatten().copied().collect();
         let mut balance: BTreeMap<_, usize> = BTreeMap::new();
         for top in &top_servers {
@@ -110,20 +113,20 @@ impl Forest {
     /// The spans below a call to an untraced peer are part of that call, and no calls of their own.
     fn drop_transport_peers(&mut self) {
         let calls = self.links.iter().map(|link| link.1);
-        let is_client = |place: &u32| self.spans[*place as usize].kind == Kind::Client;
+        let is_client = |index: &u32| self.spans[*index as usize].kind == Kind::Client;
         let calls = calls
             .filter(is_client)
             .filter(|call| self.is_leaf_call(*call));
         let mut inner: Vec<_> = calls.flat_map(|call| self.children(call)).collect();
-        while let Some(place) = inner.pop() {
-            self.spans[place as usize].peer = Peer::default();
-            inner.extend(self.children(place));
+        while let Some(index) = inner.pop() {
+            self.spans[index as usize].peer = Peer::default();
+            inner.extend(self.children(index));
         }
     }
 
     /// True if a span below a client span only describes its transport: DNS, connection set-up, or the HTTP request of an SDK.
-    fn is_transport(&self, place: u32, client: &Span, depth: u32) -> bool {
-        let span = &self.spans[place as usize];
+    fn is_transport(&self, index: u32, client: &Span, depth: u32) -> bool {
+        let span = &self.spans[index as usize];
         let is_same_peer = span.peer.name.is_empty()
             || span.peer.is_from_url
             || span.peer.name == client.peer.name
@@ -133,7 +136,7 @@ impl Forest {
             && is_same_peer
             && depth < TRANSPORT_DEPTH
             && self
-                .children(place)
+                .children(index)
                 .all(|child| self.is_transport(child, client, depth + 1))
     }
 
@@ -143,15 +146,18 @@ impl Forest {
         span_links: &BTreeMap<SpanContext, SpanContext>,
     ) -> Result<Vec<u32>, String> {
         let (mut first, mut top_servers) = (0, Vec::new());
-        for trace in self.spans.chunk_by(|one, other| one.trace == other.trace) {
+        for trace in self.spans.chunk_by(|left, right| left.trace == right.trace) {
             let parents: Vec<_> = (0..trace.len()).map(|span| parent(trace, span)).collect();
             check_depth(trace, &parents)?;
             // A proxy may call several services for one request, such as an authoriser and a backend.
-            let mut tops = trace.iter().zip(&parents).filter(|(_, own)| own.is_none());
+            let mut tops = trace
+                .iter()
+                .zip(&parents)
+                .filter(|(_, parent)| parent.is_none());
             let is_behind_proxy =
                 tops.all(|(span, _)| span.kind == Kind::Server && span.parent != 0);
-            for (place, (span, parent)) in trace.iter().zip(parents).enumerate() {
-                let child = first + place as u32;
+            for (index, (span, parent)) in trace.iter().zip(parents).enumerate() {
+                let child = first + index as u32;
                 let linked = || producer(&self.spans, *span_links.get(&(span.trace, span.id))?);
                 match parent.map(|parent| first + parent as u32).or_else(linked) {
                     Some(parent) => self.links.push((parent, child)),
@@ -203,15 +209,16 @@ impl Forest {
 
     /// A consumer whose producer was not recorded is an orphan, if other spans show its subscription. As a root, it would add load.
     fn drop_unlinked_consumers(&mut self, span_links: &BTreeMap<SpanContext, SpanContext>) {
-        let handler = |place: u32| {
-            let span = &self.spans[place as usize];
+        let handler = |index: u32| {
+            let span = &self.spans[index as usize];
             let has_link = span_links.contains_key(&(span.trace, span.id));
             has_link.then_some((span.service, span.operation))
         };
         let children = self.links.iter().map(|link| link.1);
         let subscribed: BTreeSet<_> = children.filter_map(handler).collect();
         let before = self.roots.len();
-        (self.roots).retain(|root| handler(*root).is_none_or(|own| !subscribed.contains(&own)));
+        (self.roots)
+            .retain(|root| handler(*root).is_none_or(|consumer| !subscribed.contains(&consumer)));
         self.orphans += (before - self.roots.len()) as u64;
     }
 
@@ -240,8 +247,8 @@ impl Forest {
     }
 
     /// True if the span is a call to a peer that has no spans of its own in this trace.
-    pub(super) fn is_leaf_call(&self, place: u32) -> bool {
-        let span = &self.spans[place as usize];
+    pub(super) fn is_leaf_call(&self, index: u32) -> bool {
+        let span = &self.spans[index as usize];
         let peer = span.peer.name;
         let is_no_callee = |child: u32| {
             self.spans[child as usize].trace != span.trace
@@ -249,7 +256,7 @@ impl Forest {
                     && span.parent != 0
                     && self.is_transport(child, span, 0)
         };
-        !peer.is_empty() && peer != span.service && self.children(place).all(is_no_callee)
+        !peer.is_empty() && peer != span.service && self.children(index).all(is_no_callee)
     }
 
     pub(crate) fn services(&self) -> Vec<String> {
@@ -311,11 +318,11 @@ fn deduplicate(spans: &mut Vec<Span>) -> u64 {
 
 /// The index of the producer span that a link names.
 fn producer(spans: &[Span], link: SpanContext) -> Option<u32> {
-    let place = spans.binary_search_by_key(&link, |span| (span.trace, span.id));
-    let place = place
+    let index = spans.binary_search_by_key(&link, |span| (span.trace, span.id));
+    let index = index
         .ok()
-        .filter(|place| spans[*place].kind == Kind::Producer);
-    place.map(|place| place as u32)
+        .filter(|index| spans[*index].kind == Kind::Producer);
+    index.map(|index| index as u32)
 }
 
 fn with_id(trace: &[Span], id: u64) -> Range<usize> {
@@ -324,8 +331,8 @@ fn with_id(trace: &[Span], id: u64) -> Range<usize> {
     first..first + same.take_while(|span| span.id == id).count()
 }
 
-fn parent(trace: &[Span], place: usize) -> Option<usize> {
-    let child = &trace[place];
+fn parent(trace: &[Span], index: usize) -> Option<usize> {
+    let child = &trace[index];
     let is_open = |span: usize| (trace[span].start..=trace[span].end()).contains(&child.start);
     if child.may_share_id && child.kind == Kind::Server {
         let clients = with_id(trace, child.id).filter(|span| trace[*span].kind == Kind::Client);
@@ -337,7 +344,7 @@ fn parent(trace: &[Span], place: usize) -> Option<usize> {
     candidates.min_by_key(|span| {
         let is_local = child.may_share_id && trace[*span].service == child.service;
         let is_server = child.may_share_id && trace[*span].kind == Kind::Server;
-        (*span == place, !is_local, !is_server, !is_open(*span))
+        (*span == index, !is_local, !is_server, !is_open(*span))
     })
 }
 

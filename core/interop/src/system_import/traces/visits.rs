@@ -87,10 +87,10 @@ impl Visit {
             && next.start.saturating_sub(self.start) >= self.observed - self.observed / 10
     }
 
-    fn of(forest: &Forest, place: u32) -> Self {
-        let span = &forest.spans[place as usize];
+    fn of(forest: &Forest, index: u32) -> Self {
+        let span = &forest.spans[index as usize];
         // Some tracers report a store as a service that has only client spans.
-        let is_store = span.kind == Kind::Client && forest.children(place).len() == 0;
+        let is_store = span.kind == Kind::Client && forest.children(index).len() == 0;
         let role = is_store.then(|| Role::of(&forest.names[span.service]));
         Self {
             node: (span.service, Name::default()),
@@ -115,13 +115,13 @@ impl Visit {
             sampling: span.sampling,
             is_timed_by_caller: false,
             request: span.operation,
-            span: place,
+            span: index,
         }
     }
 
     /// The visit of the peer that a client or producer span names.
-    fn of_peer(forest: &Forest, place: u32) -> Self {
-        let span = &forest.spans[place as usize];
+    fn of_peer(forest: &Forest, index: u32) -> Self {
+        let span = &forest.spans[index as usize];
         let peer = span.peer;
         Self {
             node: (forest.peer_name(span), peer.address),
@@ -130,7 +130,7 @@ impl Visit {
             is_async: peer.role == Role::Broker,
             is_unanswered: span.is_error && span.status == 0,
             is_timed_by_caller: true,
-            ..Self::of(forest, place)
+            ..Self::of(forest, index)
         }
     }
 }
@@ -139,7 +139,7 @@ impl Forest {
     /// The number of traces that some visits belong to.
     pub(crate) fn traces_of<'a>(&self, visits: impl Iterator<Item = &'a Visit>) -> u64 {
         let mut traces: Vec<_> = visits
-            .map(|one| self.spans[one.span as usize].trace)
+            .map(|visit| self.spans[visit.span as usize].trace)
             .collect();
         traces.sort_unstable();
         traces.dedup();
@@ -177,7 +177,7 @@ impl Visits {
 
     /// The traces whose root is in one of some files.
     pub(crate) fn of_files(&self, files: &BTreeSet<u32>) -> Self {
-        let traces = self.0.chunk_by(|one, other| one.root == other.root);
+        let traces = self.0.chunk_by(|left, right| left.root == right.root);
         let mut kept = Vec::new();
         for trace in traces.filter(|trace| files.contains(&trace[0].file)) {
             let shift = trace[0].root - kept.len();
@@ -197,12 +197,12 @@ impl Visits {
 
     /// A visit and all visits below it.
     pub(crate) fn subtree(&self, id: VisitId) -> Vec<VisitId> {
-        let (mut all, mut next) = (vec![id], 0);
-        while let Some(id) = all.get(next) {
-            all.extend(self[*id].callees.clone());
+        let (mut subtree, mut next) = (vec![id], 0);
+        while let Some(id) = subtree.get(next) {
+            subtree.extend(self[*id].callees.clone());
             next += 1;
         }
-        all
+        subtree
     }
 
     /// The visits of entry points.
@@ -219,21 +219,21 @@ fn callees(forest: &Forest, visit: &mut Visit) -> Vec<Visit> {
         return consumers.map(|span| Visit::of(forest, span)).collect();
     }
     let (mut callees, mut internal, mut end) = (Vec::new(), vec![visit.span], entry.end());
-    let is_remote = |place: &u32| {
-        let span = &forest.spans[*place as usize];
+    let is_remote = |index: &u32| {
+        let span = &forest.spans[*index as usize];
         span.service != entry.service || matches!(span.kind, Kind::Server | Kind::Consumer)
     };
-    while let Some(place) = internal.pop() {
-        let parent = &forest.spans[place as usize];
+    while let Some(index) = internal.pop() {
+        let parent = &forest.spans[index as usize];
         end = end.max(parent.end());
         // A span with one remote child is the client's side of that call, whether or not it has a kind.
-        let wraps = match (parent.kind, forest.children(place).len()) {
+        let wraps = match (parent.kind, forest.children(index).len()) {
             (Kind::Client, 1) => true,
-            _ if place == visit.span => false,
-            (Kind::Client, _) => forest.children(place).filter(is_remote).count() == 1,
+            _ if index == visit.span => false,
+            (Kind::Client, _) => forest.children(index).filter(is_remote).count() == 1,
             (_, children) => children == 1,
         };
-        for child in forest.children(place) {
+        for child in forest.children(index) {
             let span = &forest.spans[child as usize];
             let is_publish = span.peer.role == Role::Broker && !span.peer.name.is_empty();
             if is_remote(&child) {
@@ -268,11 +268,11 @@ fn callees(forest: &Forest, visit: &mut Visit) -> Vec<Visit> {
 
 /// A failed call without a server span gets the operation of the next call, if their client spans are alike.
 fn name_refused_calls(forest: &Forest, calls: &mut [Visit]) {
-    for place in (1..calls.len()).rev() {
-        let (call, next) = (&calls[place - 1], &calls[place]);
+    for index in (1..calls.len()).rev() {
+        let (call, next) = (&calls[index - 1], &calls[index]);
         let is_alike = (call.node, call.request) == (next.node, next.request);
         if call.is_error && is_alike && forest.is_leaf_call(call.span) {
-            calls[place - 1].operation = next.operation;
+            calls[index - 1].operation = next.operation;
         }
     }
 }
@@ -280,8 +280,10 @@ fn name_refused_calls(forest: &Forest, calls: &mut [Visit]) {
 /// Any other failed call without a server span gets the operation that such a call reached in another request.
 /// As an endpoint of its own, it would be in no successful request, and the model would lose the failure.
 fn name_lost_calls(forest: &Forest, visits: &mut [Visit]) {
-    let key = |visit: &Visit, all: &[Visit]| {
-        let caller = visit.caller.map(|id| (all[id].node, all[id].operation));
+    let key = |visit: &Visit, visits: &[Visit]| {
+        let caller = visit
+            .caller
+            .map(|id| (visits[id].node, visits[id].operation));
         (caller, visit.node, visit.request)
     };
     let mut lost: BTreeMap<_, Vec<VisitId>> = BTreeMap::new();
@@ -291,7 +293,10 @@ fn name_lost_calls(forest: &Forest, visits: &mut [Visit]) {
         }
     }
     let mut renamed = Vec::new();
-    for served in visits.iter().filter(|one| one.operation != one.request) {
+    for served in visits
+        .iter()
+        .filter(|visit| visit.operation != visit.request)
+    {
         if let Some(calls) = lost.remove(&key(served, visits)) {
             renamed.extend(calls.into_iter().map(|id| (id, served.operation)));
         }

@@ -52,7 +52,7 @@ impl Vocabulary {
         };
         let is_version = word.len() <= 2 && word.bytes().all(|byte| byte.is_ascii_digit());
         let splits = MIN_PART..=word.len().saturating_sub(MIN_PART);
-        let mut parts = splits.filter_map(|place| word.split_at_checked(place));
+        let mut parts = splits.filter_map(|index| word.split_at_checked(index));
         is_version || has(word) || parts.any(|(first, second)| has(first) && has(second))
     }
 }
@@ -65,9 +65,9 @@ fn without_port(segment: &str) -> &str {
 
 /// The words and numbers of a text in lowercase: `getUser_v2` has `get`, `user`, `v` and `2`.
 fn words(text: &str) -> impl Iterator<Item = String> {
-    let is_same_word = |one: &u8, next: &u8| {
-        one.is_ascii_digit() == next.is_ascii_digit()
-            && !(one.is_ascii_lowercase() && next.is_ascii_uppercase())
+    let is_same_word = |previous: &u8, next: &u8| {
+        previous.is_ascii_digit() == next.is_ascii_digit()
+            && !(previous.is_ascii_lowercase() && next.is_ascii_uppercase())
     };
     text.split(|letter: char| letter.is_ascii() && !letter.is_ascii_alphanumeric())
         .flat_map(move |part| part.as_bytes().chunk_by(is_same_word))

@@ -1,6 +1,6 @@
-//! Splits traced own time into CPU work and waiting, for a service whose CPU is declared.
+//! Splits traced self time into CPU work and waiting, for a service whose CPU is declared.
 //!
-//! Own time includes the queueing and throttling that occurred. As `work` on a limited CPU, it would be delayed a second time. So each step
+//! Self time includes the queueing and throttling that occurred. As `work` on a limited CPU, it would be delayed a second time. So each step
 //! keeps a constant amount of work that the CPU serves without delay at the recorded load, and waits for the rest.
 
 use netsplit_base::luck::Distribution;
@@ -16,10 +16,10 @@ use crate::system_import::fit::scenario::Fit;
 pub(super) const ASSUMPTION: &str = "Traces do not show how much of a service's self time is CPU work. Each service's self time is split into CPU time (`work`) and idle time (`wait`), in a ratio chosen to avoid CPU throttling and autoscaling at the recorded load. To measure it, add the output of `kubectl top pods`. Results above the recorded load depend on the assumed CPU usage of these services";
 
 /// The length of a CFS period in seconds.
-const PERIOD: f64 = 0.1;
+const CFS_PERIOD: f64 = 0.1;
 
-/// The fastest visits waited least, so this quantile of own time bounds the work.
-const FAST: f64 = 0.1;
+/// The fastest visits waited least, so this quantile of self time bounds the work.
+const FAST_QUANTILE: f64 = 0.1;
 
 /// A service of the scenario that receives a share of the visits of a traced node.
 pub(super) struct Pool {
@@ -35,8 +35,8 @@ impl Pool {
             .graph
             .endpoints
             .iter()
-            .filter(|one| one.node == self.traced);
-        let visits: usize = endpoints.map(|one| one.visits.len()).sum();
+            .filter(|endpoint| endpoint.node == self.traced);
+        let visits: usize = endpoints.map(|endpoint| endpoint.visits.len()).sum();
         self.share * fit.load.rate() * visits as f64 / fit.visits.roots().count() as f64
     }
 }
@@ -47,8 +47,12 @@ type Parts<'a> = &'a dyn Fn(&Distribution) -> Option<(Distribution, Distribution
 /// Splits the `work` steps of a service. Returns true if it changed any.
 pub(super) fn split(draft: &mut Draft, fit: Fit<'_>, pool: &Pool) -> bool {
     let (name, id) = (&pool.name, pool.traced);
-    let endpoints = fit.graph.endpoints.iter().filter(|one| one.node == id);
-    let visits: Vec<_> = endpoints.flat_map(|one| &one.visits).collect();
+    let endpoints = fit
+        .graph
+        .endpoints
+        .iter()
+        .filter(|endpoint| endpoint.node == id);
+    let visits: Vec<_> = endpoints.flat_map(|endpoint| &endpoint.visits).collect();
     let mut roots: Vec<_> = visits
         .iter()
         .map(|visit| fit.visits[**visit].root)
@@ -62,9 +66,9 @@ pub(super) fn split(draft: &mut Draft, fit: Fit<'_>, pool: &Pool) -> bool {
     let rate = pool.rate(fit) * fit.capacity.peak();
     let node = &draft.scenario["nodes"][name];
     let max = (max_work(node, rate, burst as f64) * 1e6) as u64 * 1000;
-    rewrite(draft, name, Provenance::Assumed, &|own| {
-        let work = own.quantile(FAST).0.min(max) / 1000 * 1000;
-        let wait = mapped(own, &|time| Span(time.0.saturating_sub(work)))?;
+    rewrite(draft, name, Provenance::Assumed, &|self_time| {
+        let work = self_time.quantile(FAST_QUANTILE).0.min(max) / 1000 * 1000;
+        let wait = mapped(self_time, &|time| Span(time.0.saturating_sub(work)))?;
         Some((Distribution::Constant(Span(work)), wait))
     })
 }
@@ -99,14 +103,14 @@ fn max_work(node: &Value, rate: f64, burst: f64) -> f64 {
         .unwrap_or(1.0);
     let (rate, limit) = ((rate / replicas).max(1e-9), cpu["limit"].as_f64());
     // The quota covers a busy period: three standard deviations above the mean number of visits, and one more request.
-    let mean = rate * PERIOD;
+    let mean = rate * CFS_PERIOD;
     let busy = mean + 3.0 * (mean * burst).sqrt() + burst + 1.0;
-    let unthrottled = limit.unwrap_or(4.0) * PERIOD / busy;
+    let unthrottled = limit.unwrap_or(4.0) * CFS_PERIOD / busy;
     // Visits rarely share a core if two cores would be half idle.
     let unshared = limit.map_or(1.0, |limit| (limit / 2.0).max(1.0)) / rate;
     let target = autoscale["target"]
         .as_str()
-        .and_then(|own| own.parse::<Share>().ok());
+        .and_then(|text| text.parse::<Share>().ok());
     let request = cpu["request"].as_f64().or(limit).unwrap_or(1.0);
     let unscaled = target.map_or(f64::MAX, |Share(share)| 0.7 * share * request / rate);
     unthrottled.min(unshared).min(unscaled)
@@ -122,13 +126,13 @@ fn split_steps(value: &mut Value, path: &str, parts: Parts<'_>, changed: &mut Ve
         }
         Value::Array(steps) => {
             for mut step in std::mem::take(steps) {
-                let own = format!("{path}.{}", steps.len());
+                let step_path = format!("{path}.{}", steps.len());
                 let Some((work, wait)) = work_of(&step).as_ref().and_then(parts) else {
-                    split_steps(&mut step, &own, parts, changed);
+                    split_steps(&mut step, &step_path, parts, changed);
                     steps.push(step);
                     continue;
                 };
-                changed.push(own);
+                changed.push(step_path);
                 steps.push(timed("work", &work, &step));
                 if wait != Distribution::Constant(Span::ZERO) {
                     steps.push(timed("wait", &wait, &step));
@@ -154,8 +158,11 @@ pub(super) fn work_of(step: &Value) -> Option<Distribution> {
 }
 
 /// A fitted distribution with a monotonic function applied to its times.
-pub(super) fn mapped(own: &Distribution, map: &dyn Fn(Span) -> Span) -> Option<Distribution> {
-    match own {
+pub(super) fn mapped(
+    distribution: &Distribution,
+    map: &dyn Fn(Span) -> Span,
+) -> Option<Distribution> {
+    match distribution {
         Distribution::Constant(time) => Some(Distribution::Constant(map(*time))),
         Distribution::Quantiles(points) => {
             let points: Vec<_> = points.iter().map(|(at, time)| (*at, map(*time))).collect();
