@@ -1,7 +1,7 @@
-//! How fast the engine is: `cargo bench --package netsplit-core`, or `... -- kernel` for one part.
+//! Engine benchmarks: `cargo bench --package netsplit-core`, or `... -- kernel` for one part.
 //!
-//! Divan, because it counts items: it prints events a second beside each time, medians included, and costs a
-//! third of Criterion's dependencies. Requests a second follow from the first table.
+//! Divan prints events per second beside each time, and has a third of Criterion's dependencies.
+//! To get requests per second, divide by the events per request in the first table.
 
 mod history;
 mod kernel;
@@ -33,16 +33,16 @@ use raft::Group;
 
 const LABS: &[&str] = &["start", "layered-architecture", "load-balancing"];
 
-/// The large scenario among the small ones of the gallery.
+/// The name of the high-load scenario that is benchmarked beside the labs.
 const BUSY: &str = "busy";
 
 /// 1000 requests a second for 200 s, a balancer, two servers with queues, about 1.2 million events.
 const BUSY_TEXT: &str = include_str!("busy.json");
 
-/// Events of one run of a scenario that goes on for much longer: cost should grow with them and with nothing else.
+/// Run lengths in events. The run time should grow linearly with them.
 const LENGTHS: &[u64] = &[10_000, 100_000, 1_000_000, 10_000_000];
 
-/// The same load on handlers of more steps, which have more events a request, for an hour.
+/// The load of [`BUSY_TEXT`] for an hour, with longer handlers and so more events per request.
 const LONG_TEXT: &str = r#"{
     "v": 1,
     "duration": "1h",
@@ -57,7 +57,7 @@ const LONG_TEXT: &str = r#"{
     "workload": { "users": { "loop": "open", "to": "lb", "rate": "1000/s" } }
 }"#;
 
-/// A Raft group of three that nothing holds up, and users who write one key after the other.
+/// A three-node Raft group without bottlenecks, and users that write keys sequentially.
 const RAFT_TEXT: &str = r#"{
     "v": 1,
     "duration": "100ms",
@@ -88,9 +88,9 @@ fn main() {
     for name in LABS.iter().chain(&[BUSY]) {
         let recording = record(&plan(name));
         let (events, requests) = (recording.events, recording.operations.len());
-        let each = events as f64 / requests as f64;
+        let events_per_request = events as f64 / requests as f64;
         let entries = recording.entries.len();
-        println!("| {name} | {events} | {requests} | {each:.1} | {entries} |");
+        println!("| {name} | {events} | {requests} | {events_per_request:.1} | {entries} |");
     }
     println!("\n```text");
     divan::main();
@@ -121,13 +121,13 @@ fn kernel_mm8(bencher: Bencher<'_, '_>) {
         .bench(|| Kernel::new().run(black_box(EVENTS)));
 }
 
-/// Events a second of the whole engine, recording included.
+/// Events per second of the whole engine, including recording.
 #[divan::bench(args = LABS, sample_count = 20)]
 fn engine(bencher: Bencher<'_, '_>, lab: &str) {
     run(bencher, lab);
 }
 
-/// The same on a long and busy run.
+/// Events per second on a long run under high load.
 #[divan::bench(sample_count = 10)]
 fn engine_busy(bencher: Bencher<'_, '_>) {
     run(bencher, BUSY);
@@ -141,7 +141,7 @@ fn run(bencher: Bencher<'_, '_>, name: &str) {
         .bench(|| record(black_box(&plan)));
 }
 
-/// The first so many events of a run that has more.
+/// Simulates the first `events` events of a longer run.
 #[divan::bench(args = LENGTHS, sample_count = 3)]
 fn engine_long(bencher: Bencher<'_, '_>, events: u64) {
     let document = Document::parse(LONG_TEXT).expect("written above");
@@ -155,7 +155,7 @@ fn engine_long(bencher: Bencher<'_, '_>, events: u64) {
     });
 }
 
-/// A history of 10,000 operations of 10 clients on one register, from its text to the verdict.
+/// Parses and checks a history of 10,000 operations by 10 clients on one register.
 #[divan::bench(sample_count = 20)]
 fn check_history(bencher: Bencher<'_, '_>) {
     let text = history::text(10_000, 10);
@@ -188,7 +188,7 @@ fn sampled(bencher: Bencher<'_, '_>, scenario: &str) {
     });
 }
 
-/// 100,000 transactions of 10 clients on lists, from their text to the verdict.
+/// Parses and checks 100,000 list-append transactions by 10 clients.
 #[divan::bench(sample_count = 5)]
 fn check_transactions(bencher: Bencher<'_, '_>) {
     let text = history::appends::text(100_000, 10);
@@ -198,7 +198,7 @@ fn check_transactions(bencher: Bencher<'_, '_>) {
     });
 }
 
-/// A Raft group of three on keys and values, driven by hand: the machine alone, with so many writes in flight.
+/// A three-node Raft key-value store without the simulator, with `in_flight` concurrent writes.
 #[divan::bench(args = IN_FLIGHT, sample_count = 20)]
 fn raft_machine(bencher: Bencher<'_, '_>, in_flight: u64) {
     const WRITES: u64 = 10_000;
@@ -224,13 +224,13 @@ fn raft_machine(bencher: Bencher<'_, '_>, in_flight: u64) {
         });
 }
 
-/// The same machine in a whole simulation, recording included; as many users as there were writes in flight.
+/// Raft in a full simulation, including recording. Each user keeps one write in flight.
 #[divan::bench(args = IN_FLIGHT, sample_count = 20)]
 fn raft_simulated(bencher: Bencher<'_, '_>, users: u64) {
     raft(bencher, users, |plan| drop(black_box(record(plan))));
 }
 
-/// The same, and judged: what Raft promises by every change of every log, and whether callers saw one register a key.
+/// Like `raft_simulated`, and also checks Raft's safety invariants and per-key linearizability.
 #[divan::bench(args = IN_FLIGHT, sample_count = 20)]
 fn raft_judged(bencher: Bencher<'_, '_>, users: u64) {
     raft(bencher, users, |plan| {
@@ -238,7 +238,7 @@ fn raft_judged(bencher: Bencher<'_, '_>, users: u64) {
     });
 }
 
-/// What is done with the plan of so many writes in flight, counted in writes.
+/// Benchmarks `run` on the Raft scenario, in writes per second.
 fn raft(bencher: Bencher<'_, '_>, users: u64, run: fn(&Arc<Plan>)) {
     let plan = raft_plan(users);
     let writes = writes(&record(&plan));
@@ -267,14 +267,14 @@ fn writes(recording: &Recording) -> usize {
     writes
 }
 
-/// From the document to the plan.
+/// Builds a plan from a scenario document.
 #[divan::bench(args = LABS, sample_count = 50)]
 fn read_and_plan(bencher: Bencher<'_, '_>, lab: &str) {
     let document = document(lab);
     bencher.bench(|| experiment::plan(black_box(&document)));
 }
 
-/// From the recording to all that is shown.
+/// Computes the metrics, charts and verdicts of a recording.
 #[divan::bench(args = ["start", "layered-architecture", "load-balancing", BUSY], sample_count = 20)]
 fn judge_run(bencher: Bencher<'_, '_>, name: &str) {
     let plan = plan(name);
@@ -282,7 +282,7 @@ fn judge_run(bencher: Bencher<'_, '_>, name: &str) {
     bencher.bench(|| experiment::judge(&plan, black_box(&recording)));
 }
 
-/// Before the first frame: the keyframes.
+/// Builds the keyframes that a replay needs before its first frame.
 #[divan::bench(args = ["start", BUSY], sample_count = 10)]
 fn prepare_replay(bencher: Bencher<'_, '_>, name: &str) {
     let plan = plan(name);
@@ -290,7 +290,7 @@ fn prepare_replay(bencher: Bencher<'_, '_>, name: &str) {
     bencher.bench(|| Replay::new(Arc::clone(&plan), Arc::clone(&recording)));
 }
 
-/// One frame, at moments all over the run.
+/// Computes single frames at times spread over the run.
 #[divan::bench(args = ["start", BUSY])]
 fn frame(bencher: Bencher<'_, '_>, name: &str) {
     let plan = plan(name);

@@ -1,4 +1,4 @@
-//! Items that only Netsplit's own programs need. They are no API, and any release may change them.
+//! Items that only Netsplit's own programs need. They are not public API, and any release may change them.
 
 pub use netsplit_analysis::internal::*;
 pub use netsplit_base::internal::*;

@@ -1,10 +1,11 @@
-//! The kernel, Raft and the policies of calls of Netsplit beside other crates that do the same, in one process: `cargo xtask bench`, or
-//! `cargo run --release --manifest-path peers/Cargo.toml`. An argument such as `breaker` selects benchmarks by name.
+//! Benchmarks Netsplit's kernel, Raft and call policies against equivalent crates, in one process:
+//! `cargo xtask bench`, or `cargo run --release --manifest-path peers/Cargo.toml`.
+//! An argument such as `breaker` selects benchmarks by name.
 
 mod breaker;
 #[path = "../../core/benches/kernel/mod.rs"]
 mod kernel;
-mod own_raft;
+mod netsplit_raft;
 mod policies;
 #[path = "../../core/benches/raft/mod.rs"]
 mod raft_group;
@@ -43,11 +44,11 @@ mod mm8 {
 }
 
 mod raft {
-    use super::{Bencher, GROUPS, ItemsCount, own_raft, tikv_raft};
+    use super::{Bencher, GROUPS, ItemsCount, netsplit_raft, tikv_raft};
 
     const ENTRIES: u64 = 12_800;
 
-    /// Groups with enough in flight for batches to mean something.
+    /// The configurations with enough entries in flight to benefit from batching.
     const BUSY: &[(u32, u64)] = &[(3, 64), (5, 64)];
 
     #[divan::bench(args = GROUPS, sample_count = 20)]
@@ -73,9 +74,9 @@ mod raft {
     fn measure(bencher: Bencher<'_, '_>, replicas: u32, in_flight: u64, batch: bool) {
         let counted = bencher.counter(ItemsCount::new(ENTRIES));
         counted
-            .with_inputs(|| own_raft::group(replicas, batch))
+            .with_inputs(|| netsplit_raft::group(replicas, batch))
             .bench_values(|mut group| {
-                own_raft::replicate(&mut group, ENTRIES, in_flight);
+                netsplit_raft::replicate(&mut group, ENTRIES, in_flight);
                 group
             });
     }
@@ -101,7 +102,7 @@ mod limiter {
     fn netsplit(bencher: Bencher<'_, '_>) {
         let clock = policies::Clock::new();
         let counted = bencher.counter(ItemsCount::new(CALLS));
-        counted.bench(|| assert_eq!(policies::own_limiter(&clock, black_box(CALLS)), CALLS));
+        counted.bench(|| assert_eq!(policies::netsplit_limiter(&clock, black_box(CALLS)), CALLS));
     }
 
     #[divan::bench]

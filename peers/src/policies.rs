@@ -8,13 +8,13 @@ use governor::{Quota, RateLimiter};
 use netsplit_core::resilience::{Grant, TokenBucket, TokenBucketSettings};
 use netsplit_core::time::{Instant, Span};
 
-/// Rate of a limiter that refuses nobody here, so that each takes the same way through its code.
+/// A rate so high that no call is rejected, so every call takes the same code path.
 const RATE: u32 = 1_000_000_000;
 
 /// Tokens that the limiters hold.
 const BURST: u32 = 1_000_000_000;
 
-/// The machine's clock as the machines of Netsplit take it: nanoseconds since a start.
+/// The system clock in the form that Netsplit's state machines take: nanoseconds since the start.
 pub(crate) struct Clock(Now);
 
 impl Clock {
@@ -27,8 +27,8 @@ impl Clock {
     }
 }
 
-/// Asks a token bucket for so many tokens. Returns how many it gave.
-pub(crate) fn own_limiter(clock: &Clock, calls: u32) -> u32 {
+/// Requests `calls` tokens from Netsplit's token bucket, and returns the number granted.
+pub(crate) fn netsplit_limiter(clock: &Clock, calls: u32) -> u32 {
     let mut bucket = TokenBucket::new(TokenBucketSettings {
         interval: Span(1_000_000_000 / u64::from(RATE)),
         burst: BURST,
@@ -39,7 +39,7 @@ pub(crate) fn own_limiter(clock: &Clock, calls: u32) -> u32 {
         .sum()
 }
 
-/// The same with the crate `governor`.
+/// Requests `calls` tokens from a `governor` limiter, and returns the number granted.
 pub(crate) fn governor(calls: u32) -> u32 {
     let number = |number| NonZeroU32::new(number).unwrap_or(NonZeroU32::MIN);
     let quota = Quota::per_second(number(RATE)).allow_burst(number(BURST));

@@ -6,9 +6,9 @@ use std::collections::VecDeque;
 
 use simulacra::{Duration, SimRng, Simulation};
 
-const GAP: f64 = 1e6;
-const WORK: f64 = 6.4e6;
-const SLOTS: u32 = 8;
+const MEAN_INTERARRIVAL: f64 = 1e6;
+const MEAN_SERVICE_TIME: f64 = 6.4e6;
+const SERVERS: u32 = 8;
 
 #[derive(Debug)]
 enum Event {
@@ -31,9 +31,9 @@ impl Station {
     fn handle(&mut self, simulation: &mut Simulation<Event>, event: &Event) {
         match event {
             Event::Arrival(request) => {
-                let gap = self.exponential(GAP);
+                let gap = self.exponential(MEAN_INTERARRIVAL);
                 simulation.schedule_in(gap, Event::Arrival(request + 1));
-                if self.busy < SLOTS {
+                if self.busy < SERVERS {
                     self.busy += 1;
                     self.start(simulation);
                 } else {
@@ -46,12 +46,12 @@ impl Station {
     }
 
     fn start(&mut self, simulation: &mut Simulation<Event>) {
-        let work = self.exponential(WORK);
+        let work = self.exponential(MEAN_SERVICE_TIME);
         simulation.schedule_in(work, Event::Departure);
     }
 }
 
-/// Simulates so many events. Returns the moment of the last one in nanoseconds.
+/// Simulates `events` events, and returns the time of the last in nanoseconds.
 pub(crate) fn run(events: u32) -> u64 {
     let mut station = Station {
         rng: SimRng::new(1),

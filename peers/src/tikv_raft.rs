@@ -16,7 +16,7 @@ pub(crate) struct Group {
 }
 
 impl Group {
-    /// A group of so many, after its first election. `batch`: entries that wait for the same message share it.
+    /// Creates a group of `count` replicas and elects a leader. With `batch`, pending entries share a message.
     pub(crate) fn new(count: u64, batch: bool) -> Self {
         let voters: Vec<u64> = (1..=count).collect();
         let logger = Logger::root(Discard, o!());
@@ -45,7 +45,7 @@ impl Group {
         group
     }
 
-    /// Replicates so many entries, with so many in flight, until all replicas have carried out all of them.
+    /// Replicates `entries` entries, `in_flight` at a time, until every replica has applied them all.
     pub(crate) fn replicate(&mut self, entries: u64, in_flight: u64) {
         let mut asked = 0;
         while asked < entries {
@@ -58,7 +58,7 @@ impl Group {
         }
     }
 
-    /// How many entries each replica has carried out.
+    /// The number of entries that each replica has applied.
     pub(crate) fn applied(&self) -> impl Iterator<Item = u64> {
         self.applied.iter().copied()
     }
@@ -66,7 +66,7 @@ impl Group {
     fn deliver(&mut self) {
         loop {
             for index in 0..self.nodes.len() {
-                self.take_ready(index);
+                self.handle_ready(index);
             }
             if self.mail.is_empty() {
                 return;
@@ -78,13 +78,13 @@ impl Group {
         }
     }
 
-    /// What a node wants done: send, store, apply, in the order that the crate's documentation gives.
-    fn take_ready(&mut self, index: usize) {
+    /// Handles a node's `Ready`: sends, persists and applies in the order that the crate documents.
+    fn handle_ready(&mut self, index: usize) {
         let node = &mut self.nodes[index];
         while node.has_ready() {
             let mut ready = node.ready();
             self.mail.extend(ready.take_messages());
-            self.applied[index] += carry_out(&ready.take_committed_entries());
+            self.applied[index] += count_commands(&ready.take_committed_entries());
             let store = node.raft.raft_log.store.clone();
             store
                 .wl()
@@ -99,14 +99,14 @@ impl Group {
                 store.wl().mut_hard_state().set_commit(commit);
             }
             self.mail.extend(rest.take_messages());
-            self.applied[index] += carry_out(&rest.take_committed_entries());
+            self.applied[index] += count_commands(&rest.take_committed_entries());
             node.advance_apply();
         }
     }
 }
 
-/// Counts the entries that hold something; a new leader's first does not.
-fn carry_out(entries: &[Entry]) -> u64 {
+/// Counts the entries with a payload, which excludes a new leader's no-op entry.
+fn count_commands(entries: &[Entry]) -> u64 {
     entries
         .iter()
         .filter(|entry| !entry.data.is_empty())

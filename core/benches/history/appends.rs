@@ -1,29 +1,29 @@
-//! A serializable history of transactions on lists, as JSON lines: what each does, it does at one moment.
+//! Generates a serializable list-append history as JSON Lines. Each transaction takes effect atomically.
 
 use netsplit_core::luck::Purpose;
 
-use super::{Stay, draw};
+use super::{Timing, draw};
 
-/// Keys in use at the same time, and elements after which another key takes the place of one: those of Jepsen's own generator.
+/// The number of active keys, and the list length at which a key is retired, as in Jepsen's generator.
 const KEYS: u32 = 10;
-const ELEMENTS: usize = 32;
+const MAX_LIST_LENGTH: usize = 32;
 
-/// The most reads and writes of a transaction.
-const LONGEST: u32 = 4;
+/// Maximum number of reads and writes in a transaction.
+const MAX_OPERATIONS: u32 = 4;
 
-/// A history of so many transactions, each client one after the other.
+/// Generates a history in which each client runs its transactions sequentially.
 pub(crate) fn text(transactions: u64, clients: usize) -> Vec<u8> {
     let mut free = vec![0.0; clients];
-    let mut all: Vec<_> = (0..transactions)
-        .map(|ordinal| (Stay::next(ordinal, &mut free), ordinal))
+    let mut timings: Vec<_> = (0..transactions)
+        .map(|ordinal| (Timing::next(ordinal, &mut free), ordinal))
         .collect();
-    all.sort_by(|(one, _), (other, _)| one.effect.total_cmp(&other.effect));
+    timings.sort_by(|(left, _), (right, _)| left.effect.total_cmp(&right.effect));
     let mut lists = Lists::new();
-    let mut lines: Vec<_> = all
+    let mut lines: Vec<_> = timings
         .iter()
-        .flat_map(|(stay, ordinal)| lists.carry_out(stay, *ordinal))
+        .flat_map(|(timing, ordinal)| lists.execute(timing, *ordinal))
         .collect();
-    lines.sort_by(|one, other| one.0.total_cmp(&other.0));
+    lines.sort_by(|(left, _), (right, _)| left.total_cmp(right));
     let lines: Vec<_> = lines.into_iter().map(|(_, line)| line).collect();
     lines.concat().into_bytes()
 }
@@ -45,28 +45,29 @@ impl Lists {
         }
     }
 
-    /// The lines of a transaction, each with its time.
-    fn carry_out(&mut self, stay: &Stay, ordinal: u64) -> [(f64, String); 2] {
-        let length = 1 + draw(Purpose::Operation, ordinal).below(LONGEST);
-        let places = (0..length).map(|place| ordinal * u64::from(LONGEST) + u64::from(place));
-        let (asked, told): (Vec<_>, Vec<_>) = places.map(|place| self.step(place)).unzip();
+    /// Executes a transaction, and returns its invocation and completion lines with their times.
+    fn execute(&mut self, timing: &Timing, ordinal: u64) -> [(f64, String); 2] {
+        let length = 1 + draw(Purpose::Operation, ordinal).below(MAX_OPERATIONS);
+        let indices =
+            (0..length).map(|index| ordinal * u64::from(MAX_OPERATIONS) + u64::from(index));
+        let (invoked, completed): (Vec<_>, Vec<_>) = indices.map(|index| self.step(index)).unzip();
         let line = |kind: &str, steps: &[String]| {
-            let (client, steps) = (stay.client, steps.join(", "));
+            let (client, steps) = (timing.client, steps.join(", "));
             format!(
                 "{{\"process\": {client}, \"type\": \"{kind}\", \"f\": \"txn\", \"value\": [{steps}]}}\n"
             )
         };
         [
-            (stay.invoked, line("invoke", &asked)),
-            (stay.completed, line("ok", &told)),
+            (timing.invoked, line("invoke", &invoked)),
+            (timing.completed, line("ok", &completed)),
         ]
     }
 
-    /// A read or a write, as it is asked for and as it is told.
-    fn step(&mut self, place: u64) -> (String, String) {
-        let open = draw(Purpose::Key, place).below(KEYS) as usize;
+    /// Executes a read or an append, and returns its text in the invocation and in the completion.
+    fn step(&mut self, index: u64) -> (String, String) {
+        let open = draw(Purpose::Key, index).below(KEYS) as usize;
         let (key, list) = &mut self.open[open];
-        if draw(Purpose::Work, place).chance(0.5) {
+        if draw(Purpose::Work, index).chance(0.5) {
             return (
                 format!("[\"r\", {key}, null]"),
                 format!("[\"r\", {key}, {list:?}]"),
@@ -75,7 +76,7 @@ impl Lists {
         self.elements += 1;
         list.push(self.elements);
         let append = format!("[\"append\", {key}, {}]", self.elements);
-        if list.len() == ELEMENTS {
+        if list.len() == MAX_LIST_LENGTH {
             self.open[open] = (self.keys, Vec::new());
             self.keys += 1;
         }

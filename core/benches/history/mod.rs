@@ -4,37 +4,37 @@ pub(crate) mod appends;
 
 use netsplit_core::luck::{Draw, DrawKey, Entity, Luck, Purpose, Seed};
 
-/// Times of an operation of a client: it takes effect at some moment between its two lines.
-struct Stay {
+/// The timing of a client's operation, which takes effect between its invocation and its completion.
+struct Timing {
     client: usize,
     invoked: f64,
     effect: f64,
     completed: f64,
 }
 
-/// One operation.
+/// A read or write of the register.
 struct Operation {
-    stay: Stay,
-    /// What is written; `None` for a read.
+    timing: Timing,
+    /// The written value; `None` for a read.
     written: Option<u32>,
-    /// What the register holds afterwards, if anything was written by then.
-    held: Option<u32>,
+    /// The register's value after the operation; `None` before the first write.
+    value_after: Option<u32>,
 }
 
-/// A history of so many operations, each client one after the other, most of the time all of them at once.
+/// Generates a history. Each client is sequential, and the clients mostly overlap.
 pub(crate) fn text(operations: u64, clients: usize) -> Vec<u8> {
     let mut free = vec![0.0; clients];
-    let mut all: Vec<_> = (0..operations)
+    let mut history: Vec<_> = (0..operations)
         .map(|ordinal| operation(ordinal, &mut free))
         .collect();
-    all.sort_by(|one, other| one.stay.effect.total_cmp(&other.stay.effect));
-    let mut held = None;
-    for operation in &mut all {
-        held = operation.written.or(held);
-        operation.held = held;
+    history.sort_by(|left, right| left.timing.effect.total_cmp(&right.timing.effect));
+    let mut value_after = None;
+    for operation in &mut history {
+        value_after = operation.written.or(value_after);
+        operation.value_after = value_after;
     }
-    let mut lines: Vec<(f64, String)> = all.iter().flat_map(Operation::lines).collect();
-    lines.sort_by(|one, other| one.0.total_cmp(&other.0));
+    let mut lines: Vec<(f64, String)> = history.iter().flat_map(Operation::lines).collect();
+    lines.sort_by(|(left, _), (right, _)| left.total_cmp(right));
     let lines: Vec<_> = lines.into_iter().map(|(_, line)| line).collect();
     lines.concat().into_bytes()
 }
@@ -43,11 +43,11 @@ fn draw(purpose: Purpose, ordinal: u64) -> Draw {
     Luck::new(Seed(1)).draw(Entity::named("history"), purpose, DrawKey::ordinal(ordinal))
 }
 
-impl Stay {
-    /// The next one of the client that is free first.
+impl Timing {
+    /// Schedules the next operation on the client that becomes idle first.
     fn next(ordinal: u64, free: &mut [f64]) -> Self {
         let client = (0..free.len())
-            .min_by(|one, other| free[*one].total_cmp(&free[*other]))
+            .min_by(|left, right| free[*left].total_cmp(&free[*right]))
             .unwrap_or_default();
         let invoked = free[client] + 0.2 * draw(Purpose::Think, ordinal).uniform();
         let length = draw(Purpose::Work, ordinal).uniform();
@@ -64,15 +64,15 @@ impl Stay {
 fn operation(ordinal: u64, free: &mut [f64]) -> Operation {
     let writes = draw(Purpose::Operation, ordinal).chance(0.5);
     Operation {
-        stay: Stay::next(ordinal, free),
+        timing: Timing::next(ordinal, free),
         written: writes.then(|| draw(Purpose::Key, ordinal).below(5)),
-        held: None,
+        value_after: None,
     }
 }
 
 impl Operation {
     fn lines(&self) -> [(f64, String); 2] {
-        let client = self.stay.client;
+        let client = self.timing.client;
         let function = if self.written.is_some() {
             "write"
         } else {
@@ -85,8 +85,8 @@ impl Operation {
             )
         };
         [
-            (self.stay.invoked, line("invoke", self.written)),
-            (self.stay.completed, line("ok", self.held)),
+            (self.timing.invoked, line("invoke", self.written)),
+            (self.timing.completed, line("ok", self.value_after)),
         ]
     }
 }

@@ -6,11 +6,11 @@ use netsplit_core::nodes::Event;
 use netsplit_core::time::{Instant, Span};
 use netsplit_core::traffic::{Admission, Gaps, Next, Order, Pool, PoolSettings};
 
-/// Who draws.
+/// The entity that keys the random draws.
 const SERVERS: Entity = Entity::named("servers");
 
-/// Eight servers, and a queue without an end.
-const EIGHT: PoolSettings = PoolSettings {
+/// Eight servers with an unbounded queue.
+const EIGHT_SERVERS: PoolSettings = PoolSettings {
     slots: Some(8),
     queue: None,
     order: Order::Fifo,
@@ -18,10 +18,10 @@ const EIGHT: PoolSettings = PoolSettings {
 };
 
 /// Mean time between two arrivals.
-const GAP: Span = Span::from_millis(1);
+const MEAN_INTERARRIVAL: Span = Span::from_millis(1);
 
-/// M/M/8 at a load of 0.8 on the queue, the events, the draws and the slots of the engine, without nodes,
-/// network and recording: what the rest is measured against.
+/// The baseline benchmark: an M/M/8 queue at utilisation 0.8. It uses the engine's event queue, random draws
+/// and thread pool, but no nodes, network or recording.
 pub(crate) struct Kernel {
     queue: Queue<Event>,
     pool: Pool<u32>,
@@ -32,7 +32,6 @@ pub(crate) struct Kernel {
 }
 
 impl Kernel {
-    /// Nobody has arrived yet.
     pub(crate) fn new() -> Self {
         let work: Distribution = "exp(6.4ms)".parse().expect("a time");
         let luck = Luck::new(Seed(1));
@@ -46,13 +45,13 @@ impl Kernel {
         }
     }
 
-    fn arrive_later(&mut self, ordinal: u32) {
-        let at = self.now + GAP.scaled(self.gaps.take());
+    fn schedule_arrival(&mut self, ordinal: u32) {
+        let at = self.now + MEAN_INTERARRIVAL.scaled(self.gaps.take());
         let event = Event::Arrival { client: 0, ordinal };
         self.queue.schedule(at, Class::Normal, event);
     }
 
-    fn leave_later(&mut self, ordinal: u32) {
+    fn schedule_departure(&mut self, ordinal: u32) {
         let key = DrawKey::ordinal(u64::from(ordinal));
         let draw = self.luck.draw(SERVERS, Purpose::Work, key);
         let event = Event::Thought {
@@ -66,21 +65,21 @@ impl Kernel {
 
     fn handle(&mut self, event: Event) {
         if let Event::Arrival { ordinal, .. } = event {
-            self.arrive_later(ordinal + 1);
-            if self.pool.arrive(ordinal, self.now, 0, &EIGHT) == Admission::Started {
-                self.leave_later(ordinal);
+            self.schedule_arrival(ordinal + 1);
+            if self.pool.arrive(ordinal, self.now, 0, &EIGHT_SERVERS) == Admission::Started {
+                self.schedule_departure(ordinal);
             }
         } else {
             self.pool.leave();
-            if let Some(Next::Starts(next)) = self.pool.next(self.now, &EIGHT) {
-                self.leave_later(next);
+            if let Some(Next::Starts(next)) = self.pool.next(self.now, &EIGHT_SERVERS) {
+                self.schedule_departure(next);
             }
         }
     }
 
-    /// Simulates so many events. Returns the moment of the last one.
+    /// Simulates `events` events, and returns the time of the last.
     pub(crate) fn run(mut self, events: u32) -> Instant {
-        self.arrive_later(0);
+        self.schedule_arrival(0);
         for _ in 0..events {
             if let Some((at, event)) = self.queue.pop() {
                 self.now = at;

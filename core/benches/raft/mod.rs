@@ -18,7 +18,7 @@ pub(crate) struct Group<C, S: StateMachine<C>> {
 }
 
 impl<C: Clone, S: StateMachine<C>> Group<C, S> {
-    /// A group of so many, after its first election.
+    /// Creates a group of `count` replicas and elects a leader.
     pub(crate) fn new(count: u32, parameters: Parameters) -> Self {
         let mut effects = Effects::new();
         let members = Members::first(count);
@@ -38,7 +38,7 @@ impl<C: Clone, S: StateMachine<C>> Group<C, S> {
         group
     }
 
-    /// Replicates so many commands, with so many in flight, until all replicas have carried out all of them.
+    /// Replicates commands, `in_flight` at a time, until every replica has applied them all.
     pub(crate) fn replicate(
         &mut self,
         commands: u64,
@@ -56,12 +56,12 @@ impl<C: Clone, S: StateMachine<C>> Group<C, S> {
         self.deliver();
     }
 
-    /// How many commands clients have an answer to.
+    /// The number of commands that were acknowledged to clients.
     pub(crate) fn answered(&self) -> u64 {
         self.answered
     }
 
-    /// What each replica has carried out.
+    /// The state machine of each replica.
     pub(crate) fn states(&self) -> impl Iterator<Item = &S> {
         self.replicas.iter().map(Raft::state)
     }

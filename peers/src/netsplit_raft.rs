@@ -1,4 +1,4 @@
-//! What the Raft of Netsplit replicates beside its peers: entries of 16 bytes, counted.
+//! The benchmark workload for Netsplit's Raft: it replicates and counts 16-byte entries.
 
 use netsplit_core::consensus::ClientCommand;
 use netsplit_core::consensus::StateMachine;
@@ -6,10 +6,10 @@ use netsplit_core::consensus::raft::Parameters;
 
 use super::raft_group::Group;
 
-/// What is replicated.
+/// The payload of a log entry.
 type Command = [u8; 16];
 
-/// A state machine that counts what it carries out.
+/// A state machine that counts applied commands.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(crate) struct Count(u64);
 
@@ -28,7 +28,7 @@ impl StateMachine<Command> for Count {
     }
 }
 
-/// A group of so many. With `batch`, entries that come while others are in flight go together.
+/// Creates a group of `count` replicas. With `batch`, entries proposed while others are in flight are sent together.
 pub(crate) fn group(count: u32, batch: bool) -> Group<Command, Count> {
     let mut parameters = Parameters::default();
     if batch {
@@ -37,7 +37,7 @@ pub(crate) fn group(count: u32, batch: bool) -> Group<Command, Count> {
     Group::new(count, parameters)
 }
 
-/// Replicates so many entries, and makes sure of it.
+/// Replicates `entries` entries, and asserts that they were applied.
 pub(crate) fn replicate(group: &mut Group<Command, Count>, entries: u64, in_flight: u64) {
     group.replicate(entries, in_flight, |_| ClientCommand::Execute {
         stamp: None,
