@@ -11,10 +11,10 @@ use pyo3::prelude::*;
 use crate::{InputError, InternalError};
 
 /// Interval between checks for Ctrl-C.
-const POLL: Duration = Duration::from_millis(100);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// The stack size of the CLI's main thread, in bytes.
-const STACK: usize = 8 << 20;
+const STACK_SIZE: usize = 8 << 20;
 
 /// Waits for `work`, whose error is the message of an `InputError`. After Ctrl-C it returns at once, and `work` ends in the background.
 pub(crate) fn run<T: Send + 'static>(
@@ -24,16 +24,18 @@ pub(crate) fn run<T: Send + 'static>(
     let interrupt = Interrupt::default();
     let shared = interrupt.clone();
     let (sender, receiver) = mpsc::channel();
-    let worker = thread::Builder::new().stack_size(STACK).spawn(move || {
-        // After Ctrl-C there is no receiver.
-        let _ = sender.send(work(shared));
-    })?;
+    let worker = thread::Builder::new()
+        .stack_size(STACK_SIZE)
+        .spawn(move || {
+            // After Ctrl-C there is no receiver.
+            let _ = sender.send(work(shared));
+        })?;
     py.detach(move || {
         loop {
-            match receiver.recv_timeout(POLL) {
+            match receiver.recv_timeout(POLL_INTERVAL) {
                 Ok(result) => return result.map_err(InputError::new_err),
                 Err(RecvTimeoutError::Disconnected) => {
-                    return Err(bug(worker.join().err().as_deref()));
+                    return Err(panic_error(worker.join().err().as_deref()));
                 }
                 Err(RecvTimeoutError::Timeout) => {}
             }
@@ -45,8 +47,8 @@ pub(crate) fn run<T: Send + 'static>(
     })
 }
 
-/// The exception for a panic.
-fn bug(cause: Option<&(dyn Any + Send)>) -> PyErr {
+/// Converts a panic payload to a Python exception.
+fn panic_error(cause: Option<&(dyn Any + Send)>) -> PyErr {
     let message = cause.and_then(|cause| {
         let owned = cause.downcast_ref::<String>().map(String::as_str);
         owned.or_else(|| cause.downcast_ref::<&str>().copied())
