@@ -1,16 +1,16 @@
-//! Decisions made by the bytes of the fuzzer, so that it sees the effect of each part and can change it.
+//! Turns fuzzer bytes into structured choices, so that mutating a byte changes one part of the input.
 
-/// Decisions that remain.
+/// The fuzzer bytes that have not been consumed.
 pub(crate) struct Choices<'a>(&'a [u8]);
 
 impl<'a> Choices<'a> {
-    /// The decisions of these bytes. When they are used up, the first choice is taken each time.
+    /// Wraps fuzzer bytes. Once they run out, every choice takes its first option.
     pub(crate) fn of(bytes: &'a [u8]) -> Self {
         Self(bytes)
     }
 
     /// True if any byte is left.
-    pub(crate) fn are_left(&self) -> bool {
+    pub(crate) fn has_bytes(&self) -> bool {
         !self.0.is_empty()
     }
 
@@ -30,13 +30,13 @@ impl<'a> Choices<'a> {
         (wide | self.byte()) % count
     }
 
-    /// One of several.
-    pub(crate) fn pick<'t, T>(&mut self, all: &'t [T]) -> &'t T {
-        &all[self.below(all.len())]
+    /// Picks an element of `options`.
+    pub(crate) fn pick<'t, T>(&mut self, options: &'t [T]) -> &'t T {
+        &options[self.below(options.len())]
     }
 
-    /// True once in `of` times.
-    pub(crate) fn once_in(&mut self, of: usize) -> bool {
-        self.below(of) == of - 1
+    /// True with probability `1 / times`.
+    pub(crate) fn once_in(&mut self, times: usize) -> bool {
+        self.below(times) == times - 1
     }
 }

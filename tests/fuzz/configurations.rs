@@ -8,11 +8,11 @@ use netsplit_core::internal::WholeCall;
 use netsplit_core::params::Issues;
 
 use crate::choices::Choices;
-use crate::{check_refusal, files, fuzz, text_mutation, try_found};
+use crate::{check_refusal, files, fuzz, replay_regressions, text_mutation};
 
 static SEEDS: LazyLock<Vec<String>> = LazyLock::new(|| files("seeds/configurations"));
 
-fn make(choices: &mut Choices<'_>) -> String {
+fn generate(choices: &mut Choices<'_>) -> String {
     let seed = choices.pick(SEEDS.as_slice());
     text_mutation::edited(seed, choices)
 }
@@ -33,7 +33,7 @@ fn import_choosing(text: &str, format: Option<ImportFormat>) -> Result<Import, R
             "route" => &mut options.route,
             "method" => &mut options.method,
             "profile" => &mut options.profile,
-            // `judge` tries every format.
+            // `check_input` tries every format.
             "as" => return Err(refusal),
             other => panic!("`netsplit import` has no option {other}"),
         };
@@ -44,7 +44,7 @@ fn import_choosing(text: &str, format: Option<ImportFormat>) -> Result<Import, R
     }
 }
 
-fn judge(text: &str) {
+fn check_input(text: &str) {
     let formats = ImportFormat::all()
         .into_iter()
         .map(|(_, format)| Some(format));
@@ -69,7 +69,7 @@ fn check(import: &Import) {
 
 #[test]
 fn configurations_are_refused_or_read() {
-    fuzz(make, judge);
+    fuzz(generate, check_input);
 }
 
 #[test]
@@ -80,6 +80,6 @@ fn every_seed_is_detected_and_read() {
 }
 
 #[test]
-fn configurations_that_broke_something() {
-    try_found("configurations", judge);
+fn configuration_regressions_pass() {
+    replay_regressions("configurations", check_input);
 }

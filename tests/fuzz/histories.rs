@@ -1,4 +1,4 @@
-//! Histories from elsewhere: read and judged within a limit of steps, or refused with the line.
+//! Fuzzes history files: each is checked within a step limit, or refused with a line number.
 
 use netsplit_core::history::{self, History, Keys, ReadOptions};
 use netsplit_core::summary::Holds;
@@ -6,7 +6,7 @@ use netsplit_core::verdicts::linearizability::{self as checker, FailedCas, Model
 use netsplit_tests::sentence;
 
 use crate::choices::Choices;
-use crate::{fuzz, mutation, try_found};
+use crate::{fuzz, mutation, replay_regressions};
 
 /// Limit of steps: enough for small histories, and quick.
 const STEPS: u64 = 20_000;
@@ -14,7 +14,7 @@ const STEPS: u64 = 20_000;
 const KINDS: [&str; 6] = ["invoke", "ok", "invoke", "fail", "info", "ok"];
 const FUNCTIONS: [&str; 6] = ["read", "write", "cas", "append", "put", "get"];
 
-/// Formats of lines.
+/// The file format of a history.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Format {
     Json,
@@ -44,11 +44,11 @@ const FORMS: [&str; 14] = [
 ];
 
 /// A history in one of the formats, most of it sound.
-fn make(choices: &mut Choices<'_>) -> String {
+fn generate(choices: &mut Choices<'_>) -> String {
     let format = *choices.pick(&FORMATS);
     let is_array = choices.once_in(4);
     let mut text = String::from(if is_array { "[" } else { "" });
-    while choices.are_left() && text.len() < 20_000 {
+    while choices.has_bytes() && text.len() < 20_000 {
         if is_array && format != Format::Edn && text.len() > 1 {
             text.push(',');
         }
@@ -96,7 +96,7 @@ fn value(format: Format, function: &str, choices: &mut Choices<'_>) -> String {
     }
 }
 
-fn judge(text: &str) {
+fn check_input(text: &str) {
     for keys in [Keys::Detect, Keys::Tuples] {
         let options = ReadOptions {
             keys,
@@ -135,10 +135,10 @@ fn check(history: &History) {
 
 #[test]
 fn histories_are_refused_or_judged() {
-    fuzz(make, judge);
+    fuzz(generate, check_input);
 }
 
 #[test]
-fn histories_that_broke_something() {
-    try_found("histories", judge);
+fn history_regressions_pass() {
+    replay_regressions("histories", check_input);
 }

@@ -7,11 +7,11 @@ use netsplit_core::latency_import::{LatencyOptions, Reading, read};
 use netsplit_core::luck::Distribution;
 
 use crate::choices::Choices;
-use crate::{check_refusal, files, fuzz, text_mutation, try_found};
+use crate::{check_refusal, files, fuzz, replay_regressions, text_mutation};
 
 static SEEDS: LazyLock<Vec<String>> = LazyLock::new(|| files("seeds/latency"));
 
-fn make(choices: &mut Choices<'_>) -> String {
+fn generate(choices: &mut Choices<'_>) -> String {
     let seed = choices.pick(SEEDS.as_slice());
     text_mutation::edited(seed, choices)
 }
@@ -44,7 +44,7 @@ fn read_choosing(text: &str) -> Result<Reading, Refusal> {
     }
 }
 
-fn judge(text: &str) {
+fn check_input(text: &str) {
     let reading = match read_choosing(text) {
         Ok(reading) => reading,
         Err(refusal) => return check_refusal(&refusal),
@@ -67,7 +67,7 @@ fn judge(text: &str) {
 
 #[test]
 fn latencies_are_refused_or_read() {
-    fuzz(make, judge);
+    fuzz(generate, check_input);
 }
 
 #[test]
@@ -78,6 +78,6 @@ fn every_seed_is_read() {
 }
 
 #[test]
-fn latencies_that_broke_something() {
-    try_found("latency", judge);
+fn latency_regressions_pass() {
+    replay_regressions("latency", check_input);
 }

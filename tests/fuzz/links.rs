@@ -1,4 +1,4 @@
-//! Links: whatever their contents, there is a scenario that can be shown, and its own link leads back to it.
+//! Fuzzes links: any link opens a scenario, and sharing that scenario round-trips.
 
 use netsplit_core::link::{Link, pack};
 use netsplit_core::presets;
@@ -6,18 +6,18 @@ use netsplit_core::scenario::controls;
 use netsplit_tests::sentence;
 
 use crate::choices::Choices;
-use crate::{fuzz, mutation, try_found};
+use crate::{fuzz, mutation, replay_regressions};
 
-fn make(choices: &mut Choices<'_>) -> String {
+fn generate(choices: &mut Choices<'_>) -> String {
     let preset = choices.pick(presets::all());
     let mut query = vec![format!("lab={}", preset.id)];
     let document = preset.document();
     let known = controls(&document, &document);
-    while choices.are_left() && !choices.once_in(4) {
-        let own: Vec<_> = known.iter().map(|control| control.name.as_str()).collect();
+    while choices.has_bytes() && !choices.once_in(4) {
+        let control_names: Vec<_> = known.iter().map(|control| control.name.as_str()).collect();
         let name = match choices.below(3) {
             0 => (*choices.pick(&["seed", "t", "e", "x", "view", "embed", "lab"])).to_owned(),
-            1 if !own.is_empty() => (*choices.pick(&own)).to_owned(),
+            1 if !control_names.is_empty() => (*choices.pick(&control_names)).to_owned(),
             _ => mutation::name(choices),
         };
         query.push(format!("{name}={}", value(choices)));
@@ -42,23 +42,23 @@ fn open(address: &str) -> Link {
     Link::open(query, fragment)
 }
 
-fn judge(address: &str) {
+fn check_input(address: &str) {
     let link = open(address);
     link.problems.iter().for_each(sentence::check);
     let scenario = link.document.scenario();
     assert!(scenario.is_ok(), "what is loaded is no scenario");
-    let again = open(&link.address());
-    assert_eq!(again.document.scenario(), scenario, "the way back");
-    assert_eq!(again.seed, link.seed);
-    assert!(again.problems.is_empty(), "{:?}", again.problems);
+    let reopened = open(&link.address());
+    assert_eq!(reopened.document.scenario(), scenario, "the way back");
+    assert_eq!(reopened.seed, link.seed);
+    assert!(reopened.problems.is_empty(), "{:?}", reopened.problems);
 }
 
 #[test]
 fn links_open() {
-    fuzz(make, judge);
+    fuzz(generate, check_input);
 }
 
 #[test]
-fn links_that_broke_something() {
-    try_found("links", judge);
+fn link_regressions_pass() {
+    replay_regressions("links", check_input);
 }

@@ -11,10 +11,10 @@ mod histories;
 mod latency;
 mod links;
 mod mutation;
-mod patience;
 mod scenarios;
 mod text_mutation;
 mod traces;
+mod watchdog;
 
 use std::fs;
 use std::path::Path;
@@ -24,24 +24,24 @@ use choices::Choices;
 use netsplit_core::input::Refusal;
 
 /// Duration of a target in the test command. `cargo xtask fuzz` sets another one by bolero's own variable.
-const SHORT: Duration = Duration::from_secs(1);
+const DEFAULT_DURATION: Duration = Duration::from_secs(1);
 
-/// Maximum number of bytes: more decide nothing.
-const LONGEST: usize = 512;
+/// The maximum input length in bytes. Generators use no more.
+const MAX_INPUT_BYTES: usize = 512;
 
-/// Lets the fuzzer make a text, which is then judged and must not take long.
-fn fuzz(make: fn(&mut Choices<'_>) -> String, judge: fn(&str)) {
+/// Generates inputs with `generate` and passes each to `check_input`, under a watchdog.
+fn fuzz(generate: fn(&mut Choices<'_>) -> String, check_input: fn(&str)) {
     bolero::check!()
-        .with_test_time(SHORT)
-        .with_generator(bolero::produce::<Vec<u8>>().with().len(0..LONGEST))
-        .map(move |bytes| make(&mut Choices::of(&bytes)))
-        .for_each(|text: &String| patience::told(text, || judge(text)));
+        .with_test_time(DEFAULT_DURATION)
+        .with_generator(bolero::produce::<Vec<u8>>().with().len(0..MAX_INPUT_BYTES))
+        .map(move |bytes| generate(&mut Choices::of(&bytes)))
+        .for_each(|text: &String| watchdog::watch(text, || check_input(text)));
 }
 
-/// Tries again the inputs that once broke something.
-fn try_found(target: &str, judge: fn(&str)) {
+/// Replays the regression inputs in `found/`.
+fn replay_regressions(target: &str, check_input: fn(&str)) {
     for text in files(&format!("found/{target}")) {
-        patience::told(&text, || judge(text.trim_end_matches('\n')));
+        watchdog::watch(&text, || check_input(text.trim_end_matches('\n')));
     }
 }
 

@@ -1,4 +1,4 @@
-//! Small changes of valid input, so that much is accepted and the rest is refused late.
+//! Small mutations of valid input, so that most inputs get past the parser.
 
 use std::sync::LazyLock;
 
@@ -7,7 +7,7 @@ use serde_json::{Map, Value, json};
 
 use crate::choices::Choices;
 
-/// Names and values with a meaning: those of every lab, and values at the limits of what is allowed.
+/// A fuzzing dictionary: the keys and values of every lab, plus boundary values.
 struct Vocabulary {
     names: Vec<String>,
     values: Vec<Value>,
@@ -18,7 +18,7 @@ static VOCABULARY: LazyLock<Vocabulary> = LazyLock::new(|| {
         names: ["", "app", "x", "<b>", "a/b~c", "\u{7}", "..", "nodes.app"]
             .map(str::to_owned)
             .to_vec(),
-        values: edges(),
+        values: boundary_values(),
     };
     for preset in presets::all() {
         known.learn(preset.document().value());
@@ -28,8 +28,8 @@ static VOCABULARY: LazyLock<Vocabulary> = LazyLock::new(|| {
     known
 });
 
-/// Values at the limits of what is allowed, and beyond.
-fn edges() -> Vec<Value> {
+/// Boundary values, both valid and invalid.
+fn boundary_values() -> Vec<Value> {
     let texts = [
         "",
         "0s",
@@ -125,16 +125,16 @@ pub(crate) fn value(choices: &mut Choices<'_>) -> Value {
 /// A document of a lab, changed in some places.
 pub(crate) fn document(choices: &mut Choices<'_>) -> Value {
     let mut value = choices.pick(presets::all()).document().value().clone();
-    while choices.are_left() && !choices.once_in(5) {
-        disturb(&mut value, choices);
+    while choices.has_bytes() && !choices.once_in(5) {
+        mutate(&mut value, choices);
     }
     value
 }
 
-/// Changes one place of a value.
-fn disturb(whole: &mut Value, choices: &mut Choices<'_>) {
+/// Mutates one random location in a JSON value.
+fn mutate(whole: &mut Value, choices: &mut Choices<'_>) {
     let mut places = Vec::new();
-    list("", whole, &mut places);
+    collect_pointers("", whole, &mut places);
     let other = whole
         .pointer(choices.pick::<String>(&places))
         .cloned()
@@ -159,19 +159,19 @@ fn remove(map: &mut Map<String, Value>, choices: &mut Choices<'_>) {
     }
 }
 
-/// Pointers to every place in a value.
-fn list(here: &str, value: &Value, places: &mut Vec<String>) {
+/// Collects the JSON pointer of every location in a value.
+fn collect_pointers(here: &str, value: &Value, places: &mut Vec<String>) {
     places.push(here.to_owned());
     match value {
         Value::Object(map) => {
             for (name, inner) in map {
                 let name = name.replace('~', "~0").replace('/', "~1");
-                list(&format!("{here}/{name}"), inner, places);
+                collect_pointers(&format!("{here}/{name}"), inner, places);
             }
         }
         Value::Array(items) => {
             for (index, item) in items.iter().enumerate() {
-                list(&format!("{here}/{index}"), item, places);
+                collect_pointers(&format!("{here}/{index}"), item, places);
             }
         }
         Value::Null | Value::Bool(_) | Value::Number(_) | Value::String(_) => {}
@@ -185,7 +185,7 @@ pub(crate) fn garbled(text: &str, choices: &mut Choices<'_>) -> String {
         '\n', '\0', '\u{feff}', 'é',
     ];
     let mut text: Vec<char> = text.chars().collect();
-    while choices.are_left() && choices.once_in(2) && !text.is_empty() {
+    while choices.has_bytes() && choices.once_in(2) && !text.is_empty() {
         let place = choices.below(text.len());
         match choices.below(4) {
             0 => drop(text.remove(place)),

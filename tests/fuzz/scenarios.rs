@@ -1,4 +1,4 @@
-//! Scenarios: JSON or YAML in any encoding to a plan to a short run, judged and viewed.
+//! Fuzzes scenarios: decodes JSON or YAML, plans it, runs it briefly, and builds its verdicts and views.
 
 use std::sync::Arc;
 
@@ -16,12 +16,12 @@ use netsplit_tests::sentence;
 use serde_json::Value;
 
 use crate::choices::Choices;
-use crate::{fuzz, mutation, text_mutation, try_found};
+use crate::{fuzz, mutation, replay_regressions, text_mutation};
 
 /// Maximum number of events: most failures happen early.
 const EVENTS: u64 = 5000;
 
-fn make(choices: &mut Choices<'_>) -> String {
+fn generate(choices: &mut Choices<'_>) -> String {
     let (garble, is_yaml) = (choices.once_in(8), choices.once_in(3));
     let document = mutation::document(choices);
     if is_yaml {
@@ -88,7 +88,7 @@ fn check_decoding(text: &str) {
     }
 }
 
-/// From text to plan: every step that can refuse.
+/// Parses, validates and plans a scenario.
 fn open(text: &str) -> Result<(Arc<Scenario>, Plan), Issues> {
     let document = input::scenario(text)?;
     let scenario = document.scenario()?;
@@ -97,7 +97,7 @@ fn open(text: &str) -> Result<(Arc<Scenario>, Plan), Issues> {
     Ok((scenario, plan))
 }
 
-pub(crate) fn judge(text: &str) {
+pub(crate) fn check_input(text: &str) {
     check_decoding(text);
     match open(text) {
         Ok((scenario, plan)) => run(&scenario, plan),
@@ -115,7 +115,7 @@ fn run(scenario: &Scenario, plan: Plan) {
     let summary = experiment::judge(&plan, &recording);
     for verdict in &summary.verdicts {
         let always = ["conservation", "littles-law"].contains(&verdict.id.as_str());
-        // They are inconclusive only in a run that is truncated or has no requests.
+        // These verdicts are inconclusive only in a run that is truncated or has no requests.
         let is_excused =
             summary.truncated.is_some() || verdict.says.starts_with("Nothing to check");
         let expected = if is_excused {
@@ -128,11 +128,11 @@ fn run(scenario: &Scenario, plan: Plan) {
     for metric in &summary.metrics {
         assert!(metric.value.is_none_or(f64::is_finite), "{metric:?}");
     }
-    look(&Replay::new(plan, recording), scenario.duration.as_secs());
+    build_views(&Replay::new(plan, recording), scenario.duration.as_secs());
 }
 
-/// Everything that a page requests of a run.
-fn look(replay: &Replay, duration: f64) {
+/// Builds every view that the page requests of a run.
+fn build_views(replay: &Replay, duration: f64) {
     for share in [0.0, 0.3, 1.0, 2.0] {
         let at = Instant::from_secs(duration * share);
         let frame = replay.frame(at);
@@ -145,10 +145,10 @@ fn look(replay: &Replay, duration: f64) {
 
 #[test]
 fn scenarios_are_refused_or_run() {
-    fuzz(make, judge);
+    fuzz(generate, check_input);
 }
 
 #[test]
-fn scenarios_that_broke_something() {
-    try_found("scenarios", judge);
+fn scenario_regressions_pass() {
+    replay_regressions("scenarios", check_input);
 }

@@ -10,7 +10,7 @@ use crate::{files, fuzz, text_mutation};
 
 static SEEDS: LazyLock<Vec<String>> = LazyLock::new(|| files("seeds/traces"));
 
-fn make(choices: &mut Choices<'_>) -> String {
+fn generate(choices: &mut Choices<'_>) -> String {
     let seed = choices.pick(SEEDS.as_slice());
     text_mutation::edited(seed, choices)
 }
@@ -21,7 +21,7 @@ fn import(text: &str) -> Result<Model, Issues> {
     importer.finish()
 }
 
-fn judge(text: &str) {
+fn check_input(text: &str) {
     match import(text) {
         Ok(model) => assert!(model.document.scenario().is_ok()),
         Err(issues) => {
@@ -36,7 +36,7 @@ fn judge(text: &str) {
 
 #[test]
 fn traces_are_refused_or_fitted() {
-    fuzz(make, judge);
+    fuzz(generate, check_input);
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! Neither running nor judging a scenario takes more than steps in proportion to its events.
+//! The cost of simulating and of checking a scenario is at most linear in its number of events.
 //!
 //! Each test doubles one dimension of a scenario and compares counted steps. There are at most twice as many events then,
 //! so there may be at most twice as many steps, and a few more for logarithms. If the dimension adds no events, such as
@@ -18,14 +18,14 @@ use netsplit_tests::{counted, labs};
 use serde_json::{Value, json};
 
 /// Allowed growth of steps if there are twice as many events.
-const TWICE: f64 = 2.2;
+const LINEAR: f64 = 2.2;
 
 /// Allowed growth of steps if there are as many events.
-const SAME: f64 = 1.1;
+const CONSTANT: f64 = 1.1;
 
-/// Allowed growth of the steps to judge if there are as many events and twice as many processes: charts read the series
-/// of each process, which is a small part of judging.
-const READ: f64 = 1.25;
+/// Allowed growth of the checking steps with as many events and twice as many processes. Charts read the series of each
+/// process, which is a small part of the total.
+const PER_PROCESS: f64 = 1.25;
 
 /// Modes of replication of a store.
 const MODES: [&str; 7] = [
@@ -38,10 +38,10 @@ const MODES: [&str; 7] = [
     "multi-leader",
 ];
 
-/// Environment variable with the scenario, for the process that counts.
+/// The environment variable that passes the scenario to the instrumented child process.
 const SCENARIO: &str = "NETSPLIT_SCENARIO";
 
-fn handed_over() -> Document {
+fn scenario_from_env() -> Document {
     let text = env::var(SCENARIO).expect("a scenario from a test of growth");
     Document::parse(&text).expect("written for a test")
 }
@@ -49,41 +49,41 @@ fn handed_over() -> Document {
 #[test]
 #[ignore = "a part of the others, run by them"]
 fn only_run() {
-    labs::record(&handed_over(), 1);
+    labs::record(&scenario_from_env(), 1);
 }
 
 #[test]
 #[ignore = "a part of the others, run by them"]
 fn run_and_judged() {
-    labs::run(&handed_over(), 1);
+    labs::run(&scenario_from_env(), 1);
 }
 
-/// Numbers of steps to run a scenario, and to judge the run.
+/// The step counts for simulating a scenario and for checking the run.
 fn steps(scenario: &Value) -> (u64, u64) {
     let text = scenario.to_string();
     let running = counted::steps_of("only_run", SCENARIO, &text);
-    let both = counted::steps_of("run_and_judged", SCENARIO, &text);
-    (running, both - running)
+    let total = counted::steps_of("run_and_judged", SCENARIO, &text);
+    (running, total - running)
 }
 
-/// Fails if the steps to run or to judge grow by more than a factor from one scenario to the other.
-fn grows_by(factor: f64, once: &Value, twice: &Value) {
-    grow_by(factor, factor, once, twice);
+/// Fails if either step count grows by more than `factor` from `once` to `twice`.
+fn assert_growth(factor: f64, once: &Value, twice: &Value) {
+    assert_growth_by_phase(factor, factor, once, twice);
 }
 
-/// The same with a factor for running and one for judging.
-fn grow_by(running: f64, judging: f64, once: &Value, twice: &Value) {
+/// Like [`assert_growth`], with separate factors for simulating and checking.
+fn assert_growth_by_phase(running: f64, judging: f64, once: &Value, twice: &Value) {
     let ((ran, judged), (ran_more, judged_more)) = (steps(once), steps(twice));
-    within("running", running, ran, ran_more, twice);
-    within("judging", judging, judged, judged_more, twice);
+    assert_within("running", running, ran, ran_more, twice);
+    assert_within("judging", judging, judged, judged_more, twice);
 }
 
-fn within(what: &str, factor: f64, before: u64, after: u64, scenario: &Value) {
+fn assert_within(phase: &str, factor: f64, before: u64, after: u64, scenario: &Value) {
     let growth = after as f64 / before as f64;
-    println!("{what}: {before} steps, then {after}, {growth:.2} times as many");
+    println!("{phase}: {before} steps, then {after}, {growth:.2} times as many");
     assert!(
         growth <= factor,
-        "{what} took {before} steps, then {after}: {growth:.2} times as many, allowed {factor}\n{scenario}"
+        "{phase} took {before} steps, then {after}: {growth:.2} times as many, allowed {factor}\n{scenario}"
     );
 }
 
@@ -106,7 +106,7 @@ fn service(rate: u32, replicas: u32, seconds: u32) -> Value {
 }
 
 /// The same scenario with the settings of its one call.
-fn calling(mut scenario: Value, call: &Value) -> Value {
+fn with_call(mut scenario: Value, call: &Value) -> Value {
     scenario["calls"] = json!({ "users->app": call });
     scenario
 }
@@ -146,19 +146,19 @@ fn replicated(mode: &str, replicas: u32) -> Value {
 
 #[test]
 #[ignore = "needs a build that counts"]
-fn with_the_rate() {
-    grows_by(TWICE, &service(2000, 4, 10), &service(4000, 4, 10));
+fn scales_with_request_rate() {
+    assert_growth(LINEAR, &service(2000, 4, 10), &service(4000, 4, 10));
 }
 
 #[test]
 #[ignore = "needs a build that counts"]
-fn with_the_duration() {
-    grows_by(TWICE, &service(2000, 4, 10), &service(2000, 4, 20));
+fn scales_with_duration() {
+    assert_growth(LINEAR, &service(2000, 4, 10), &service(2000, 4, 20));
 }
 
 #[test]
 #[ignore = "needs a build that counts"]
-fn with_the_replicas_of_a_service() {
+fn scales_with_service_replicas() {
     for policy in [
         "round-robin",
         "random",
@@ -166,33 +166,34 @@ fn with_the_replicas_of_a_service() {
         "least-outstanding",
         "nearest",
     ] {
-        let with = |replicas| calling(service(2000, replicas, 10), &json!({ "balance": policy }));
-        grow_by(SAME, READ, &with(200), &with(400));
+        let scaled =
+            |replicas| with_call(service(2000, replicas, 10), &json!({ "balance": policy }));
+        assert_growth_by_phase(CONSTANT, PER_PROCESS, &scaled(200), &scaled(400));
     }
 }
 
 #[test]
 #[ignore = "needs a build that counts"]
-fn with_the_window_of_a_breaker() {
+fn scales_with_breaker_window() {
     for rule in ["rate", "slow"] {
-        let with = |window: &str| {
+        let scaled = |window: &str| {
             let mut breaker = json!({ "rate": { "window": window } });
             if rule == "slow" {
                 breaker["rate"]["slow"] = json!("90%");
                 breaker["slow"] = json!("50ms");
             }
-            calling(service(2000, 4, 10), &json!({ "breaker": breaker }))
+            with_call(service(2000, 4, 10), &json!({ "breaker": breaker }))
         };
-        grows_by(SAME, &with("2s"), &with("4s"));
+        assert_growth(CONSTANT, &scaled("2s"), &scaled("4s"));
     }
 }
 
 #[test]
 #[ignore = "needs a build that counts"]
-fn with_the_keys_of_a_store() {
+fn scales_with_store_keys() {
     for mode in MODES {
-        let with = |keys| store(&replicated(mode, 3), 200, keys, 10);
-        grows_by(SAME, &with(20), &with(40));
+        let scaled = |keys| store(&replicated(mode, 3), 200, keys, 10);
+        assert_growth(CONSTANT, &scaled(20), &scaled(40));
     }
 }
 
@@ -200,39 +201,39 @@ fn with_the_keys_of_a_store() {
 /// the search for a linearization is known to be hard.
 #[test]
 #[ignore = "needs a build that counts"]
-fn with_the_rate_and_the_keys_of_a_store() {
+fn scales_with_store_rate_and_keys() {
     for mode in MODES {
-        let with = |times: u32| store(&replicated(mode, 3), 200 * times, 20 * times, 10);
-        grows_by(TWICE, &with(1), &with(2));
+        let scaled = |times: u32| store(&replicated(mode, 3), 200 * times, 20 * times, 10);
+        assert_growth(LINEAR, &scaled(1), &scaled(2));
     }
 }
 
 #[test]
 #[ignore = "needs a build that counts"]
-fn with_the_requests_for_a_key() {
+fn scales_with_requests_per_key() {
     for mode in MODES {
         // In a shorter run, the cost of judging depends on where the first violation happens to be.
-        let with = |seconds| store(&replicated(mode, 3), 200, 20, seconds);
-        grows_by(TWICE, &with(20), &with(40));
+        let scaled = |seconds| store(&replicated(mode, 3), 200, 20, seconds);
+        assert_growth(LINEAR, &scaled(20), &scaled(40));
     }
 }
 
 #[test]
 #[ignore = "needs a build that counts"]
-fn with_the_replicas_of_a_store() {
+fn scales_with_store_replicas() {
     for mode in &MODES[1..] {
         // The number of messages is in proportion to the replicas beside the leader or coordinator. A group has at most
         // nine, so a leader may compare all with all to find what a majority has.
-        let with = |others: u32| store(&replicated(mode, 1 + others), 200, 20, 10);
-        grows_by(TWICE, &with(2), &with(4));
+        let scaled = |others: u32| store(&replicated(mode, 1 + others), 200, 20, 10);
+        assert_growth(LINEAR, &scaled(2), &scaled(4));
     }
 }
 
-/// Events for as many subscribers as are doubled, or at twice the rate.
+/// Doubles the subscribers, or the event rate.
 #[test]
 #[ignore = "needs a build that counts"]
-fn with_the_events_of_a_broker() {
-    let with = |rate: u32, subscribers: u32| {
+fn scales_with_broker_events() {
+    let scaled = |rate: u32, subscribers: u32| {
         let mut scenario = service(rate, 1, 10);
         let names: Vec<_> = (0..subscribers)
             .map(|index| format!("sub{index}"))
@@ -246,15 +247,15 @@ fn with_the_events_of_a_broker() {
             json!([{ "publish": "news", "to": "events" }]);
         scenario
     };
-    grows_by(TWICE, &with(500, 2), &with(1000, 2));
-    grows_by(TWICE, &with(200, 5), &with(200, 10));
+    assert_growth(LINEAR, &scaled(500, 2), &scaled(1000, 2));
+    assert_growth(LINEAR, &scaled(200, 5), &scaled(200, 10));
 }
 
-/// Twice as many events, snapshots, or restarts of who reads them.
+/// Doubles the events, the snapshots, or the restarts of their reader.
 #[test]
 #[ignore = "needs a build that counts"]
-fn with_the_events_of_an_event_store() {
-    let with = |rate: u32, snapshots: u32, keys: u32| {
+fn scales_with_event_store_size() {
+    let scaled = |rate: u32, snapshots: u32, keys: u32| {
         let mut scenario = store(&replicated("single", 1), rate, keys, 10);
         scenario["nodes"]["app"] =
             json!({ "kind": "event-store", "snapshots": snapshots, "save": "0s" });
@@ -262,29 +263,29 @@ fn with_the_events_of_an_event_store() {
             json!({ "kind": "projection", "follows": "app", "apply": "0s", "batch": 10 });
         scenario
     };
-    grows_by(TWICE, &with(500, 10, 1000), &with(1000, 10, 1000));
-    grows_by(SAME, &with(500, 20, 1000), &with(500, 10, 1000));
-    grows_by(TWICE, &with(500, 10, 1000), &with(500, 10, 2000));
+    assert_growth(LINEAR, &scaled(500, 10, 1000), &scaled(1000, 10, 1000));
+    assert_growth(CONSTANT, &scaled(500, 20, 1000), &scaled(500, 10, 1000));
+    assert_growth(LINEAR, &scaled(500, 10, 1000), &scaled(500, 10, 2000));
 }
 
 #[test]
 #[ignore = "needs a build that counts"]
-fn with_the_keys_of_a_cache() {
-    let with = |keys: u32| {
+fn scales_with_cache_keys() {
+    let scaled = |keys: u32| {
         let mut scenario = store(&replicated("single", 1), 500, keys, 10);
         scenario["nodes"]["cache"] =
             json!({ "kind": "cache", "store": "app", "capacity": keys / 2 });
         scenario["workload"]["users"]["to"] = json!("cache");
         scenario
     };
-    grows_by(SAME, &with(2000), &with(4000));
+    assert_growth(CONSTANT, &scaled(2000), &scaled(4000));
 }
 
-/// Twice as many keys that move are as many more events; the rate and its requests grow with them.
+/// Migrating twice as many keys doubles the events. The request rate doubles too.
 #[test]
 #[ignore = "needs a build that counts"]
-fn with_the_keys_that_move() {
-    let with = |times: u32| {
+fn scales_with_migrated_keys() {
+    let scaled = |times: u32| {
         let mut scenario = store(&replicated("single", 1), 200 * times, 500 * times, 10);
         let nodes = &mut scenario["nodes"];
         nodes["other"] = nodes["app"].clone();
@@ -295,11 +296,11 @@ fn with_the_keys_that_move() {
         let join = json!({ "fault": "set", "at": "2s", "path": "nodes.router.active", "value": 2 });
         with_faults(scenario, vec![join])
     };
-    grows_by(TWICE, &with(1), &with(2));
+    assert_growth(LINEAR, &scaled(1), &scaled(2));
 }
 
 /// Reads of one key, and transactions that write two, through a router.
-fn pairs(rate: u32, keys: u32, seconds: u32) -> Value {
+fn cross_shard(rate: u32, keys: u32, seconds: u32) -> Value {
     let mut scenario = store(&replicated("single", 1), rate, keys, seconds);
     scenario["requests"] =
         json!({ "look": { "keys": keys }, "gift": { "keys": keys, "does": "write" } });
@@ -314,30 +315,30 @@ fn pairs(rate: u32, keys: u32, seconds: u32) -> Value {
 
 #[test]
 #[ignore = "needs a build that counts"]
-fn with_the_transactions_of_a_router() {
-    grows_by(TWICE, &pairs(200, 20, 10), &pairs(200, 20, 20));
-    grows_by(TWICE, &pairs(200, 20, 10), &pairs(400, 40, 10));
+fn scales_with_cross_shard_transactions() {
+    assert_growth(LINEAR, &cross_shard(200, 20, 10), &cross_shard(200, 20, 20));
+    assert_growth(LINEAR, &cross_shard(200, 20, 10), &cross_shard(400, 40, 10));
 }
 
 /// While the shards are far away, many readers share the lock of a key.
 #[test]
 #[ignore = "needs a build that counts"]
-fn with_the_holders_of_a_lock() {
-    let with = |rate| {
-        let mut scenario = pairs(rate, 2, 5);
+fn scales_with_lock_holders() {
+    let scaled = |rate| {
+        let mut scenario = cross_shard(rate, 2, 5);
         scenario["workload"]["users"]["mix"]["requests"] = json!(["look"]);
         scenario["network"] = json!({ "latency": "1s" });
         scenario
     };
-    grows_by(TWICE, &with(500), &with(1000));
+    assert_growth(LINEAR, &scaled(500), &scaled(1000));
 }
 
 /// A request costs a step for each author that its user depends on, a small part of all, and none for the length of their histories.
 #[test]
 #[ignore = "needs a build that counts"]
-fn with_the_dependencies_of_writes() {
+fn scales_with_causal_dependencies() {
     for mode in ["quorum", "multi-leader"] {
-        let with = |users: u32, seconds| {
+        let scaled = |users: u32, seconds| {
             let mut scenario = store(
                 &json!({ "mode": mode, "dependencies": true }),
                 200,
@@ -347,15 +348,15 @@ fn with_the_dependencies_of_writes() {
             scenario["workload"]["users"]["users"] = json!(users);
             scenario
         };
-        grows_by(TWICE, &with(10, 10), &with(10, 20));
-        grows_by(SAME, &with(10, 10), &with(20, 10));
+        assert_growth(LINEAR, &scaled(10, 10), &scaled(10, 20));
+        assert_growth(CONSTANT, &scaled(10, 10), &scaled(20, 10));
     }
 }
 
 #[test]
 #[ignore = "needs a build that counts"]
-fn with_the_transactions_of_a_coordinator() {
-    let with = |times: u32| {
+fn scales_with_coordinator_transactions() {
+    let scaled = |times: u32| {
         let participant = json!({ "kind": "participant", "accounts": 50 * times });
         json!({
             "v": 1,
@@ -370,13 +371,13 @@ fn with_the_transactions_of_a_coordinator() {
             } },
         })
     };
-    grows_by(TWICE, &with(1), &with(2));
+    assert_growth(LINEAR, &scaled(1), &scaled(2));
 }
 
 #[test]
 #[ignore = "needs a build that counts"]
-fn with_the_nodes() {
-    let with = |pairs: u32| {
+fn scales_with_node_count() {
+    let scaled = |pairs: u32| {
         let mut scenario = service(1, 1, 5);
         let app = scenario["nodes"]["app"].clone();
         for pair in 0..pairs {
@@ -387,12 +388,12 @@ fn with_the_nodes() {
         }
         scenario
     };
-    grows_by(TWICE, &with(40), &with(80));
+    assert_growth(LINEAR, &scaled(40), &scaled(80));
 }
 
 #[test]
 #[ignore = "needs a build that counts"]
-fn with_the_faults() {
+fn scales_with_fault_count() {
     let kinds: [fn(u32) -> Value; 5] = [
         |at| json!({ "fault": "restart", "at": format!("{at}ms"), "boot": "2ms", "target": "app/1" }),
         |at| json!({ "fault": "pause", "at": format!("{at}ms"), "lasts": "2ms", "target": "app/2" }),
@@ -401,29 +402,29 @@ fn with_the_faults() {
         |at| json!({ "fault": "rollout", "at": format!("{at}ms"), "serve": 0, "boot": "2ms", "target": "app/5" }),
     ];
     for kind in kinds {
-        let with = |count: u32| {
+        let scaled = |count: u32| {
             let faults = (0..count).map(|number| kind(number * 10));
             with_faults(service(200, 100, 10), faults.collect())
         };
-        grows_by(TWICE, &with(400), &with(800));
+        assert_growth(LINEAR, &scaled(400), &scaled(800));
     }
 }
 
 #[test]
 #[ignore = "needs a build that counts"]
-fn with_the_processes_that_fail_at_random() {
-    let with = |replicas| {
+fn scales_with_random_outages() {
+    let scaled = |replicas| {
         let outages = json!({ "fault": "outages", "at": "0s", "target": "app", "mttf": "100ms", "mttr": "100ms" });
         with_faults(service(10, replicas, 5), vec![outages])
     };
-    grows_by(TWICE, &with(500), &with(1000));
+    assert_growth(LINEAR, &scaled(500), &scaled(1000));
 }
 
-/// A crash looks at what the process had under way, not at what others have.
+/// A crash visits only the in-flight work of the crashed process.
 #[test]
 #[ignore = "needs a build that counts"]
-fn with_what_others_have_under_way() {
-    let with = |work: &str| {
+fn crash_cost_ignores_work_in_flight_elsewhere() {
+    let scaled = |work: &str| {
         let restarts = (0..1000).map(|number| {
             json!({ "fault": "restart", "at": format!("{}ms", number * 10), "boot": "2ms", "target": "app/1" })
         });
@@ -437,15 +438,15 @@ fn with_what_others_have_under_way() {
         scenario["workload"]["others"] = json!({ "loop": "open", "to": "slow", "rate": "1000/s" });
         scenario
     };
-    grows_by(SAME, &with("2s"), &with("4s"));
+    assert_growth(CONSTANT, &scaled("2s"), &scaled("4s"));
 }
 
 /// A restart reads a checkpoint and the log since then, not all that was ever written.
 #[test]
 #[ignore = "needs a build that counts"]
-fn with_the_restarts_of_a_store() {
+fn scales_with_store_restarts() {
     for mode in ["single", "quorum", "leader-follower", "raft", "multi-paxos"] {
-        let with = |seconds: u32| {
+        let scaled = |seconds: u32| {
             json!({
                 "v": 1,
                 "duration": format!("{seconds}s"),
@@ -457,18 +458,18 @@ fn with_the_restarts_of_a_store() {
                 "faults": [{ "fault": "outages", "at": "0s", "target": "db", "mttf": "900ms", "mttr": "100ms" }],
             })
         };
-        grows_by(TWICE, &with(1000), &with(2000));
+        assert_growth(LINEAR, &scaled(1000), &scaled(2000));
     }
 }
 
 /// The new leader of a database, lock service, orchestrator or coordinator reads only the records since its last recovery.
 #[test]
 #[ignore = "needs a build that counts"]
-fn with_the_failovers_of_a_log() {
-    let all: Vec<Value> = serde_json::from_str(include_str!("recovering.json")).expect("JSON");
-    for mut nodes in all {
+fn scales_with_log_failovers() {
+    let cases: Vec<Value> = serde_json::from_str(include_str!("recovering.json")).expect("JSON");
+    for mut nodes in cases {
         nodes["users"] = json!({ "kind": "client" });
-        let with = |seconds: u32| {
+        let scaled = |seconds: u32| {
             json!({
                 "v": 1,
                 "duration": format!("{seconds}s"),
@@ -477,6 +478,6 @@ fn with_the_failovers_of_a_log() {
                 "faults": [{ "fault": "outages", "at": "0s", "target": "log", "mttf": "2s", "mttr": "100ms" }],
             })
         };
-        grows_by(TWICE, &with(1000), &with(2000));
+        assert_growth(LINEAR, &scaled(1000), &scaled(2000));
     }
 }

@@ -29,10 +29,10 @@ use links::{CACHE, CALL, SAGA};
 /// Zones in three regions.
 const ZONES: [&str; 5] = ["eu/a", "eu/b", "us/a", "us/b", "asia/a"];
 
-/// The cache that stands aside.
+/// The name of the cache-aside node.
 const ASIDE: &str = "aside";
 
-/// The limit that all share.
+/// The name of the shared rate limiter.
 const LIMITER: &str = "limiter";
 
 /// Work times, latencies and think times.
@@ -57,32 +57,32 @@ struct Architecture {
     workload: Map<String, Value>,
 }
 
-/// The architecture of a seed.
+/// Generates the random architecture for a seed.
 pub fn architecture(seed: u64) -> Document {
-    let mut made = Architecture {
+    let mut builder = Architecture {
         dice: Dice::new(seed),
         nodes: Map::new(),
         calls: Map::new(),
         links: Map::new(),
         workload: Map::new(),
     };
-    let mut served = made.stores();
-    served.extend(made.caches());
-    served.extend(made.sagas());
-    made.limiter();
-    made.ledger();
-    let servers = made.services(&served);
-    let entries = made.balancers(&servers);
-    made.clients(&entries);
-    let network = made.network();
-    let mut faults = made.faults();
-    // Last, so that the rest stays as it was before there were any.
-    faults.extend(made.partitions());
-    made.protocols();
-    faults.extend(made.events());
-    faults.extend(made.sourcing());
-    faults.extend(made.connections());
-    faults.extend(made.behind_participant());
+    let mut served = builder.stores();
+    served.extend(builder.caches());
+    served.extend(builder.sagas());
+    builder.limiter();
+    builder.ledger();
+    let servers = builder.services(&served);
+    let entries = builder.balancers(&servers);
+    builder.clients(&entries);
+    let network = builder.network();
+    let mut faults = builder.faults();
+    // Drawn last, so that earlier random draws and their frozen digests are unaffected.
+    faults.extend(builder.partitions());
+    builder.protocols();
+    faults.extend(builder.events());
+    faults.extend(builder.sourcing());
+    faults.extend(builder.connections());
+    faults.extend(builder.participant_backends());
     labs::document(json!({
         "v": 1,
         "duration": "2s",
@@ -92,10 +92,10 @@ pub fn architecture(seed: u64) -> Document {
             "buy": { "does": "write", "share": 2, "keys": 7, "priority": 3 },
             "look": { "share": 5, "keys": 30, "skew": 1.0 }
         },
-        "nodes": made.nodes,
-        "calls": made.calls,
+        "nodes": builder.nodes,
+        "calls": builder.calls,
         "network": network,
-        "workload": made.workload,
+        "workload": builder.workload,
         "faults": faults,
     }))
 }
@@ -141,13 +141,13 @@ impl Architecture {
         names
     }
 
-    /// All orchestrators may carry out their steps by the other protocol.
+    /// May switch the orchestrators from sagas to an atomic commit protocol.
     fn protocols(&mut self) {
         let protocol = self.dice.pick(&["saga", "two-phase", "three-phase"]);
         let nodes = self.nodes.iter_mut();
         for (_, node) in nodes.filter(|(name, _)| name.starts_with("saga")) {
             node["protocol"] = json!(protocol);
-            // It takes no luck, so that the rest stays as it was.
+            // Derived without a random draw, so that later draws are unaffected.
             let concurrency = node["concurrency"].as_u64().unwrap_or_default();
             if protocol == "saga" {
                 node["at_once"] = json!(concurrency % 2 == 0);
@@ -330,7 +330,7 @@ impl Architecture {
         }
     }
 
-    /// Balancers before some nodes that serve. Returns the entries for clients.
+    /// Adds load balancers in front of some servers. Returns the entry points for clients.
     fn balancers(&mut self, servers: &[String]) -> Vec<String> {
         let mut entries = servers.to_vec();
         for index in 0..self.dice.between(0, 2) {
@@ -355,7 +355,7 @@ impl Architecture {
     fn clients(&mut self, entries: &[String]) {
         for index in 0..self.dice.between(1, 3) {
             let name = format!("client-{index}");
-            // The last entries are balancers, or services with calls: more happens there.
+            // Prefer the last entry points: balancers and services with calls exercise more of the system.
             let near = &entries[entries.len().saturating_sub(3)..];
             let to = self.dice.pick(near);
             let zone = self.dice.pick(&ZONES);

@@ -1,4 +1,4 @@
-//! Steps of a program, counted.
+//! Counts the steps of a program, as a deterministic measure of its cost.
 //!
 //! A program that is compiled with `-C instrument-coverage` counts how often each of its branches is entered, and at its
 //! end writes the counters to the file that `LLVM_PROFILE_FILE` names. Their sum is the number of steps: the same at
@@ -33,8 +33,8 @@ pub fn steps_of(test: &str, variable: &str, value: &str) -> u64 {
     // Tests run on several threads of one process.
     let (process, thread) = (process::id(), thread::current().id());
     let file = env::temp_dir().join(format!("netsplit-{process}-{thread:?}.profraw"));
-    let own = env::current_exe().expect("a test has a binary");
-    let run = Command::new(own)
+    let executable = env::current_exe().expect("a test has a binary");
+    let run = Command::new(executable)
         .args([test, "--exact", "--ignored", "--nocapture"])
         .env(variable, value)
         .env("LLVM_PROFILE_FILE", &file)
@@ -43,8 +43,8 @@ pub fn steps_of(test: &str, variable: &str, value: &str) -> u64 {
     let counters = fs::read(&file);
     // Removed also after a failure: a later run of the same name would add to the file.
     let _ = fs::remove_file(&file);
-    let said = String::from_utf8_lossy(&run.stderr);
-    assert!(run.status.success(), "{test} fails: {said}");
+    let stderr = String::from_utf8_lossy(&run.stderr);
+    assert!(run.status.success(), "{test} fails: {stderr}");
     sum_of(&counters.expect("nothing was counted: run `cargo xtask test growth`"))
 }
 
@@ -56,7 +56,7 @@ fn sum_of(bytes: &[u8]) -> u64 {
     };
     let header: Vec<_> = (0..HEADER).map(|place| number(place * 8)).collect();
     assert_eq!(header[0], MAGIC, "a file of counters");
-    // The upper half of this number says how the counters were made.
+    // The upper 32 bits of the version field are instrumentation flags.
     let version = header[1] & u64::from(u32::MAX);
     assert_eq!(
         version, VERSION,

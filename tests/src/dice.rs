@@ -1,8 +1,8 @@
-//! Dice for tests: the throws depend on the seed alone, natively and in the browser.
+//! A seeded random generator for tests, identical natively and in the browser.
 
 use netsplit_core::luck::{Draw, DrawKey, Entity, Luck, Purpose, Seed};
 
-/// A sequence of throws.
+/// A deterministic random number generator.
 #[derive(Clone, Debug)]
 pub struct Dice {
     luck: Luck,
@@ -10,7 +10,7 @@ pub struct Dice {
 }
 
 impl Dice {
-    /// The dice of a seed.
+    /// Creates a generator from a seed.
     pub fn new(seed: u64) -> Self {
         Self {
             luck: Luck::new(Seed(seed)),
@@ -42,11 +42,11 @@ impl Dice {
         self.draw().uniform()
     }
 
-    /// One of several.
+    /// Picks a random element.
     ///
     /// # Panics
-    /// If there is none.
-    pub fn pick<T: Clone>(&mut self, all: &[T]) -> T {
-        all[self.draw().below(all.len() as u32) as usize].clone()
+    /// If `options` is empty.
+    pub fn pick<T: Clone>(&mut self, options: &[T]) -> T {
+        options[self.draw().below(options.len() as u32) as usize].clone()
     }
 }

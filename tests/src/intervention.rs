@@ -1,10 +1,10 @@
-//! Interventions of every kind that a person at the page can make.
+//! Every kind of fault and live setting that a user can inject in the playground.
 
 use netsplit_core::params::Kind;
 use netsplit_core::scenario::{ControlState, Document, Editor, Scenario, apply, parameters};
 use serde_json::{Value, json};
 
-/// An intervention.
+/// A fault or setting change injected during a run.
 #[derive(Clone, Debug)]
 pub struct Intervention {
     /// Description, for the message of a failed test.
@@ -83,8 +83,8 @@ pub fn live(document: &Document) -> Vec<ControlState> {
         .scenario()
         .expect("the document was accepted before");
     let places = places(&scenario).into_iter();
-    let all = places.flat_map(|place| parameters(document, document, &place));
-    all.filter(|parameter| parameter.live).collect()
+    let states = places.flat_map(|place| parameters(document, document, &place));
+    states.filter(|parameter| parameter.live).collect()
 }
 
 /// Paths of the parts with parameters that may be live.

@@ -1,4 +1,4 @@
-//! Runs of scenarios and labs, and their figures.
+//! Helpers that plan and run scenarios in tests.
 
 use std::sync::Arc;
 
@@ -15,7 +15,7 @@ use serde_json::Value;
 /// The plan of a document.
 ///
 /// # Errors
-/// Everything that is wrong with it.
+/// Every validation error in the scenario.
 pub fn plan(document: &Document) -> Result<Arc<Plan>, Issues> {
     Ok(Arc::new(experiment::plan(document)?))
 }

@@ -19,10 +19,10 @@ pub fn is_full() -> bool {
     std::env::var_os("NETSPLIT_FULL").is_some()
 }
 
-/// Seeds that a table over many runs is tested on: `few` on a change, unless the environment says otherwise with `NETSPLIT_SEEDS`.
+/// The number of seeds to test: `NETSPLIT_SEEDS` if it is set, or else `few`.
 ///
 /// # Panics
-/// If that is no number.
+/// If the variable is not a number.
 pub fn seeds(few: u32) -> u32 {
     let wanted = std::env::var("NETSPLIT_SEEDS").ok();
     wanted.map_or(few, |wanted| {

@@ -1,4 +1,4 @@
-//! Requirements on every refusal.
+//! Checks that error messages are fit for display.
 
 use netsplit_core::params::Issue;
 
@@ -7,15 +7,18 @@ use netsplit_core::params::Issue;
 /// # Panics
 /// If it is empty, too long to read, or has control characters.
 pub fn check(issue: &Issue) {
-    let said = issue.to_string();
+    let message = issue.to_string();
     assert!(
         !issue.problem.trim().is_empty(),
         "{} says nothing",
         issue.path
     );
-    assert!(said.chars().count() < 1000, "too long to read: {said}");
     assert!(
-        !said.chars().any(char::is_control),
-        "not fit to be shown: {said:?}"
+        message.chars().count() < 1000,
+        "too long to read: {message}"
+    );
+    assert!(
+        !message.chars().any(char::is_control),
+        "not fit to be shown: {message:?}"
     );
 }

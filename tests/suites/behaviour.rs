@@ -61,7 +61,7 @@ fn problem(case: &Value) -> Option<String> {
                 optional
                     .into_iter()
                     .flatten()
-                    .all(|own| own["want"] != *want)
+                    .all(|slo| slo["want"] != *want)
             });
             for (key, holds) in [("fails", Holds::No), ("inconclusive", Holds::Undecided)] {
                 for id in case[key].as_array().into_iter().flatten() {
@@ -83,7 +83,11 @@ fn problem(case: &Value) -> Option<String> {
             }
             broken.extend(exceeded(case, &run.summary));
             if let Some(notice) = case["notice"].as_str()
-                && !run.summary.notices.iter().any(|own| own.contains(notice))
+                && !run
+                    .summary
+                    .notices
+                    .iter()
+                    .any(|reported| reported.contains(notice))
             {
                 broken.push((notice.to_owned(), "expected this notice".to_owned()));
             }

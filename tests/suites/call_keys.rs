@@ -1,4 +1,4 @@
-//! No key of a call is lost without a word: an export writes or reports it, and an import replaces it or lists it as kept.
+//! No call setting is silently dropped: an export writes or reports it, and an import replaces it or lists it as kept.
 
 #![expect(clippy::unwrap_used, reason = "a helper fails its test")]
 
@@ -137,7 +137,7 @@ fn the_cases_cover_the_schema() {
         &mut keys,
     );
     assert!(keys.len() > 80, "{keys:?}");
-    keys.retain(|key| cases.iter().all(|(own, ..)| own != key));
+    keys.retain(|key| cases.iter().all(|(covered, ..)| covered != key));
     assert_eq!(keys, [""; 0]);
 }
 
@@ -147,16 +147,16 @@ fn every_key_is_exported_or_reported() {
     let mut lost = Vec::new();
     for (key, before, after) in cases() {
         for (name, format) in Format::ALL {
-            let [before, after] = [&before, &after].map(|own| {
-                let made = export_selected(own, format, &|_| true).unwrap();
+            let [before, after] = [&before, &after].map(|document| {
+                let exported = export_selected(document, format, &|_| true).unwrap();
                 let is_remark = |line: &&str| line.starts_with(['#', '/']);
                 (
-                    made.text.lines().filter(is_remark).collect::<String>()
-                        + &made.notes.join("\n"),
-                    made,
+                    exported.text.lines().filter(is_remark).collect::<String>()
+                        + &exported.notes.join("\n"),
+                    exported,
                 )
             });
-            // Sizes are no policy.
+            // Message sizes are not call policies.
             if before.1 == after.1 && !names(&after.0, &key) && !key.ends_with("_size") {
                 lost.push(format!("{key} in {name}"));
             }
@@ -180,8 +180,8 @@ fn every_key_is_merged_or_listed() {
             import_with(text, &ImportOptions::default()).unwrap(),
         );
         for (key, before, after) in cases() {
-            let [before, after] =
-                [before, after].map(|own| WholeCall::of(&own.scenario().unwrap(), "web->shop"));
+            let [before, after] = [before, after]
+                .map(|document| WholeCall::of(&document.scenario().unwrap(), "web->shop"));
             let merged = merge(&import, format, "web->shop", &after).unwrap();
             let set: Vec<_> = merged
                 .settings

@@ -17,7 +17,7 @@ fn graded(challenge: &Document, solution: &Document) -> Result<Grade, Issues> {
 
 fn has_warning(grade: &Grade) -> bool {
     let mut requirements = grade.requirements.iter();
-    grade.passed && requirements.any(|one| !one.warnings.is_empty())
+    grade.passed && requirements.any(|requirement| !requirement.warnings.is_empty())
 }
 
 /// Applies a setting or a workspace edit.
@@ -64,11 +64,11 @@ fn with(document: &Document, path: &str, value: Value) -> Document {
 
 #[test]
 fn each_path_has_three_challenges_and_ends_in_the_workspace() {
-    let mut all = presets::challenges().iter();
+    let mut challenges = presets::challenges().iter();
     for path in LEARNING_PATHS {
         assert_eq!(path.challenges.len(), 3);
         for (index, (id, title)) in path.challenges.iter().enumerate() {
-            let start = all
+            let start = challenges
                 .next()
                 .expect("the challenge and its solution are valid")
                 .document();
@@ -87,7 +87,7 @@ fn each_path_has_three_challenges_and_ends_in_the_workspace() {
                 scenario
                     .controls
                     .iter()
-                    .all(|one| !locks.is_locked(&one.name)),
+                    .all(|control| !locks.is_locked(&control.name)),
                 "{id}"
             );
             assert!(
@@ -103,7 +103,7 @@ fn each_path_has_three_challenges_and_ends_in_the_workspace() {
             );
         }
     }
-    assert_eq!(all.next(), None);
+    assert_eq!(challenges.next(), None);
 }
 
 #[test]
@@ -160,7 +160,7 @@ fn only_solutions_pass_when_their_links_are_graded() {
 
 /// Settings that make a challenge easier without improving its design.
 fn easier_settings(start: &Document) -> Vec<(String, Value)> {
-    let mut all = json!({
+    let mut settings = json!({
         "global.load": 0.1, "duration": "4.5s", "warm_up": "10.5s", "cool_down": "10.5s", "network.latency": "0ms",
         "faults": [], "faults.0.enabled": false, "faults.0.lasts": "1ms", "objectives": [{ "want": "conservation" }],
         "nodes.free": { "kind": "service", "price": "$0" }, "nodes.cache": { "kind": "cache" },
@@ -171,21 +171,22 @@ fn easier_settings(start: &Document) -> Vec<(String, Value)> {
         .expect("the challenge and its solution are valid");
     for name in scenario.nodes.keys() {
         if scenario.workload.contains_key(name) {
-            all[format!("workload.{name}.rate")] = json!("1/s");
+            settings[format!("workload.{name}.rate")] = json!("1/s");
             continue;
         }
-        all[format!("nodes.{name}")] = Value::Null;
-        all[format!("nodes.{name}.price")] = json!("$0");
-        all[format!("nodes.{name}.concurrency")] = json!(999);
+        settings[format!("nodes.{name}")] = Value::Null;
+        settings[format!("nodes.{name}.price")] = json!("$0");
+        settings[format!("nodes.{name}.concurrency")] = json!(999);
         match start.get(&format!("nodes.{name}.handlers")) {
-            Some(_) => all[format!("nodes.{name}.handlers.any")] = json!([{ "work": "0ms" }]),
-            None => all[format!("nodes.{name}.fsync")] = json!("0.01ms"),
+            Some(_) => settings[format!("nodes.{name}.handlers.any")] = json!([{ "work": "0ms" }]),
+            None => settings[format!("nodes.{name}.fsync")] = json!("0.01ms"),
         }
     }
     for call in scenario.calls.keys() {
-        all[format!("calls.{call}.fallback")] = json!("static");
+        settings[format!("calls.{call}.fallback")] = json!("static");
     }
-    all.as_object()
+    settings
+        .as_object()
         .expect("the challenge and its solution are valid")
         .clone()
         .into_iter()
@@ -198,7 +199,7 @@ fn shortcuts_are_refused_even_in_a_link_that_carries_the_whole_challenge() {
     for preset in presets::challenges() {
         let start = preset.document();
         let assert_refused = |name: &str, easier: &Document| {
-            // Such a link is its own original.
+            // Such a link carries the edited scenario as both the challenge and the solution.
             let error = graded(easier, easier).expect_err(name).to_string();
             let is_about_the_rules =
                 error.contains("this challenge") || error.contains("challenge.editable");
@@ -267,7 +268,7 @@ fn example() -> Document {
 }
 
 #[test]
-fn an_own_challenge_is_graded_and_identified_by_its_locked_part() {
+fn a_custom_challenge_is_graded_and_identified_by_its_locked_part() {
     let start = example();
     let steps = "nodes.app.replicas=2; calls.users->app.retry.attempts=2; nodes.app.label=Shop";
     let solution = after_steps(&start, steps).expect("the challenge and its solution are valid");
@@ -300,8 +301,8 @@ fn an_inconclusive_slo_or_a_fault_without_a_target_is_no_pass() {
     let events = presets::named("challenge-fast-checkout")
         .expect("the challenge and its solution are valid")
         .document();
-    let own = with(&events, "id", Value::Null);
-    let idle = with(&own, "objectives", json!([{ "want": "no-event-lost" }]));
+    let custom = with(&events, "id", Value::Null);
+    let idle = with(&custom, "objectives", json!([{ "want": "no-event-lost" }]));
     let grade = graded(&idle, &idle).expect("the challenge and its solution are valid");
     assert_eq!(
         (grade.passed, grade.requirements[0].runs[0].0),

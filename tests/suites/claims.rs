@@ -10,10 +10,10 @@ use netsplit_core::summary::Holds;
 use rayon::prelude::*;
 
 /// Seeds for each claim, unless the environment says otherwise.
-const FEW: u32 = 10;
+const DEFAULT_SEEDS: u32 = 10;
 
 /// Seeds that settle a claim in the default tests, if it agrees with all of them.
-const FIRST: u32 = 2;
+const SCREENING_SEEDS: u32 = 2;
 
 /// The labs that are tested: all, unless the environment names one.
 pub(super) fn labs() -> Vec<Preset> {
@@ -72,15 +72,23 @@ fn every_lab_claims_what_its_cure_improves() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn every_claim_of_every_preset_holds_over_its_seeds() {
-    let (labs, most) = (labs(), netsplit_tests::seeds(FEW));
-    let first = if most > FEW { most } else { FIRST };
+    let (labs, max_seeds) = (labs(), netsplit_tests::seeds(DEFAULT_SEEDS));
+    let first = if max_seeds > DEFAULT_SEEDS {
+        max_seeds
+    } else {
+        SCREENING_SEEDS
+    };
     let mut groups = Vec::new();
     for (lab, preset) in labs.iter().enumerate() {
         let document = preset.document();
-        let own = ClaimGroup::all(&document, |claim| claim.seeds.min(most))
+        let lab_groups = ClaimGroup::all(&document, |claim| claim.seeds.min(max_seeds))
             .unwrap_or_else(|issues| panic!("{}: {issues}", preset.id));
         let scenario = document.scenario().expect("a preset");
-        groups.extend(own.into_iter().map(|group| (lab, scenario.clone(), group)));
+        groups.extend(
+            lab_groups
+                .into_iter()
+                .map(|group| (lab, scenario.clone(), group)),
+        );
     }
     let runs: Vec<(usize, ClaimRun)> = groups
         .par_iter()
@@ -90,10 +98,10 @@ fn every_claim_of_every_preset_holds_over_its_seeds() {
         })
         .collect();
     let results = labs.iter().enumerate().flat_map(|(lab, preset)| {
-        let own = runs.iter().filter(|(of, _)| *of == lab);
-        let own: Vec<_> = own.map(|(_, run)| *run).collect();
+        let lab_runs = runs.iter().filter(|(run_lab, _)| *run_lab == lab);
+        let lab_runs: Vec<_> = lab_runs.map(|(_, run)| *run).collect();
         let claims = &preset.document().scenario().expect("a preset").claims;
-        let results = claim_results(claims, &own);
+        let results = claim_results(claims, &lab_runs);
         results
             .into_iter()
             .map(|result| line(preset, &result))

@@ -1,20 +1,20 @@
 //! Sagas and commit protocols under each kind of fault, while both services refuse some transfers.
 //!
-//! Every fault ends, so each transfer must end too, whole or not at all. `NETSPLIT_SEEDS=100` tries more seeds.
+//! Every fault is temporary, so each transfer must commit or abort atomically. `NETSPLIT_SEEDS=100` tries more seeds.
 
 use netsplit_core::scenario::Document;
 use netsplit_tests::dice::Dice;
 use netsplit_tests::labs;
 use serde_json::{Value, json};
 
-/// Number of seeds that must all keep the promises, on a change.
+/// The default number of seeds on which every guarantee must hold.
 const SEEDS: u32 = 6;
 
-/// What a fault leaves in doubt is decided: the last one ends more than 4 s before the run does. Some may be in doubt at the very end,
-/// since two transactions can each lock what the other needs, until their coordinator gives up.
+/// In-doubt transactions are resolved, because the last fault ends more than 4 s before the run. Some may be in doubt at the very
+/// end, since two transactions can deadlock until their coordinator times out.
 const DECIDED: &str = "in_doubt <= 4s";
 
-/// The protocols, each with its promises. Three-phase commit makes none where messages are lost.
+/// The protocols, each with its guarantees. Three-phase commit has none under message loss.
 const PROTOCOLS: [(&str, &[&str]); 3] = [
     (
         "saga",
@@ -34,7 +34,7 @@ fn faults() -> [Value; 4] {
 }
 
 /// Transfers from one service to another, and a fault at three random moments.
-fn scenario(protocol: &str, promises: &[&str], fault: &Value, seed: u32) -> Document {
+fn scenario(protocol: &str, guarantees: &[&str], fault: &Value, seed: u32) -> Document {
     let mut dice = Dice::new(u64::from(seed));
     let faults = [500, 1300, 2100].map(|start| {
         let mut fault = fault.clone();
@@ -43,7 +43,7 @@ fn scenario(protocol: &str, promises: &[&str], fault: &Value, seed: u32) -> Docu
         fault
     });
     let service = json!({ "kind": "participant", "accounts": 50, "balance": 100_000, "refuse": "15%", "work": "exp(3ms)", "fsync": "exp(2ms)" });
-    let objectives: Vec<_> = promises
+    let objectives: Vec<_> = guarantees
         .iter()
         .map(|want| json!({ "want": want }))
         .collect();
@@ -74,11 +74,11 @@ fn scenario(protocol: &str, promises: &[&str], fault: &Value, seed: u32) -> Docu
 }
 
 #[test]
-fn every_transfer_ends_whole_or_not_at_all() {
-    for (protocol, promises) in PROTOCOLS {
+fn every_transfer_completes_atomically() {
+    for (protocol, guarantees) in PROTOCOLS {
         for fault in faults() {
             for seed in 1..=netsplit_tests::seeds(SEEDS) {
-                let run = labs::run(&scenario(protocol, promises, &fault, seed), seed);
+                let run = labs::run(&scenario(protocol, guarantees, &fault, seed), seed);
                 let broken = labs::broken(&run);
                 assert!(
                     broken.is_empty(),
@@ -91,7 +91,7 @@ fn every_transfer_ends_whole_or_not_at_all() {
 
 /// Two faults hit the store of a service, which then restarts, and knows only what the store returns.
 #[test]
-fn transfers_are_whole_on_stores_that_keep_what_they_confirm() {
+fn transfers_are_atomic_on_durable_stores() {
     let restart = json!({ "fault": "crash", "target": "b", "at": "2500ms", "lasts": "50ms" });
     for mode in ["single", "quorum", "raft", "paxos", "multi-paxos"] {
         for fault in [
@@ -99,8 +99,8 @@ fn transfers_are_whole_on_stores_that_keep_what_they_confirm() {
             json!({ "fault": "cut", "from": ["db/1"] }),
         ] {
             for seed in 1..=netsplit_tests::seeds(SEEDS) {
-                let promises = ["atomic", DECIDED, "availability >= 10%"];
-                let mut document = scenario("two-phase", &promises, &fault, seed);
+                let guarantees = ["atomic", DECIDED, "availability >= 10%"];
+                let mut document = scenario("two-phase", &guarantees, &fault, seed);
                 let store = json!({ "kind": "store", "replication": { "mode": mode } });
                 for (path, value) in [
                     ("nodes.db", store),

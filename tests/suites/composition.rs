@@ -62,8 +62,9 @@ fn run(scenario: &Value) -> Result<Summary, Issues> {
 /// The results that every run has. A setting's own metrics do not count as an effect.
 fn results(summary: &Summary) -> String {
     let metrics = summary.metrics.iter();
-    let metrics = metrics.filter(|own| ["availability", "mean", "cost"].contains(&own.id.as_str()));
-    let metrics: Vec<_> = metrics.map(|own| own.value).collect();
+    let metrics =
+        metrics.filter(|metric| ["availability", "mean", "cost"].contains(&metric.id.as_str()));
+    let metrics: Vec<_> = metrics.map(|metric| metric.value).collect();
     let attempts: Vec<_> = summary.routes.iter().map(|route| route.attempts).collect();
     format!("{metrics:?} {attempts:?} {:?}", summary.nodes)
 }
@@ -78,8 +79,8 @@ impl Matrix {
 
     /// Each node kind with the schemas of its keys.
     fn kinds(&self) -> impl Iterator<Item = (&str, &Value)> {
-        let all = &self.schema["properties"]["nodes"]["additionalProperties"]["oneOf"];
-        all.as_array().expect("a list").iter().map(|kind| {
+        let variants = &self.schema["properties"]["nodes"]["additionalProperties"]["oneOf"];
+        variants.as_array().expect("a list").iter().map(|kind| {
             let keys = &kind["properties"];
             (keys["kind"]["const"].as_str().expect("a name"), keys)
         })
@@ -141,29 +142,29 @@ impl Matrix {
             setting.get("call").is_some() || role != Role::Option && !key.ends_with("_size");
         let route = call.as_deref().filter(|_| needs_policies);
         let without = self.scenario(entry["system"].as_str()?, target, route, setting);
-        let mut with = without.clone();
-        with[section][name][key] = setting["value"].clone();
+        let mut with_setting = without.clone();
+        with_setting[section][name][key] = setting["value"].clone();
         let path = format!("{section}.{name}.{key}");
-        let with = match run(&with) {
+        let with_setting = match run(&with_setting) {
             Ok(summary) => summary,
             Err(issues) => {
                 let whole_call = call.as_ref().map(|call| format!("calls.{call}"));
-                let own = issues.0.iter().find(|issue| {
+                let issue = issues.0.iter().find(|issue| {
                     issue.path.starts_with(&path) || Some(&issue.path) == whole_call.as_ref()
                 });
-                let own = own.unwrap_or_else(|| panic!("{path} with {kind}: {issues}"));
-                return Some(format!("refused | {}", own.problem));
+                let issue = issue.unwrap_or_else(|| panic!("{path} with {kind}: {issues}"));
+                return Some(format!("refused | {}", issue.problem));
             }
         };
         let without =
             run(&without).unwrap_or_else(|issues| panic!("{kind} without {path}: {issues}"));
         let shown = netsplit_core::internal::standard_path(&path);
-        let notice = with
+        let notice = with_setting
             .notices
             .iter()
             .find(|notice| notice.starts_with(&shown));
         let notice = notice.and_then(|notice| notice.split_once(": "));
-        if results(&with) == results(&without) {
+        if results(&with_setting) == results(&without) {
             let (_, notice) =
                 notice.unwrap_or_else(|| panic!("{path} with {kind} has no effect, and no notice"));
             return Some(format!("reported | {notice}"));
@@ -245,6 +246,6 @@ fn every_combination_has_an_effect_or_a_reason_and_the_manual_lists_it() {
     if env::var_os("UPDATE_DOCS").is_some_and(|value| value == "1") {
         fs::write(file, &page).expect("the manual is writable");
     }
-    let is_current = fs::read_to_string(file).is_ok_and(|found| found == page);
+    let is_current = fs::read_to_string(file).is_ok_and(|on_disk| on_disk == page);
     assert!(is_current, "{file} is out of date; run `{COMMAND}`");
 }

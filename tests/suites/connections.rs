@@ -1,10 +1,10 @@
-//! Connections of pools outlive no process that they lead to or from, as far as the other side can know.
+//! A pooled connection closes when either end crashes, provided that the other end can detect it.
 
 use netsplit_core::vocabulary::Observed;
 use netsplit_tests::labs;
 use serde_json::{Value, json};
 
-/// Connections that the database has at the end, of three processes that keep five each.
+/// The database's open connections at the end of the run. Three callers keep five each.
 fn open_at_end(fault: &Value) -> Option<u32> {
     let recording = labs::record(
         &labs::document(json!({
@@ -29,12 +29,12 @@ fn open_at_end(fault: &Value) -> Option<u32> {
 }
 
 #[test]
-fn a_connection_ends_with_either_side_unless_a_host_is_gone() {
+fn a_crash_closes_connections_unless_the_host_is_lost() {
     for (fault, left) in [
         (json!({ "target": "app/9" }), 15),
         (json!({ "target": "app/1" }), 10),
         (json!({ "target": "app/1", "lasts": "1s" }), 15),
-        // Nobody tells the database, not even when the host is back.
+        // A lost host sends no reset, so its connections stay half-open at the database even after it returns.
         (json!({ "target": "app/1", "scope": "host" }), 15),
         (
             json!({ "target": "app/1", "scope": "host", "lasts": "1s" }),

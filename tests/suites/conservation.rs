@@ -24,7 +24,7 @@ const ARCHITECTURES: u64 = 300;
 const BUDGET: u64 = 40_000;
 
 /// Verdicts that hold for every system.
-const ALWAYS: [&str; 7] = [
+const INVARIANTS: [&str; 7] = [
     "conservation",
     "littles-law",
     "election-safety",
@@ -47,12 +47,12 @@ fn requests_are_conserved_in_random_architectures(sample: Sample) {
             .unwrap_or_else(|issues| panic!("{seed}: {issues}\n{}", document.pretty()));
         let recording = record(&document, u32::MAX);
         let verdicts = experiment::judge(&plan, &recording).verdicts;
-        // Three-phase commit takes whoever is silent for dead, and the faults here make others silent, too.
+        // Three-phase commit assumes that a silent process has crashed, which these faults violate.
         let may_tear = document.text().contains("\"three-phase\"");
         // Linearizability depends on the promises of stores and network; these verdicts do not.
         for verdict in verdicts
             .iter()
-            .filter(|verdict| ALWAYS.contains(&&*verdict.id))
+            .filter(|verdict| INVARIANTS.contains(&&*verdict.id))
             .filter(|verdict| verdict.id != "atomic" || !may_tear)
         {
             let is_excused =
@@ -74,7 +74,7 @@ fn requests_are_conserved_in_random_architectures(sample: Sample) {
 }
 property_test!(requests_are_conserved_in_random_architectures);
 
-/// Every event that was published is acknowledged, given up for a reason that was observed, or still at its broker, for each subscriber.
+/// For each subscriber, every published event is acknowledged, dropped for a recorded reason, or still at its broker.
 fn check_events(seed: u64, document: &Document, plan: &Arc<Plan>, recording: Recording) {
     let topics = document.get("nodes.events.topics").cloned();
     let Some(topics) = topics.as_ref().and_then(Value::as_object) else {
@@ -83,7 +83,7 @@ fn check_events(seed: u64, document: &Document, plan: &Arc<Plan>, recording: Rec
     let shape = &plan.shape;
     let broker = shape.node("events").expect("it has topics");
     if shape.topology.nodes[broker as usize].replicas > 1 {
-        // Between two leaders nobody has them in memory: the verdict on losses follows the log.
+        // During a failover no process has the events in memory. The verdict on lost events checks the log instead.
         return;
     }
     let subscribers = |topic: &str| {
@@ -117,7 +117,7 @@ fn check_events(seed: u64, document: &Document, plan: &Arc<Plan>, recording: Rec
     let mut rows = broker.rows.iter();
     let waiting = rows.find(|row| row.label == "event backlog");
     let waiting: usize = waiting.map_or(0, |row| row.value.parse().expect("a number"));
-    // One that is down keeps them on its disk. After a crash it may deliver again what had come to an end, if the disk did not know of it.
+    // A crashed broker keeps its events on disk, and may redeliver those whose acknowledgement was not yet durable.
     assert!(
         broker.status != "up" || open.len() <= waiting,
         "architecture {seed}: {} events have not come to an end, and the broker has {waiting}",
@@ -125,7 +125,7 @@ fn check_events(seed: u64, document: &Document, plan: &Arc<Plan>, recording: Rec
     );
 }
 
-fn the_same_seed_gives_the_same_recording_in_whatever_slices(sample: Sample) {
+fn a_recording_does_not_depend_on_the_slice_size(sample: Sample) {
     for seed in sample.of(0..ARCHITECTURES) {
         let document = architecture(seed);
         let digest = record(&document, u32::MAX).digest();
@@ -138,10 +138,10 @@ fn the_same_seed_gives_the_same_recording_in_whatever_slices(sample: Sample) {
         }
     }
 }
-property_test!(the_same_seed_gives_the_same_recording_in_whatever_slices);
+property_test!(a_recording_does_not_depend_on_the_slice_size);
 
-/// Parts that must be found in some of them.
-const PARTS: &[&str] = &[
+/// Features that must each occur in some architecture.
+const REQUIRED_FEATURES: &[&str] = &[
     "\"loop\":\"open\"",
     "\"loop\":\"closed\"",
     "\"ramp\"",
@@ -216,11 +216,11 @@ const PARTS: &[&str] = &[
 /// The architectures must be mixed, or the tests above would prove little.
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn random_architectures_have_something_of_everything() {
+fn random_architectures_cover_every_feature() {
     let texts: Vec<_> = (0..ARCHITECTURES)
         .map(|seed| architecture(seed).text())
         .collect();
-    for part in PARTS {
+    for part in REQUIRED_FEATURES {
         let having = texts.iter().filter(|text| text.contains(part)).count();
         assert!(
             having * 30 >= texts.len(),
@@ -240,31 +240,31 @@ fn open_attempts(recording: &Recording, route: usize) -> u64 {
         .expect("no more attempts end than begin")
 }
 
-/// True if a service makes calls that nobody waits for: they may be open when the request is long gone.
-fn calls_for_nobody(document: &Document, service: &str) -> bool {
+/// True if a service makes calls that it does not await, which may outlive their request.
+fn has_background_calls(document: &Document, service: &str) -> bool {
     let handlers = document.get(&format!("nodes.{service}.handlers"));
     handlers.is_some_and(|handlers| handlers.to_string().contains("\"async\""))
 }
 
 /// True if a call may wait between two attempts, with none in flight: for its back-off, or, in a truncated run, for the
 /// refusal of its breaker, which is an event of its own.
-fn waits(document: &Document, route: &str) -> bool {
+fn waits_between_attempts(document: &Document, route: &str) -> bool {
     let policy = |name: &str| document.get(&format!("calls.{route}.{name}"));
     let backs_off = policy("retry.backoff").is_some_and(|backoff| backoff == "exponential");
-    let has = |name: &str| policy(name).is_some_and(|policy| !policy.is_null());
+    let has_policy = |name: &str| policy(name).is_some_and(|policy| !policy.is_null());
     let gates = ["breaker", "bulkhead", "connections", "limit"];
-    backs_off || gates.into_iter().any(has)
+    backs_off || gates.into_iter().any(has_policy)
 }
 
-/// True if callers of a node tell it when they give up: its own calls may go on when the request has gone.
+/// True if a node's callers cancel requests. The node's outbound calls may then outlive their request.
 fn is_cancelled(document: &Document, node: &str) -> bool {
     let calls = document.get("calls").and_then(Value::as_object);
     let mut calls = calls.into_iter().flatten();
     calls.any(|(name, call)| name.ends_with(&format!("->{node}")) && call["cancel"] == true)
 }
 
-/// The most attempts that a call may have under way at once.
-fn at_once(document: &Document, route: &str) -> u64 {
+/// The maximum number of attempts of one call in flight.
+fn max_concurrent_attempts(document: &Document, route: &str) -> u64 {
     let hedge = document.get(&format!("calls.{route}.hedge"));
     1 + u64::from(hedge.is_some_and(|hedge| !hedge.is_null()))
 }
@@ -274,35 +274,39 @@ fn check_routes(seed: u64, document: &Document, plan: &Plan, recording: &Recordi
     let mut requests = 0;
     for (node, shape) in plan.shape.topology.nodes.iter().enumerate() {
         let routes = plan.shape.routes.iter().enumerate();
-        let own: Vec<_> = routes
+        let outgoing: Vec<_> = routes
             .filter(|(_, route)| route.from as usize == node)
             .map(|(index, _)| index)
             .collect();
-        let open: u64 = own
+        let open: u64 = outgoing
             .iter()
             .map(|index| open_attempts(recording, *index))
             .sum();
         let inside = recording.nodes[node].arrived - recording.nodes[node].left;
         let names = || {
-            own.iter()
+            outgoing
+                .iter()
                 .map(|index| &plan.shape.topology.routes[*index].name)
         };
-        let most = inside
+        let max_open = inside
             * names()
-                .map(|name| at_once(document, name))
+                .map(|name| max_concurrent_attempts(document, name))
                 .max()
                 .unwrap_or(1);
         let fits = match shape.kind.as_str() {
             _ if is_cancelled(document, &shape.name) => true,
-            "client" | "balancer" if most > inside || names().any(|name| waits(document, name)) => {
-                open <= most
+            "client" | "balancer"
+                if max_open > inside
+                    || names().any(|name| waits_between_attempts(document, name)) =>
+            {
+                open <= max_open
             }
             "client" | "balancer" => open == inside,
-            "service" if calls_for_nobody(document, &shape.name) => true,
+            "service" if has_background_calls(document, &shape.name) => true,
             // A step makes at most four calls at once.
-            "service" => open <= most * 4,
-            // Messages among the processes of a store are counted when they leave, and none has an outcome. A saga
-            // has at most one order under way, but goes on without a request when its orchestrator starts anew.
+            "service" => open <= max_open * 4,
+            // Messages within a store are counted when sent, and have no outcome. A saga has at most one command in
+            // flight, but resumes without a request when its orchestrator restarts.
             _ => true,
         };
         let name = &shape.name;

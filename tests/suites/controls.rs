@@ -95,7 +95,7 @@ fn the_printed_value_of_a_parameter_changes_nothing() {
         let scenario = document.scenario().expect("a preset");
         for place in places(&scenario).into_iter().chain(["faults".to_owned()]) {
             let listed = parameters(&document, &document, &place);
-            // The requests of a client are set in `workload`; apart from them it has names only.
+            // A client's traffic is set in `workload`, so its node has no numeric parameters.
             let bare = |name: &str| {
                 let node = scenario.nodes.get(name);
                 node.is_some_and(|node| kinds::of(node).traits().sends)
@@ -125,8 +125,8 @@ fn check_unchanged(preset: &Preset, document: &Document, state: &ControlState) {
     );
 }
 
-/// A setting that a person can choose.
-fn chosen(control: &ControlState, dice: &mut Dice) -> String {
+/// A random value that the control offers.
+fn random_setting(control: &ControlState, dice: &mut Dice) -> String {
     match &control.editor {
         Editor::Slider { kind, min, max, .. } => slider(*kind, *min, *max, dice.uniform()),
         Editor::Choice { .. }
@@ -146,17 +146,17 @@ fn links_carry_sampled_settings_of_the_controls(sample: Sample) {
             for place in 0..controls(&link.original, &link.original).len() {
                 // One by one, because a control may bound those after it.
                 let control = &controls(&link.document, &link.original)[place];
-                let text = chosen(control, &mut dice);
+                let text = random_setting(control, &mut dice);
                 link.document = changed(&link.document, &control.name, &text);
             }
             link.seed = dice.between(0, u32::MAX - 1);
-            check_journey(preset, &link);
+            check_round_trip(preset, &link);
         }
     }
 }
 property_test!(links_carry_sampled_settings_of_the_controls);
 
-fn check_journey(preset: &Preset, link: &Link) {
+fn check_round_trip(preset: &Preset, link: &Link) {
     let address = link.address();
     assert!(
         address.starts_with(&format!("?lab={}", preset.id)),
@@ -174,10 +174,10 @@ fn check_journey(preset: &Preset, link: &Link) {
     assert_eq!(arrived.address(), address);
 }
 
-/// Parts that may be left out, and would run with their defaults where they are added.
+/// An optional group of settings takes its defaults when it is added.
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn every_part_that_is_left_out_can_be_added_and_taken_away_again() {
+fn every_optional_group_can_be_added_and_removed() {
     for preset in presets::all() {
         let document = preset.document();
         let scenario = document.scenario().expect("a preset");
@@ -186,7 +186,7 @@ fn every_part_that_is_left_out_can_be_added_and_taken_away_again() {
             let parts = listed.filter(|state| state.editor == Editor::Part && state.text == "none");
             for part in parts.map(|part| part.name) {
                 let added = changed(&document, &part, "default");
-                // What cannot stand beside its neighbours is refused where it stands.
+                // A group that conflicts with a sibling setting is refused at their parent's path.
                 let (group, _) = part.rsplit_once('.').expect("parts stand in something");
                 let issues = labs::plan(&added).err().unwrap_or_default();
                 for issue in issues.0 {
@@ -196,9 +196,9 @@ fn every_part_that_is_left_out_can_be_added_and_taken_away_again() {
                         preset.id
                     );
                 }
-                let again = changed(&added, &part, "none");
+                let removed = changed(&added, &part, "none");
                 assert_eq!(
-                    again.scenario(),
+                    removed.scenario(),
                     document.scenario(),
                     "{}: {part}",
                     preset.id
@@ -239,7 +239,7 @@ fn none_does_not_fall_back_to_a_default() {
     assert!(
         shown
             .iter()
-            .any(|own| own.name == "ttl" && own.text == "none")
+            .any(|control| control.name == "ttl" && control.text == "none")
     );
     let written = netsplit_core::params::Field::write(&*document.scenario().unwrap());
     assert_eq!(

@@ -1,112 +1,112 @@
-//! Promises of events by their way of delivery, under each kind of fault: a table, tested over random seeds.
+//! The guarantees of each event delivery mode under each kind of fault: a table, tested over random seeds.
 //!
-//! A promise is kept on every seed; `NETSPLIT_SEEDS=100` tries more of them. What the table says is broken some seed shows. Orders go from a shop
-//! to payment, whose processes share out the partitions, and payment tells shipping of each. Every other seed has a broker on three processes.
+//! A guarantee must hold on every seed; `NETSPLIT_SEEDS=100` tries more. A `Broken` cell must fail on some seed. A shop publishes orders
+//! to the payment consumer group, which publishes an event to shipping for each. Every other seed replicates the broker three times.
 
 use netsplit_core::scenario::Document;
 use netsplit_tests::dice::Dice;
 use netsplit_tests::labs;
 use serde_json::{Value, json};
 
-/// Number of seeds that must all keep a promise, on a change.
+/// The default number of seeds on which every guarantee must hold.
 const SEEDS: u32 = 6;
 
-/// Number of seeds of which one must show that a promise is broken, where it is not made.
-const SEEDS_TO_SHOW: u32 = 60;
+/// The number of seeds within which a `Broken` cell must show a violation.
+const VIOLATION_SEEDS: u32 = 60;
 
-/// Fate of a promise.
+/// The expected status of a guarantee.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Promise {
-    /// It is kept on every seed.
+enum Guarantee {
+    /// The guarantee holds on every seed.
     Kept,
-    /// Some seed breaks it.
+    /// Some seed violates the guarantee.
     Broken,
-    /// Nobody makes it, though it hardly ever shows.
-    Unsaid,
+    /// Not guaranteed, but violations are too rare to require.
+    Unspecified,
 }
 
-use Promise::{Broken, Kept, Unsaid};
+use Guarantee::{Broken, Kept, Unspecified};
 
-/// Ways of delivery, in the order of the columns: at most once, at least once, with publishers whose repetitions are known, and with
-/// transactions from read to write.
-const WAYS: [Way; 4] = [
-    Way::AtMostOnce,
-    Way::AtLeastOnce,
-    Way::Idempotent,
-    Way::Transactional,
+/// The delivery modes, in column order: at-most-once, at-least-once, idempotent publishers, and transactional
+/// read-process-write.
+const MODES: [DeliveryMode; 4] = [
+    DeliveryMode::AtMostOnce,
+    DeliveryMode::AtLeastOnce,
+    DeliveryMode::Idempotent,
+    DeliveryMode::Transactional,
 ];
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-enum Way {
+enum DeliveryMode {
     AtMostOnce,
     AtLeastOnce,
     Idempotent,
     Transactional,
 }
 
-/// Every order comes to payment, or is put aside.
-const WHOLE: &str = "no-event-lost";
+/// Every order reaches payment or the dead-letter queue.
+const NO_LOSS: &str = "no-event-lost";
 
 /// No order is paid twice.
-const ONCE: &str = "no-event-twice";
+const PAID_ONCE: &str = "no-event-twice";
 
 /// No order is in the log twice.
-const TAKEN_ONCE: &str = "published_twice <= 0";
+const LOGGED_ONCE: &str = "published_twice <= 0";
 
 /// Each order leads to one event for shipping. A dead-lettered order leads to none.
-const TOLD_ONCE: &str = "exactly-once";
+const SHIPPED_ONCE: &str = "exactly-once";
 
-/// Orders of one customer are paid in their order.
+/// A customer's orders are paid in sequence.
 const IN_ORDER: &str = "events-in-order";
 
-const PROMISES: [&str; 5] = [WHOLE, ONCE, TAKEN_ONCE, TOLD_ONCE, IN_ORDER];
+const GUARANTEES: [&str; 5] = [NO_LOSS, PAID_ONCE, LOGGED_ONCE, SHIPPED_ONCE, IN_ORDER];
 
-/// Promises by kind of fault (row) and way of delivery (column).
+/// Guarantees by kind of fault (row) and delivery mode (column).
 ///
-/// Who is delivered to at most once may still work on an event that the broker has given up, while the next one comes. And a broker that
-/// crashes before its disk knows of a delivery repeats it. Only transactions keep what is told in step with what is acknowledged.
+/// An at-most-once consumer may still be handling a timed-out event when the next arrives. A broker that crashes before a delivery is
+/// durable repeats it. Only transactions make a consumer's output atomic with its acknowledgement.
 #[rustfmt::skip]
-const TABLE: [(Faults, &str, [Promise; WAYS.len()]); 40] = [
+const TABLE: [(Faults, &str, [Guarantee; MODES.len()]); 40] = [
     //                                at most   at least  idempotent  transactional
-    (Faults::None,         WHOLE,      [Kept,    Kept,     Kept,       Kept]),
-    (Faults::None,         ONCE,       [Kept,    Kept,     Kept,       Kept]),
-    (Faults::None,         TAKEN_ONCE, [Kept,    Kept,     Kept,       Kept]),
-    (Faults::None,         TOLD_ONCE,  [Kept,    Kept,     Kept,       Kept]),
+    (Faults::None,         NO_LOSS,      [Kept,    Kept,     Kept,       Kept]),
+    (Faults::None,         PAID_ONCE,       [Kept,    Kept,     Kept,       Kept]),
+    (Faults::None,         LOGGED_ONCE, [Kept,    Kept,     Kept,       Kept]),
+    (Faults::None,         SHIPPED_ONCE,  [Kept,    Kept,     Kept,       Kept]),
     (Faults::None,         IN_ORDER,   [Kept,    Kept,     Kept,       Kept]),
-    (Faults::Consumer,     WHOLE,      [Broken,  Kept,     Kept,       Kept]),
-    (Faults::Consumer,     ONCE,       [Kept,    Unsaid,   Unsaid,     Unsaid]),
-    (Faults::Consumer,     TAKEN_ONCE, [Kept,    Kept,     Kept,       Kept]),
-    (Faults::Consumer,     TOLD_ONCE,  [Broken,  Broken,   Broken,     Kept]),
+    (Faults::Consumer,     NO_LOSS,      [Broken,  Kept,     Kept,       Kept]),
+    (Faults::Consumer,     PAID_ONCE,       [Kept,    Unspecified,   Unspecified,     Unspecified]),
+    (Faults::Consumer,     LOGGED_ONCE, [Kept,    Kept,     Kept,       Kept]),
+    (Faults::Consumer,     SHIPPED_ONCE,  [Broken,  Broken,   Broken,     Kept]),
     (Faults::Consumer,     IN_ORDER,   [Kept,    Kept,     Kept,       Kept]),
-    (Faults::Rebalance,    WHOLE,      [Unsaid,  Kept,     Kept,       Kept]),
-    (Faults::Rebalance,    ONCE,       [Kept,    Broken,   Broken,     Broken]),
-    (Faults::Rebalance,    TAKEN_ONCE, [Kept,    Kept,     Kept,       Kept]),
-    (Faults::Rebalance,    TOLD_ONCE,  [Unsaid,  Broken,   Broken,     Kept]),
-    (Faults::Rebalance,    IN_ORDER,   [Unsaid,  Kept,     Kept,       Kept]),
-    (Faults::Broker,       WHOLE,      [Unsaid,  Kept,     Kept,       Kept]),
-    (Faults::Broker,       ONCE,       [Broken,  Broken,   Broken,     Broken]),
-    (Faults::Broker,       TAKEN_ONCE, [Broken,  Broken,   Kept,       Kept]),
-    (Faults::Broker,       TOLD_ONCE,  [Broken,  Broken,   Broken,     Kept]),
-    (Faults::Broker,       IN_ORDER,   [Unsaid,  Kept,     Kept,       Kept]),
-    (Faults::Acknowledged, WHOLE,      [Unsaid,  Kept,     Kept,       Kept]),
-    (Faults::Acknowledged, ONCE,       [Kept,    Broken,   Broken,     Broken]),
-    (Faults::Acknowledged, TAKEN_ONCE, [Kept,    Kept,     Kept,       Kept]),
-    (Faults::Acknowledged, TOLD_ONCE,  [Unsaid,  Broken,   Broken,     Kept]),
-    (Faults::Acknowledged, IN_ORDER,   [Unsaid,  Kept,     Kept,       Kept]),
-    (Faults::Confirmed,    WHOLE,      [Kept,    Kept,     Kept,       Kept]),
-    (Faults::Confirmed,    ONCE,       [Kept,    Kept,     Kept,       Kept]),
-    (Faults::Confirmed,    TAKEN_ONCE, [Broken,  Broken,   Kept,       Kept]),
-    (Faults::Confirmed,    TOLD_ONCE,  [Kept,    Kept,     Kept,       Kept]),
+    (Faults::Rebalance,    NO_LOSS,      [Unspecified,  Kept,     Kept,       Kept]),
+    (Faults::Rebalance,    PAID_ONCE,       [Kept,    Broken,   Broken,     Broken]),
+    (Faults::Rebalance,    LOGGED_ONCE, [Kept,    Kept,     Kept,       Kept]),
+    (Faults::Rebalance,    SHIPPED_ONCE,  [Unspecified,  Broken,   Broken,     Kept]),
+    (Faults::Rebalance,    IN_ORDER,   [Unspecified,  Kept,     Kept,       Kept]),
+    (Faults::Broker,       NO_LOSS,      [Unspecified,  Kept,     Kept,       Kept]),
+    (Faults::Broker,       PAID_ONCE,       [Broken,  Broken,   Broken,     Broken]),
+    (Faults::Broker,       LOGGED_ONCE, [Broken,  Broken,   Kept,       Kept]),
+    (Faults::Broker,       SHIPPED_ONCE,  [Broken,  Broken,   Broken,     Kept]),
+    (Faults::Broker,       IN_ORDER,   [Unspecified,  Kept,     Kept,       Kept]),
+    (Faults::Acknowledged, NO_LOSS,      [Unspecified,  Kept,     Kept,       Kept]),
+    (Faults::Acknowledged, PAID_ONCE,       [Kept,    Broken,   Broken,     Broken]),
+    (Faults::Acknowledged, LOGGED_ONCE, [Kept,    Kept,     Kept,       Kept]),
+    (Faults::Acknowledged, SHIPPED_ONCE,  [Unspecified,  Broken,   Broken,     Kept]),
+    (Faults::Acknowledged, IN_ORDER,   [Unspecified,  Kept,     Kept,       Kept]),
+    (Faults::Confirmed,    NO_LOSS,      [Kept,    Kept,     Kept,       Kept]),
+    (Faults::Confirmed,    PAID_ONCE,       [Kept,    Kept,     Kept,       Kept]),
+    (Faults::Confirmed,    LOGGED_ONCE, [Broken,  Broken,   Kept,       Kept]),
+    (Faults::Confirmed,    SHIPPED_ONCE,  [Kept,    Kept,     Kept,       Kept]),
     (Faults::Confirmed,    IN_ORDER,   [Kept,    Kept,     Kept,       Kept]),
-    (Faults::Slow,         WHOLE,      [Unsaid,  Kept,     Kept,       Kept]),
-    (Faults::Slow,         ONCE,       [Kept,    Broken,   Broken,     Broken]),
-    (Faults::Slow,         TAKEN_ONCE, [Kept,    Kept,     Kept,       Kept]),
-    (Faults::Slow,         TOLD_ONCE,  [Unsaid,  Broken,   Broken,     Kept]),
-    (Faults::Slow,         IN_ORDER,   [Unsaid,  Kept,     Kept,       Kept]),
-    (Faults::Poison,       WHOLE,      [Broken,  Kept,     Kept,       Kept]),
-    (Faults::Poison,       ONCE,       [Kept,    Kept,     Kept,       Kept]),
-    (Faults::Poison,       TAKEN_ONCE, [Kept,    Kept,     Kept,       Kept]),
-    (Faults::Poison,       TOLD_ONCE,  [Broken,  Broken,   Broken,     Broken]),
+    (Faults::Slow,         NO_LOSS,      [Unspecified,  Kept,     Kept,       Kept]),
+    (Faults::Slow,         PAID_ONCE,       [Kept,    Broken,   Broken,     Broken]),
+    (Faults::Slow,         LOGGED_ONCE, [Kept,    Kept,     Kept,       Kept]),
+    (Faults::Slow,         SHIPPED_ONCE,  [Unspecified,  Broken,   Broken,     Kept]),
+    (Faults::Slow,         IN_ORDER,   [Unspecified,  Kept,     Kept,       Kept]),
+    (Faults::Poison,       NO_LOSS,      [Broken,  Kept,     Kept,       Kept]),
+    (Faults::Poison,       PAID_ONCE,       [Kept,    Kept,     Kept,       Kept]),
+    (Faults::Poison,       LOGGED_ONCE, [Kept,    Kept,     Kept,       Kept]),
+    (Faults::Poison,       SHIPPED_ONCE,  [Broken,  Broken,   Broken,     Broken]),
     (Faults::Poison,       IN_ORDER,   [Kept,    Kept,     Kept,       Kept]),
 ];
 
@@ -116,17 +116,17 @@ enum Faults {
     None,
     /// A process of payment crashes and restarts.
     Consumer,
-    /// A process of payment stands still until its partitions have gone to the other.
+    /// A payment instance pauses until its partitions are reassigned.
     Rebalance,
     /// The broker crashes, or the process that leads it.
     Broker,
     /// Acknowledgements of payment are lost.
     Acknowledged,
-    /// Answers of the broker to the shop are lost.
+    /// The broker's publish confirmations are lost.
     Confirmed,
-    /// Payment is slower than the broker waits.
+    /// Payment exceeds the broker's acknowledgement timeout.
     Slow,
-    /// Payment can do nothing with some orders.
+    /// Some orders are poison messages, which payment always fails.
     Poison,
 }
 
@@ -134,7 +134,7 @@ impl Faults {
     /// Faults of this kind at random moments, one after another.
     fn draw(self, dice: &mut Dice, is_replicated: bool) -> Vec<Value> {
         let starts = [500, 1300, 2100].map(|start| start + dice.between(0, 300));
-        let each = |start: u32| {
+        let fault_at = |start: u32| {
             let lasts = dice.between(100, 450);
             let process = format!("payment/{}", dice.between(1, 2));
             let broker = if is_replicated {
@@ -159,19 +159,18 @@ impl Faults {
             fault["lasts"] = json!(format!("{lasts}ms"));
             Some(fault)
         };
-        starts.into_iter().filter_map(each).collect()
+        starts.into_iter().filter_map(fault_at).collect()
     }
 }
 
-fn scenario(way: Way, faults: Faults, seed: u32) -> Document {
+fn scenario(mode: DeliveryMode, faults: Faults, seed: u32) -> Document {
     let is_replicated = seed.is_multiple_of(2);
     let drawn = faults.draw(&mut Dice::new(u64::from(seed)), is_replicated);
     let copies = json!({ "heartbeat": "20ms", "timeout": "100ms", "lag": "200ms" });
-    let before = way == Way::AtMostOnce;
+    let before = mode == DeliveryMode::AtMostOnce;
     let deliveries = (faults == Faults::Poison).then_some(3);
     let poison = json!({ "fail": { "400": if deliveries.is_some() { "5%" } else { "0%" } } });
-    let tell =
-        json!({ "publish": "paid", "to": "events", "transactional": way == Way::Transactional });
+    let tell = json!({ "publish": "paid", "to": "events", "transactional": mode == DeliveryMode::Transactional });
     let publisher = json!({ "timeout": "100ms", "retry": { "attempts": 12, "base": "20ms", "backoff": "exponential", "cap": "100ms" } });
     let mut links = json!({ "events->payment": { "transport": "datagram" }, "shop->events": { "transport": "datagram" } });
     if is_replicated {
@@ -187,7 +186,7 @@ fn scenario(way: Way, faults: Faults, seed: u32) -> Document {
             "shop": { "kind": "service", "handlers": { "any": [{ "publish": "order", "to": "events" }] } },
             "events": {
                 "kind": "broker",
-                "idempotent": way >= Way::Idempotent,
+                "idempotent": mode >= DeliveryMode::Idempotent,
                 "replicated": is_replicated.then_some(copies),
                 "topics": {
                     "order": {
@@ -220,23 +219,27 @@ fn scenario(way: Way, faults: Faults, seed: u32) -> Document {
         },
         "workload": { "users": { "loop": "open", "to": "shop", "rate": "60/s", "mix": { "reads": "0%", "keys": 20 } } },
         "faults": drawn,
-        "objectives": PROMISES.map(|want| json!({ "want": want })),
+        "objectives": GUARANTEES.map(|want| json!({ "want": want })),
     }))
 }
 
 /// Problems of one column of the table under one kind of fault.
-fn wrong(way: Way, faults: Faults, promises: &[(&str, Promise)]) -> Vec<String> {
+fn column_problems(
+    mode: DeliveryMode,
+    faults: Faults,
+    guarantees: &[(&str, Guarantee)],
+) -> Vec<String> {
     let mut shown: Vec<String> = Vec::new();
     let mut wrong = Vec::new();
     let seeds = netsplit_tests::seeds(SEEDS);
-    let is_shown = |shown: &[String], want: &str| shown.iter().any(|found| found == want);
-    for seed in 1..=seeds.max(SEEDS_TO_SHOW) {
-        let mut open = promises.iter();
-        let is_open = open.any(|(want, is)| *is == Broken && !is_shown(&shown, want));
+    let is_shown = |shown: &[String], want: &str| shown.iter().any(|violated| violated == want);
+    for seed in 1..=seeds.max(VIOLATION_SEEDS) {
+        let mut open = guarantees.iter();
+        let is_open = open.any(|(want, guarantee)| *guarantee == Broken && !is_shown(&shown, want));
         if seed > seeds && !is_open {
             break;
         }
-        for (want, says) in labs::broken(&labs::run(&scenario(way, faults, seed), seed)) {
+        for (want, says) in labs::broken(&labs::run(&scenario(mode, faults, seed), seed)) {
             // A restarted broker also redelivers to shipping, which no transaction covers.
             if faults == Faults::Broker
                 && says.contains("duplicate output: 0; with missing output: 0")
@@ -244,46 +247,47 @@ fn wrong(way: Way, faults: Faults, promises: &[(&str, Promise)]) -> Vec<String> 
             {
                 continue;
             }
-            let (_, promise) = promises
+            let (_, guarantee) = guarantees
                 .iter()
                 .find(|(known, _)| *known == want)
                 .expect("it is one of them");
-            if *promise == Kept && !is_shown(&shown, &want) {
+            if *guarantee == Kept && !is_shown(&shown, &want) {
                 wrong.push(format!(
-                    "{way:?} under {faults:?}, seed {seed}, {want}: {says}"
+                    "{mode:?} under {faults:?}, seed {seed}, {want}: {says}"
                 ));
             }
             shown.push(want);
         }
     }
-    let unseen = promises
+    let unseen = guarantees
         .iter()
-        .filter(|(want, is)| *is == Broken && !is_shown(&shown, want));
-    let unseen = unseen.map(|(want, _)| format!("{way:?} under {faults:?}: nothing breaks {want}"));
+        .filter(|(want, guarantee)| *guarantee == Broken && !is_shown(&shown, want));
+    let unseen =
+        unseen.map(|(want, _)| format!("{mode:?} under {faults:?}: nothing breaks {want}"));
     wrong.into_iter().chain(unseen).collect()
 }
 
 #[test]
-fn every_way_of_delivery_keeps_what_it_promises() {
-    let mut all = Vec::new();
-    for rows in TABLE.chunk_by(|one, next| one.0 == next.0) {
-        for (column, way) in WAYS.into_iter().enumerate() {
-            let promises: Vec<_> = rows
+fn every_delivery_mode_keeps_its_guarantees() {
+    let mut problems = Vec::new();
+    for rows in TABLE.chunk_by(|row, next| row.0 == next.0) {
+        for (column, mode) in MODES.into_iter().enumerate() {
+            let guarantees: Vec<_> = rows
                 .iter()
                 .map(|(_, want, cells)| (*want, cells[column]))
                 .collect();
-            all.extend(wrong(way, rows[0].0, &promises));
+            problems.extend(column_problems(mode, rows[0].0, &guarantees));
         }
     }
-    assert!(all.is_empty(), "{}", all.join("\n"));
+    assert!(problems.is_empty(), "{}", problems.join("\n"));
 }
 
 #[test]
-fn a_partition_goes_on_without_an_owner_that_never_answers() {
+fn a_partition_is_reassigned_from_an_unresponsive_owner() {
     let pause = json!({ "fault": "pause", "target": "payment/1", "at": "1s", "lasts": "3s" });
     for seed in 1..=netsplit_tests::seeds(SEEDS) {
-        let mut document = scenario(Way::AtLeastOnce, Faults::None, seed);
-        // Only the end of the session can free what the owner holds: no call times out.
+        let mut document = scenario(DeliveryMode::AtLeastOnce, Faults::None, seed);
+        // No call times out, so only session expiry can release the owner's partitions.
         for (path, value) in [
             ("calls.events->payment.timeout", json!("60s")),
             ("faults", json!([pause])),

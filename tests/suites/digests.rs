@@ -17,14 +17,14 @@ const ARCHITECTURES: u64 = 100;
 /// Some architectures multiply their load; they are cut off here.
 const BUDGET: u64 = 20_000;
 
-/// The line of a lab.
+/// The digest line of a lab on one seed.
 fn lab_line(preset: &Preset, seed: u32) -> String {
     let digest = labs::record(&preset.document(), seed).digest();
     format!("{} {seed} {digest}", preset.id)
 }
 
-/// The line of a random architecture.
-fn line(number: u64) -> String {
+/// The digest line of a random architecture.
+fn architecture_line(number: u64) -> String {
     let simulation = labs::simulation(&architecture(number), 1).with_budget(BUDGET);
     format!("architecture {number} {}", simulation.run().digest())
 }
@@ -40,9 +40,9 @@ fn is_update() -> bool {
 }
 
 #[cfg(not(target_arch = "wasm32"))]
-fn update(found: &[String]) {
+fn update(lines: &[String]) {
     let file = concat!(env!("CARGO_MANIFEST_DIR"), "/suites/digests.txt");
-    std::fs::write(file, found.join("\n") + "\n").expect("the file of digests can be written");
+    std::fs::write(file, lines.join("\n") + "\n").expect("the file of digests can be written");
 }
 
 #[cfg(target_arch = "wasm32")]
@@ -54,10 +54,10 @@ fn every_lab_gives_its_frozen_recording_on_the_first_seed() {
         return update(&all_lines());
     }
     let labs = presets::all().iter().map(|preset| lab_line(preset, 1));
-    for found in labs.chain((0..5).map(line)) {
+    for digest in labs.chain((0..5).map(architecture_line)) {
         assert!(
-            FROZEN.lines().any(|frozen| frozen == found),
-            "digests.txt lacks `{found}`"
+            FROZEN.lines().any(|frozen| frozen == digest),
+            "digests.txt lacks `{digest}`"
         );
     }
 }
@@ -65,19 +65,20 @@ fn every_lab_gives_its_frozen_recording_on_the_first_seed() {
 fn all_lines() -> Vec<String> {
     let seeds = |preset| (1..=SEEDS).map(move |seed| lab_line(preset, seed));
     let labs = presets::all().iter().flat_map(seeds);
-    labs.chain((0..ARCHITECTURES).map(line)).collect()
+    labs.chain((0..ARCHITECTURES).map(architecture_line))
+        .collect()
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn each_run_gives_its_frozen_recording() {
-    let found = all_lines();
+    let digests = all_lines();
     let frozen: Vec<_> = FROZEN.lines().collect();
-    for (found, frozen) in found.iter().zip(&frozen) {
-        assert_eq!(found, frozen, "found, then frozen in digests.txt");
+    for (actual, frozen) in digests.iter().zip(&frozen) {
+        assert_eq!(actual, frozen, "found, then frozen in digests.txt");
     }
     assert_eq!(
-        found.len(),
+        digests.len(),
         frozen.len(),
         "digests.txt has a line for each run"
     );

@@ -1,4 +1,4 @@
-//! A pass says how much it knows: confidence bounds, warnings, sampled runs and the cost of an incident.
+//! The strength of evidence behind a pass: confidence bounds, warnings, sampled runs and the cost of an incident.
 
 use netsplit_core::experiment;
 use netsplit_core::internal::tested::confidence;
@@ -43,7 +43,7 @@ fn warnings(summary: &Summary) -> Vec<&str> {
 
 #[test]
 fn confidence_bounds_match_the_binomial_distribution() {
-    let is_close = |found: f64, expected: f64| (found / expected - 1.0).abs() < 0.001;
+    let is_close = |actual: f64, expected: f64| (actual / expected - 1.0).abs() < 0.001;
     // Without a miss, (1 - bound)^n = 5 %.
     for requests in [10, 611, 1_000_000] {
         let expected = 1.0 - libm::pow(0.05, 1.0 / requests as f64);
@@ -211,7 +211,7 @@ fn an_incident_costs_the_time_for_which_everything_fails() {
     for (run, is_lower_bound) in [(clean, false), (lasting, true)] {
         let note = run
             .metric("incident_cost")
-            .and_then(|own| own.note.as_ref());
+            .and_then(|metric| metric.note.as_ref());
         let note = note.expect("it states its assumption");
         assert!(note.contains("lasts as long as simulated"), "{note}");
         assert_eq!(note.contains("at least"), is_lower_bound, "{note}");
@@ -291,7 +291,7 @@ fn terse_design(seed: u32) -> Value {
     design
 }
 
-fn at_most_two_percent_of_healthy_designs_are_told_of_a_default(sample: Sample) {
+fn at_most_two_percent_of_healthy_designs_get_a_notice_about_defaults(sample: Sample) {
     let caveat = |seed| {
         let plan = experiment::plan(&labs::document(terse_design(seed)))
             .expect("a valid scenario")
@@ -305,12 +305,12 @@ fn at_most_two_percent_of_healthy_designs_are_told_of_a_default(sample: Sample) 
             )
         })
     };
-    let told: Vec<_> = sample
+    let warned: Vec<_> = sample
         .of(1..=200_u32)
         .into_par_iter()
         .filter_map(caveat)
         .collect();
-    println!("{} of 200 designs: {told:#?}", told.len());
-    assert!(told.len() <= 4);
+    println!("{} of 200 designs: {warned:#?}", warned.len());
+    assert!(warned.len() <= 4);
 }
-property_test!(at_most_two_percent_of_healthy_designs_are_told_of_a_default);
+property_test!(at_most_two_percent_of_healthy_designs_get_a_notice_about_defaults);

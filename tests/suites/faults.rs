@@ -1,4 +1,4 @@
-//! A fault that changes nothing does not count: it is never active, and nothing says that it began.
+//! A fault without effect is never shown as active or logged.
 
 use netsplit_core::presets;
 use netsplit_core::replay::Replay;
@@ -7,8 +7,8 @@ use netsplit_core::time::Instant;
 use netsplit_tests::labs;
 use serde_json::{Value, json};
 
-/// True where the first fault shows: shaded, listed as active at 2 s, and told in the log.
-fn seen(document: &Document) -> [bool; 3] {
+/// Whether the first fault is shaded in charts, listed as active at 2 s, and logged.
+fn fault_visibility(document: &Document) -> [bool; 3] {
     let run = labs::run(document, 1);
     let replay = Replay::new(run.plan, run.recording);
     let at = Instant::from_secs(2.0);
@@ -20,7 +20,7 @@ fn seen(document: &Document) -> [bool; 3] {
     ]
 }
 
-fn with(fault: Value) -> Document {
+fn with_fault(fault: Value) -> Document {
     let mut fault = fault;
     (fault["at"], fault["lasts"]) = (json!("1s"), json!("2s"));
     labs::document(json!({
@@ -36,7 +36,7 @@ fn with(fault: Value) -> Document {
 }
 
 #[test]
-fn a_fault_without_magnitude_or_target_is_none() {
+fn a_fault_without_magnitude_or_target_is_inactive() {
     for (fault, changes_nothing) in [
         (json!({ "fault": "clock", "target": "app" }), true),
         (
@@ -72,13 +72,17 @@ fn a_fault_without_magnitude_or_target_is_none() {
         (json!({ "fault": "cut", "from": ["app"] }), false),
     ] {
         let name = fault.to_string();
-        assert_eq!(seen(&with(fault)), [!changes_nothing; 3], "{name}");
+        assert_eq!(
+            fault_visibility(&with_fault(fault)),
+            [!changes_nothing; 3],
+            "{name}"
+        );
     }
 }
 
-/// The lab of quorums has a clock that is right until somebody moves its slider.
+/// The quorum lab has a clock fault whose skew defaults to zero.
 #[test]
-fn a_clock_that_is_right_is_not_shaded() {
+fn a_clock_fault_without_skew_is_not_shaded() {
     let mut document = presets::find("quorum").expect("it is there").document();
     let is_active = |document: &Document| labs::run(document, 1).summary.faults[1].is_ever_active();
     assert!(!is_active(&document));
@@ -97,7 +101,7 @@ fn spans(mut app: Value, faults: &Value) -> Vec<(String, f64, f64)> {
         "faults": faults,
     }));
     let spans = labs::run(&document, 1).summary.faults.into_iter();
-    spans.map(|own| (own.label, own.from, own.to)).collect()
+    spans.map(|span| (span.label, span.from, span.to)).collect()
 }
 
 #[test]

@@ -115,9 +115,9 @@ fn text_problems(story: &Story, summary: &Summary) -> Vec<String> {
             problems.push(format!("the tile {tile} has no value"));
         }
     }
-    for one in &story.tries.0 {
-        if one.says.contains('?') && one.answer.trim().is_empty() {
-            problems.push(format!("no answer to {:?}", one.says));
+    for step in &story.tries.0 {
+        if step.says.contains('?') && step.answer.trim().is_empty() {
+            problems.push(format!("no answer to {:?}", step.says));
         }
     }
     problems

@@ -21,21 +21,21 @@ use crate::sample::{Sample, property_test};
 const CURSORS: u32 = 10;
 
 /// Number of interventions tried at each cursor; over all cursors every kind has its turn.
-const EACH: usize = 4;
+const INTERVENTIONS_PER_CURSOR: usize = 4;
 
 const SEED: u32 = 1;
 
 const ARCHITECTURES: u64 = 200;
 
 /// The run of a preset without interventions.
-struct Untouched {
+struct Baseline {
     preset: &'static Preset,
     document: Document,
     replay: Replay,
     summary: Summary,
 }
 
-impl Untouched {
+impl Baseline {
     fn new(preset: &'static Preset) -> Self {
         let document = preset.document();
         let run = labs::run(&document, SEED);
@@ -54,44 +54,45 @@ impl Untouched {
         // Without `--full`, a lab gets every fourth cursor, and labs differ in the first.
         let step = if netsplit_tests::is_full() { 1 } else { 4 };
         let first = self.document.text().len() % step;
-        let all = (0..CURSORS).map(place).map(moment).enumerate();
-        all.skip(first).step_by(step)
+        let cursors = (0..CURSORS).map(place).map(moment).enumerate();
+        cursors.skip(first).step_by(step)
     }
 
     /// Nodes that serve, the busiest first.
     fn servers(&self) -> Vec<String> {
-        let of = |name: &str| self.summary.nodes.iter().find(|node| node.node == name);
+        let node_named = |name: &str| self.summary.nodes.iter().find(|node| node.node == name);
         let nodes = self.summary.topology.nodes.iter();
         let mut servers: Vec<_> = nodes.filter(|node| node.kind != "client").collect();
-        servers.sort_by_key(|node| of(&node.name).map_or(0, |node| -(node.throughput as i64)));
+        servers
+            .sort_by_key(|node| node_named(&node.name).map_or(0, |node| -(node.throughput as i64)));
         servers.into_iter().map(|node| node.name.clone()).collect()
     }
 
     /// Entries soon after a moment.
-    fn soon(&self, at: f64) -> impl Iterator<Item = &Entry> {
+    fn entries_soon_after(&self, at: f64) -> impl Iterator<Item = &Entry> {
         const SOON: f64 = 0.25;
         let entries = self.replay.recording().entries.iter();
         entries.filter(move |entry| (at..at + SOON).contains(&entry.at.as_secs()))
     }
 
     /// True if a request reaches a node soon after a moment, so that no breaker before it is open.
-    fn is_asked(&self, node: &str, at: f64) -> bool {
+    fn receives_requests(&self, node: &str, at: f64) -> bool {
         let topology = &self.summary.topology;
         let to = |link: u32| topology.processes[topology.links[link as usize].to as usize].node;
-        self.soon(at).any(|entry| match entry.what {
+        self.entries_soon_after(at).any(|entry| match entry.what {
             What::Received { link, .. } => topology.nodes[to(link) as usize].name == node,
             _ => false,
         })
     }
 
-    /// True if a node sends something to another one soon after a moment, which a cut would stop.
-    fn speaks(&self, node: &str, at: f64) -> bool {
+    /// True if a node sends a message soon after `at`, so that a partition has an effect.
+    fn sends_messages(&self, node: &str, at: f64) -> bool {
         let topology = &self.summary.topology;
         let is_own = |process: u32| {
-            let own = topology.processes[process as usize].node;
-            topology.nodes[own as usize].name == node
+            let node_index = topology.processes[process as usize].node;
+            topology.nodes[node_index as usize].name == node
         };
-        self.soon(at).any(|entry| match entry.what {
+        self.entries_soon_after(at).any(|entry| match entry.what {
             What::Sent { link, .. } => {
                 let link = &topology.links[link as usize];
                 is_own(link.from) && !is_own(link.to)
@@ -104,8 +105,8 @@ impl Untouched {
     fn is_up(&self, node: &str, at: f64) -> bool {
         let frame = self.replay.frame(Instant::from_secs(at));
         let topology = &self.summary.topology;
-        let mut own = topology.processes.iter().zip(&frame.processes);
-        own.all(|(process, now)| {
+        let mut processes = topology.processes.iter().zip(&frame.processes);
+        processes.all(|(process, now)| {
             topology.nodes[process.node as usize].name != node || now.status == Status::Up.word()
         })
     }
@@ -124,9 +125,9 @@ impl Untouched {
             intervention.name
         );
         if intervention.shows {
-            let untouched = happenings(self.replay.recording());
+            let untouched = non_fault_entries(self.replay.recording());
             assert!(
-                happenings(&touched).ne(untouched),
+                non_fault_entries(&touched).ne(untouched),
                 "{}: {} shows nowhere",
                 self.preset.id,
                 intervention.name
@@ -136,33 +137,34 @@ impl Untouched {
 }
 
 /// The trace without the faults and the states of processes that they cause.
-fn happenings(recording: &Recording) -> impl Iterator<Item = &Entry> {
+fn non_fault_entries(recording: &Recording) -> impl Iterator<Item = &Entry> {
     let entries = recording.entries.iter();
     entries.filter(|entry| !matches!(entry.what, What::Fault { .. } | What::Status { .. }))
 }
 
-/// A part of all things, another one at each cursor.
-fn turn<T>(all: Vec<T>, cursor: usize) -> impl Iterator<Item = T> {
-    let count = all.len();
-    let chosen: Vec<_> = (0..EACH)
-        .map(|step| (cursor * EACH + step) % count)
+/// A subset of the candidates that rotates with the cursor.
+fn subset_for_cursor<T>(candidates: Vec<T>, cursor: usize) -> impl Iterator<Item = T> {
+    let count = candidates.len();
+    let chosen: Vec<_> = (0..INTERVENTIONS_PER_CURSOR)
+        .map(|step| (cursor * INTERVENTIONS_PER_CURSOR + step) % count)
         .collect();
-    let mut all: Vec<_> = all.into_iter().map(Some).collect();
+    let mut candidates: Vec<_> = candidates.into_iter().map(Some).collect();
     chosen
         .into_iter()
-        .filter_map(move |index| all[index].take())
+        .filter_map(move |index| candidates[index].take())
 }
 
 fn faults_at_sampled_times_leave_the_past_alone_and_change_the_future(sample: Sample) {
     for preset in sample.of(presets::all()) {
-        let untouched = Untouched::new(preset);
+        let untouched = Baseline::new(preset);
         let servers = untouched.servers();
         for (cursor, at) in untouched.cursors() {
             let node = &servers[cursor % servers.len()];
-            let asked = untouched.is_up(node, at) && untouched.is_asked(node, at);
-            for mut intervention in turn(faults(node, at), cursor) {
+            let is_serving = untouched.is_up(node, at) && untouched.receives_requests(node, at);
+            for mut intervention in subset_for_cursor(faults(node, at), cursor) {
                 let silences = intervention.fault["one_way"] == true;
-                intervention.shows &= asked && (!silences || untouched.speaks(node, at));
+                intervention.shows &=
+                    is_serving && (!silences || untouched.sends_messages(node, at));
                 untouched.check(at, &intervention);
             }
         }
@@ -172,19 +174,21 @@ property_test!(faults_at_sampled_times_leave_the_past_alone_and_change_the_futur
 
 fn settings_at_sampled_times_leave_the_past_alone(sample: Sample) {
     for preset in sample.of(presets::all()) {
-        let untouched = Untouched::new(preset);
+        let untouched = Baseline::new(preset);
         let live = live(&untouched.document);
         for (cursor, at) in untouched.cursors() {
-            let parameters = turn(live.clone(), cursor);
-            for one in parameters.filter_map(|one| set(&untouched.document, &one, at)) {
-                untouched.check(at, &one);
+            let parameters = subset_for_cursor(live.clone(), cursor);
+            for intervention in
+                parameters.filter_map(|parameter| set(&untouched.document, &parameter, at))
+            {
+                untouched.check(at, &intervention);
             }
         }
     }
 }
 property_test!(settings_at_sampled_times_leave_the_past_alone);
 
-/// The same in architectures that mix all features, with stores of several processes.
+/// Random architectures mix all features, including replicated stores.
 fn interventions_leave_the_past_of_random_architectures_alone(sample: Sample) {
     let share = if netsplit_tests::is_full() { 1 } else { 4 };
     for seed in sample.of(0..ARCHITECTURES / share) {
@@ -200,9 +204,9 @@ fn interventions_leave_the_past_of_random_architectures_alone(sample: Sample) {
         let live = live(&document);
         for _ in 0..4 {
             let at = f64::from(dice.between(1, 1999)) / 1000.0;
-            let all = faults(dice.pick(&servers).as_str(), at);
+            let interventions = faults(dice.pick(&servers).as_str(), at);
             let changed = set(&document, &dice.pick(&live), at).filter(|_| dice.chance(0.7));
-            let intervention = changed.unwrap_or_else(|| dice.pick(&all));
+            let intervention = changed.unwrap_or_else(|| dice.pick(&interventions));
             let mut touched = document.clone();
             touched.intervene(intervention.fault);
             let cursor = Instant::from_secs(at);
@@ -224,8 +228,8 @@ fn record(document: &Document) -> Recording {
 
 /// The comparison can tell recordings apart: it sees any change at or after the cursor.
 #[test]
-fn a_digest_of_the_past_sees_what_came_before_and_only_that() {
-    let untouched = Untouched::new(&presets::all()[0]);
+fn a_prefix_digest_covers_exactly_the_events_before_the_cursor() {
+    let untouched = Baseline::new(&presets::all()[0]);
     let (at, later) = (Instant::from_secs(5.0), Instant::from_secs(9.0));
     let fault = &faults(&untouched.servers()[0], 5.0)[0];
     let mut document = untouched.document.clone();
@@ -241,13 +245,13 @@ fn a_digest_of_the_past_sees_what_came_before_and_only_that() {
     );
 }
 
-/// Other luck from a moment on leaves the past alone too: what was drawn stays drawn.
-fn other_luck_leaves_the_past_alone_and_changes_the_future(sample: Sample) {
+/// Reseeding keeps the random values that were already drawn.
+fn reseeding_keeps_the_past_and_changes_the_future(sample: Sample) {
     const OTHER: Seed = Seed(1 << 32);
     for preset in sample.of(presets::all()) {
         let document = preset.document();
         let untouched = labs::record(&document, SEED);
-        // A lab may have nothing left to draw near its end, but not near its beginning.
+        // A lab always makes random draws after its start, but may make none near its end.
         for (share, draws) in [(0.001, true), (0.41, false), (0.77, false)] {
             let cursor = Instant::from_secs(untouched.end.as_secs() * share);
             let simulation = labs::simulation(&document, SEED);
@@ -263,4 +267,4 @@ fn other_luck_leaves_the_past_alone_and_changes_the_future(sample: Sample) {
         }
     }
 }
-property_test!(other_luck_leaves_the_past_alone_and_changes_the_future);
+property_test!(reseeding_keeps_the_past_and_changes_the_future);

@@ -135,8 +135,8 @@ fn load_multiplies_every_form_of_workload() {
         ("workload.users.ramp", ramp, 3100),
         ("workload.users", closed, 140),
     ] {
-        let found = requests(&with(chain(&[(path, value)]), "global.load", "2"));
-        assert!(found.abs_diff(expected) <= 1, "{path}: {found}");
+        let actual = requests(&with(chain(&[(path, value)]), "global.load", "2"));
+        assert!(actual.abs_diff(expected) <= 1, "{path}: {actual}");
     }
 }
 
@@ -179,11 +179,11 @@ fn links_name_only_settings_that_are_not_neutral() {
 
 #[test]
 fn a_replaced_slider_appears_while_it_is_not_neutral() {
-    let own = json!([{ "name": "rate", "label": "Rate", "path": "workload.users.rate", "replaces": "load" }]);
-    let original = chain(&[("controls", own)]);
+    let lab_controls = json!([{ "name": "rate", "label": "Rate", "path": "workload.users.rate", "replaces": "load" }]);
+    let original = chain(&[("controls", lab_controls)]);
     let names = |document: &Document| {
-        let all = standard_controls(document, &original).into_iter();
-        all.map(|state| state.name).collect::<Vec<_>>()
+        let controls = standard_controls(document, &original).into_iter();
+        controls.map(|state| state.name).collect::<Vec<_>>()
     };
     assert_eq!(
         names(&original),
@@ -265,7 +265,7 @@ fn each_setting_changes_every_lab() {
 }
 
 #[test]
-fn a_disabled_fault_is_as_good_as_none() {
+fn a_disabled_fault_has_no_effect() {
     let plain = summary(&chain(&[]));
     for mut fault in [
         json!({ "fault": "crash", "target": "db", "enabled": false }),

@@ -1,4 +1,4 @@
-//! The page that judges histories: its examples show what their links say, and it offers what the checkers know.
+//! The history checker's page: its examples give the advertised results, and it offers every model.
 
 use netsplit_core::summary::Holds;
 use netsplit_core::verdicts::guarantees::GUARANTEES;
@@ -8,13 +8,13 @@ use netsplit_core::verdicts::workloads::WORKLOADS;
 
 const PAGE: &str = include_str!("../../static/check/index.html");
 
-fn judged(example: &str) -> Judged {
+fn check_example(example: &str) -> Judged {
     judge(example.as_bytes(), &Question::default(), |_| {}).expect("a sound history")
 }
 
-/// The model that the operations of an example call for, the verdict, and the first fault.
-fn found(example: &str) -> (&'static str, Holds, String) {
-    let judged = judged(example);
+/// The detected model of an example, its verdict, and its first anomaly.
+fn example_result(example: &str) -> (&'static str, Holds, String) {
+    let judged = check_example(example);
     let fault = match &judged {
         Judged::Keys(judged) => judged.finding.says.clone(),
         Judged::Workload(judged) => judged.judgement.evidence[0].says.clone(),
@@ -23,25 +23,29 @@ fn found(example: &str) -> (&'static str, Holds, String) {
 }
 
 #[test]
-fn examples_show_what_they_are_called() {
-    let (model, holds, says) = found(include_str!("../../static/check/examples/cas-register.edn"));
+fn example_histories_have_their_advertised_verdicts() {
+    let (model, holds, says) =
+        example_result(include_str!("../../static/check/examples/cas-register.edn"));
     assert_eq!((model, holds), ("cas-register", Holds::Yes), "{says}");
-    let (model, holds, says) = found(include_str!("../../static/check/examples/stale-read.edn"));
+    let (model, holds, says) =
+        example_result(include_str!("../../static/check/examples/stale-read.edn"));
     assert_eq!((model, holds), ("register", Holds::No));
     assert!(
         says.contains("read by client 2 at 0.026 s returned value 1, but"),
         "{says}"
     );
-    let (model, holds, says) = found(include_str!("../../static/check/examples/write-skew.edn"));
+    let (model, holds, says) =
+        example_result(include_str!("../../static/check/examples/write-skew.edn"));
     assert_eq!((model, holds), ("list-append", Holds::No));
     assert!(says.starts_with("Write skew (G2-item): "), "{says}");
-    let (model, holds, says) = found(include_str!("../../static/check/examples/bank.edn"));
+    let (model, holds, says) = example_result(include_str!("../../static/check/examples/bank.edn"));
     assert_eq!((model, holds), ("bank", Holds::No));
     assert!(
         says.contains("returns a total balance of 90; the expected total is 100"),
         "{says}"
     );
-    let (model, holds, says) = found(include_str!("../../static/check/examples/queue.edn"));
+    let (model, holds, says) =
+        example_result(include_str!("../../static/check/examples/queue.edn"));
     assert_eq!((model, holds), ("queue", Holds::No));
     assert_eq!(
         says,
@@ -82,8 +86,8 @@ fn a_history_of_another_model_is_refused_at_the_line_that_does_not_fit() {
                 judge: model.parse().ok(),
                 ..Question::default()
             };
-            let found = judge(history.as_bytes(), &question, |_| {});
-            let Err(issue) = found else {
+            let result = judge(history.as_bytes(), &question, |_| {});
+            let Err(issue) = result else {
                 assert!(fitting.contains(&model), "{model}: {history}");
                 continue;
             };

@@ -2,8 +2,8 @@
 
 mod accepted;
 mod links;
-mod patience;
 mod refused;
+mod watchdog;
 
 use netsplit_core::experiment;
 use netsplit_core::params::Issues;
@@ -14,7 +14,7 @@ use netsplit_tests::sentence::check as check_sentence;
 use serde_json::{Value, json};
 
 /// A small valid scenario, to which tests add what is invalid.
-fn fine() -> Value {
+fn valid_scenario() -> Value {
     json!({
         "v": 1,
         "duration": "2s",
@@ -31,7 +31,7 @@ fn fine() -> Value {
 
 /// The valid scenario with other values at some paths.
 fn with(changes: &[(&str, Value)]) -> Document {
-    let mut document = labs::document(fine());
+    let mut document = labs::document(valid_scenario());
     for (path, value) in changes {
         document
             .set(path, value.clone())
@@ -40,7 +40,7 @@ fn with(changes: &[(&str, Value)]) -> Document {
     document
 }
 
-/// From text to plan: every step that can refuse.
+/// Parses, validates and plans a scenario.
 fn open(text: &str) -> Result<Plan, Issues> {
     experiment::plan(&Document::parse(text)?)
 }

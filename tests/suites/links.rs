@@ -10,7 +10,7 @@ fn open(address: &str) -> Link {
 }
 
 /// The faults of a document, without their names.
-fn nameless(link: &Link) -> Value {
+fn unnamed_faults(link: &Link) -> Value {
     let mut faults = link.document.get("faults").cloned().unwrap_or_default();
     for fault in faults.as_array_mut().into_iter().flatten() {
         fault
@@ -21,10 +21,10 @@ fn nameless(link: &Link) -> Value {
     faults
 }
 
-/// Frozen: links of every lab from the time when faults had numbers only, by controls, by paths, with interventions and
-/// as whole scenarios; and the faults that they opened with then.
+/// The frozen links predate fault names. They address faults by controls, paths, interventions and packed scenarios, and must
+/// still open with the same faults.
 #[test]
-fn links_to_numbered_faults_still_lead_there() {
+fn links_that_address_faults_by_index_still_open() {
     let frozen: Value =
         serde_json::from_str(include_str!("links/before_names.json")).expect("it is JSON");
     let rows = frozen.as_array().expect("a list");
@@ -32,10 +32,10 @@ fn links_to_numbered_faults_still_lead_there() {
     for row in rows {
         let address = row["link"].as_str().expect("a link");
         let link = open(address);
-        assert_eq!(nameless(&link), row["faults"], "{address}");
+        assert_eq!(unnamed_faults(&link), row["faults"], "{address}");
         experiment::plan(&link.document).unwrap_or_else(|issues| panic!("{address}: {issues}"));
-        let again = open(&link.address());
-        assert_eq!(again.document.scenario(), link.document.scenario());
+        let reopened = open(&link.address());
+        assert_eq!(reopened.document.scenario(), link.document.scenario());
     }
 }
 
@@ -55,7 +55,7 @@ fn a_fault_is_set_by_its_name_and_by_its_number() {
 
 /// Another kind of fault has other fields, whatever its name.
 #[test]
-fn a_fault_may_become_another_by_either_path() {
+fn a_fault_changes_kind_by_name_or_by_index() {
     for fault in ["faults.crash", "faults.0"] {
         let mut link = open("?lab=start");
         apply(&mut link.document, &format!("{fault}.fault"), "pause").expect("it may");

@@ -1,7 +1,7 @@
 //! Suites over the public API: `cargo xtask test`.
 //!
-//! A browser may differ from a native program in numbers, in memory and in the depth of its stack: the first three run in both.
-//! Where it gives the same recordings of all labs and of random architectures, whatever is made of them is the same, too.
+//! WebAssembly may differ from native code in arithmetic, memory and stack depth, so the first three suites run in both.
+//! Identical recordings imply identical derived results, so the other suites run only natively.
 
 mod digests;
 mod hostile;
@@ -98,7 +98,6 @@ mod types;
 #[cfg(not(target_arch = "wasm32"))]
 mod whole_run;
 
-// In a worker, where the page runs the engine too: the driver would take a test of half a minute on the thread of the page
-// for a hang.
+// Run in a worker, as the page does: the driver would mistake a long test on the main thread for a hang.
 #[cfg(target_arch = "wasm32")]
 wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_dedicated_worker);

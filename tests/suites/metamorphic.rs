@@ -68,8 +68,8 @@ fn measure<const N: usize>(design: &Value, changes: &Value, ids: [&str; N]) -> [
     ids.map(|id| {
         let value = metrics
             .iter()
-            .find(|own| own.id == id)
-            .and_then(|own| own.value);
+            .find(|metric| metric.id == id)
+            .and_then(|metric| metric.value);
         value.unwrap_or_else(|| panic!("no {id} after {changes} in {design}"))
     })
 }
@@ -97,7 +97,7 @@ fn negligible_changes(design: &Value) -> Vec<Value> {
     let replicas = &app["replicas"];
     let rescale =
         json!({ "fault": "set", "at": "1s", "path": "nodes.app.replicas", "value": replicas });
-    let mut all = vec![
+    let mut changes = vec![
         json!({ "faults.0.errors": "0.0001%" }),
         json!({ "faults.0.slowdown": 1.000_001 }),
         json!({ "faults": [design["faults"][0], rescale] }),
@@ -109,17 +109,17 @@ fn negligible_changes(design: &Value) -> Vec<Value> {
     ];
     let unavailable = replicas.as_u64().expect("a count") - 1;
     if app["startup"].is_null() {
-        all.push(json!({ "nodes.app.startup": { "takes": "0s" } }));
+        changes.push(json!({ "nodes.app.startup": { "takes": "0s" } }));
     }
     if app["shutdown"].is_null() {
-        all.push(json!({ "nodes.app.shutdown": { "grace": "0s" } }));
+        changes.push(json!({ "nodes.app.shutdown": { "grace": "0s" } }));
     }
     if app["shutdown"].is_null() && app["rollout"].is_null() {
-        all.push(
+        changes.push(
             json!({ "nodes.app.rollout": { "max_surge": 0, "max_unavailable": unavailable, "wait_for_exit": true } }),
         );
     }
-    all
+    changes
 }
 
 #[test]
@@ -132,7 +132,7 @@ fn a_neutral_or_tiny_change_does_not_switch_the_mechanism() {
             let is_close = before
                 .iter()
                 .zip(after)
-                .all(|(one, other)| (one - other).abs() <= 0.01 * one);
+                .all(|(left, right)| (left - right).abs() <= 0.01 * left);
             assert!(
                 is_close,
                 "{changes}: {before:?} became {after:?} in {design}"
@@ -182,7 +182,9 @@ fn an_unlimited_instance_limit_keeps_a_shared_pool_shared() {
             "faults": [{ "fault": "crash", "scope": "host", "at": "5s", "target": "leader:db" }],
         }));
         let summary = labs::run(&document, 1).summary;
-        summary.metric("availability").and_then(|own| own.value)
+        summary
+            .metric("availability")
+            .and_then(|metric| metric.value)
     };
     let neutral = availability(json!({ "permits": 1000, "instance_permits": [0] }));
     assert_eq!(neutral, availability(json!({ "permits": 1000 })));
@@ -209,9 +211,10 @@ fn design_under_faults(dice: &mut Dice) -> Value {
     ]);
     let faults: Vec<_> = (dice.between(2, 4)..=4)
         .map(|replica| {
-            let mut own = fault.clone();
-            (own["at"], own["target"]) = (json!("1s"), json!(format!("app/{replica}")));
-            own
+            let mut replica_fault = fault.clone();
+            (replica_fault["at"], replica_fault["target"]) =
+                (json!("1s"), json!(format!("app/{replica}")));
+            replica_fault
         })
         .collect();
     json!({
@@ -271,13 +274,16 @@ fn store(replication: &Value) -> Value {
 #[test]
 fn the_error_slider_fails_its_share_of_a_store_in_every_mode() {
     store_modes().par_iter().for_each(|mode| {
-        let found = measure(
+        let availability = measure(
             &store(mode),
             &json!({ "global.errors": "30%" }),
             ["availability"],
         )[0];
         // 2,000 requests have a standard error of 1 %.
-        assert!((found - 0.7).abs() < 0.035, "{found} with {mode}");
+        assert!(
+            (availability - 0.7).abs() < 0.035,
+            "{availability} with {mode}"
+        );
     });
 }
 

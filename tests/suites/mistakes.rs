@@ -1,11 +1,11 @@
-//! Mistakes about events and transactions: each is a sentence at its place, whether it is refused or can be run all the same.
+//! Each mistake in event or transaction settings gives an error or a notice at its path.
 
 use netsplit_core::experiment;
 use netsplit_core::scenario::Document;
 use netsplit_tests::labs;
 use serde_json::{Value, json};
 
-/// Orders that are paid, and for which stock is taken; transfers; and the history of accounts. Nothing is wrong with it.
+/// A valid scenario with orders, payments, stock, transfers and an account history.
 fn scenario() -> Document {
     labs::document(json!({
         "v": 1,
@@ -36,19 +36,19 @@ fn scenario() -> Document {
     }))
 }
 
-/// All that is said of a scenario, each sentence after its place: why it is refused, or what in it means nothing.
-fn said(document: &Document) -> Vec<String> {
+/// The errors or notices of a scenario, each prefixed with its path.
+fn diagnostics(document: &Document) -> Vec<String> {
     match experiment::plan(document) {
         Ok(plan) => plan.notices.iter().map(ToString::to_string).collect(),
         Err(issues) => issues.0.iter().map(ToString::to_string).collect(),
     }
 }
 
-/// A change of the scenario, the place that is named then, and the words there.
+/// A path and the value to set there, then the expected path and words of the message.
 type Case = (&'static str, Value, &'static str, &'static str);
 
 /// Mistakes for which a scenario is refused.
-fn refused() -> [Case; 7] {
+fn error_cases() -> [Case; 7] {
     [
         (
             "nodes.bank.shards",
@@ -95,8 +95,8 @@ fn refused() -> [Case; 7] {
     ]
 }
 
-/// Mistakes with which it runs all the same.
-fn noticed() -> [Case; 7] {
+/// Mistakes that only give a notice.
+fn notice_cases() -> [Case; 7] {
     let publish = |topic: &str| json!({ "publish": topic, "to": "events" });
     let grouped = |parallel: u32, retention: Value| json!({ "to": ["payment"], "parallel": parallel, "retention": retention, "group": { "session": "10s" } });
     [
@@ -146,23 +146,29 @@ fn noticed() -> [Case; 7] {
 }
 
 #[test]
-fn each_mistake_is_told_at_its_place() {
-    assert_eq!(said(&scenario()), [""; 0], "nothing is wrong with it");
-    for (path, value, place, expected) in refused().into_iter().chain(noticed()) {
+fn each_mistake_is_reported_at_its_path() {
+    assert_eq!(
+        diagnostics(&scenario()),
+        [""; 0],
+        "nothing is wrong with it"
+    );
+    for (path, value, place, expected) in error_cases().into_iter().chain(notice_cases()) {
         let mut document = scenario();
         document.set(path, value).expect("there is such a place");
-        let said = said(&document);
-        let mut there = said.iter().filter_map(|said| said.strip_prefix(place));
+        let messages = diagnostics(&document);
+        let mut at_path = messages
+            .iter()
+            .filter_map(|message| message.strip_prefix(place));
         assert!(
-            there.any(|said| said.contains(expected)),
-            "{path}: found {said:#?}, expected at {place}: {expected}"
+            at_path.any(|message| message.contains(expected)),
+            "{path}: found {messages:#?}, expected at {place}: {expected}"
         );
     }
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn events_that_explode_end_the_run_which_says_how_they_came_about() {
+fn an_event_storm_truncates_the_run_and_names_its_cause() {
     let mut document = scenario();
     let twice =
         json!([{ "publish": "order", "to": "events" }, { "publish": "order", "to": "events" }]);
@@ -176,10 +182,10 @@ fn events_that_explode_end_the_run_which_says_how_they_came_about() {
         document.set(path, value).expect("there is such a place");
     }
     let summary = labs::run(&document, 1).summary;
-    let why = summary.truncated.expect("it is cut short");
+    let reason = summary.truncated.expect("it is cut short");
     assert!(
-        why.contains("64 MB of memory") || why.contains("events"),
-        "{why}"
+        reason.contains("64 MB of memory") || reason.contains("events"),
+        "{reason}"
     );
     let mut notices = summary.notices.iter();
     let circle = "each event triggers 2.0 more events in an endless cycle: order -> order";

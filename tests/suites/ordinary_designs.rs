@@ -1,4 +1,4 @@
-//! Designs as a new user writes them give the numbers that such systems have.
+//! Typical beginner designs give realistic results.
 
 mod balancing;
 mod caches;

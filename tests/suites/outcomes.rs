@@ -16,9 +16,9 @@ use rayon::prelude::*;
 use serde_json::{Value, json};
 
 /// The scenario with every verdict of the registry as an objective.
-fn wanting_all(mut document: Document) -> Document {
-    let all = observers::verdicts().map(|verdict| json!({ "want": verdict.id }));
-    document.set("objectives", all.collect()).expect("a path");
+fn with_all_verdicts(mut document: Document) -> Document {
+    let slos = observers::verdicts().map(|verdict| json!({ "want": verdict.id }));
+    document.set("objectives", slos.collect()).expect("a path");
     document
 }
 
@@ -42,15 +42,18 @@ fn empty_run(document: &Document) -> Summary {
 
 /// The verdicts that a scenario passes, and the wrong results that these give on incomplete input.
 fn audit(name: &str, document: &Document) -> (Vec<String>, Vec<String>) {
-    let document = wanting_all(document.clone());
+    let document = with_all_verdicts(document.clone());
     let whole = summary(&document);
-    let passed = whole.verdicts.iter().filter(|one| one.holds == Holds::Yes);
-    let passed: Vec<_> = passed.map(|one| one.id.clone()).collect();
+    let passed = whole
+        .verdicts
+        .iter()
+        .filter(|verdict| verdict.holds == Holds::Yes);
+    let passed: Vec<_> = passed.map(|verdict| verdict.id.clone()).collect();
     let mut abrupt = document.clone();
     abrupt.set("cool_down", json!("0s")).expect("a path");
     let truncated = summary(&with_events(&document, whole.events / 2));
     let mut wrong = Vec::new();
-    for (input, found, allowed) in [
+    for (input, result, allowed) in [
         ("empty", empty_run(&document), &[Holds::Undecided][..]),
         ("truncated", truncated, &[Holds::Undecided]),
         (
@@ -59,9 +62,12 @@ fn audit(name: &str, document: &Document) -> (Vec<String>, Vec<String>) {
             &[Holds::Undecided, Holds::Yes],
         ),
     ] {
-        let verdicts = found.verdicts.iter().filter(|one| passed.contains(&one.id));
-        let verdicts = verdicts.filter(|one| !allowed.contains(&one.holds));
-        wrong.extend(verdicts.map(|one| format!("{name}, {input}: {one:?}")));
+        let verdicts = result
+            .verdicts
+            .iter()
+            .filter(|verdict| passed.contains(&verdict.id));
+        let verdicts = verdicts.filter(|verdict| !allowed.contains(&verdict.holds));
+        wrong.extend(verdicts.map(|verdict| format!("{name}, {input}: {verdict:?}")));
     }
     (passed, wrong)
 }
@@ -72,31 +78,33 @@ fn no_verdict_decides_on_empty_truncated_or_unfinished_input() {
     let audits = presets::all().par_iter();
     let audits: Vec<_> = audits.map(|lab| audit(lab.id, &lab.document())).collect();
     let (mut covered, mut wrong) = (BTreeSet::new(), Vec::new());
-    for (passed, found) in audits {
+    for (passed, problems) in audits {
         covered.extend(passed);
-        wrong.extend(found);
+        wrong.extend(problems);
     }
     // A verdict that fails in every lab as it opens passes under the settings of a claim.
-    let registry: BTreeSet<_> = observers::verdicts().map(|one| one.id.to_owned()).collect();
+    let registry: BTreeSet<_> = observers::verdicts()
+        .map(|verdict| verdict.id.to_owned())
+        .collect();
     for lab in presets::all() {
         for claim in &lab.document().scenario().expect("a lab").claims {
             let is_new = |id: &String| registry.contains(id) && !covered.contains(id);
             if claim.holds.as_ref().is_some_and(is_new) {
                 let document = changed(&lab.document(), &claim.set).expect("a claim");
-                let (passed, found) = audit(lab.id, &document);
+                let (passed, problems) = audit(lab.id, &document);
                 covered.extend(passed);
-                wrong.extend(found);
+                wrong.extend(problems);
             }
         }
     }
     // No claim passes `one-leader`.
-    let mut patient = presets::named("failure-detection")
+    let mut long_timeout = presets::named("failure-detection")
         .expect("a lab")
         .document();
-    scenario::apply(&mut patient, "grace", "5s").expect("a control");
-    let (passed, found) = audit("failure-detection", &patient);
+    scenario::apply(&mut long_timeout, "grace", "5s").expect("a control");
+    let (passed, problems) = audit("failure-detection", &long_timeout);
     covered.extend(passed);
-    wrong.extend(found);
+    wrong.extend(problems);
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
     assert_eq!(
         covered, registry,
@@ -116,9 +124,9 @@ fn overloaded(lab: &str) -> Document {
 }
 
 fn verdict(document: &Document, id: &str) -> (Holds, String) {
-    let found = summary(&wanting_all(document.clone()));
-    let found = found.verdict(id).expect("it applies");
-    (found.holds, found.says.clone())
+    let summary = summary(&with_all_verdicts(document.clone()));
+    let verdict = summary.verdict(id).expect("it applies");
+    (verdict.holds, verdict.says.clone())
 }
 
 #[test]
@@ -159,7 +167,7 @@ fn service(faults: &Value) -> Value {
 }
 
 #[test]
-fn recovery_has_to_be_seen() {
+fn recovery_passes_only_if_observed() {
     let crash = |target: &str, lasts: Option<&str>| {
         let mut fault = json!({ "fault": "crash", "at": "5s", "target": target });
         if let Some(lasts) = lasts {
@@ -181,7 +189,7 @@ fn recovery_has_to_be_seen() {
 }
 
 #[test]
-fn users_who_hang_for_ever_have_not_recovered() {
+fn users_blocked_forever_have_not_recovered() {
     let slow =
         json!([{ "fault": "slow", "at": "5s", "lasts": "1s", "target": "api", "factor": 1000 }]);
     let mut value = service(&slow);
@@ -232,14 +240,14 @@ fn session_guarantees_need_reads_that_return_values() {
     let mut value = service(&json!([]));
     value["workload"]["users"] =
         json!({ "loop": "closed", "to": "api", "users": 3, "think": "50ms", "mix": { "keys": 2 } });
-    let found = summary(&wanting_all(labs::document(value)));
+    let result = summary(&with_all_verdicts(labs::document(value)));
     for id in [
         "read-your-writes",
         "monotonic-reads",
         "causal-reads",
         "sequential",
     ] {
-        let verdict = found.verdict(id).expect("it is wanted");
+        let verdict = result.verdict(id).expect("it is wanted");
         assert_eq!(verdict.holds, Holds::Undecided, "{verdict:?}");
     }
 }
@@ -280,12 +288,12 @@ fn studies_take_no_number_from_a_truncated_run() {
 /// The run's own verdict, and that of the checker on its exported history.
 fn both_verdicts(document: &Document) -> Option<[Holds; 2]> {
     let run = labs::run(document, 1);
-    let own = run.summary.verdict("linearizable")?.holds;
+    let simulated = run.summary.verdict("linearizable")?.holds;
     let Ok(history) = Format::Edn.write(&run) else {
-        return Some([own, Holds::Undecided]);
+        return Some([simulated, Holds::Undecided]);
     };
     let checked = checker::judge(history.as_bytes(), &Question::default(), |_| {});
-    Some([own, checked.expect("a readable history").holds()])
+    Some([simulated, checked.expect("a readable history").holds()])
 }
 
 #[test]
@@ -303,36 +311,36 @@ fn an_exported_history_gets_the_verdict_of_its_run() {
         json!({}),
         json!({ "latency": "0s" }),
     );
-    let mut all = vec![("no latency".to_owned(), instant)];
+    let mut scenarios = vec![("no latency".to_owned(), instant)];
     for lab in presets::all() {
-        all.push((lab.id.to_owned(), lab.document()));
+        scenarios.push((lab.id.to_owned(), lab.document()));
     }
     for lab in ["idempotency-keys", "sharding"].map(|id| presets::named(id).expect("a lab")) {
         for claim in &lab.document().scenario().expect("a lab").claims {
-            all.push((
+            scenarios.push((
                 claim.says.clone(),
                 changed(&lab.document(), &claim.set).expect("a claim"),
             ));
         }
     }
-    all.extend((0..100).map(|seed| {
+    scenarios.extend((0..100).map(|seed| {
         (
             format!("architecture {seed}"),
             with_events(&architecture(seed), 40_000),
         )
     }));
-    let found = all
+    let verdicts = scenarios
         .par_iter()
         .filter_map(|(name, document)| Some((name, both_verdicts(document)?)));
-    let found: Vec<_> = found.collect();
-    let differing: Vec<_> = found
+    let verdicts: Vec<_> = verdicts.collect();
+    let differing: Vec<_> = verdicts
         .iter()
-        .filter(|(_, [own, checked])| own != checked)
+        .filter(|(_, [simulated, checked])| simulated != checked)
         .collect();
     assert!(differing.is_empty(), "{differing:?}");
     for outcome in [Holds::Yes, Holds::No] {
         assert!(
-            found.iter().any(|(_, both)| *both == [outcome; 2]),
+            verdicts.iter().any(|(_, pair)| *pair == [outcome; 2]),
             "{outcome:?}"
         );
     }

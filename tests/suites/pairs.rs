@@ -1,4 +1,4 @@
-//! Transactions through a router stay whole while keys move and processes fail. `NETSPLIT_SEEDS=100` tries more seeds.
+//! Cross-shard transactions stay atomic during resharding and faults. `NETSPLIT_SEEDS=100` tries more seeds.
 
 use netsplit_core::experiment::{self, Run};
 use netsplit_core::summary::{Holds, Verdict};
@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 
 const SEEDS: u32 = 4;
 
-/// Twelve busy keys on shards of a mode, which are dealt anew twice.
+/// Twelve contended keys on shards of this mode, resharded twice.
 fn scenario(mode: &Value) -> Value {
     let store =
         json!({ "kind": "store", "replication": mode, "read": "exp(2ms)", "write": "exp(4ms)" });
@@ -59,13 +59,13 @@ fn check(scenario: &Value, fault: &Value) {
     for seed in 1..=netsplit_tests::seeds(SEEDS) {
         let run = run(scenario.clone(), fault, seed);
         for id in ["both-or-neither", "linearizable", "one-shard-a-key"] {
-            let found = verdict(&run, id);
-            assert_eq!(found.holds, Holds::Yes, "{fault}, seed {seed}: {found:?}");
+            let result = verdict(&run, id);
+            assert_eq!(result.holds, Holds::Yes, "{fault}, seed {seed}: {result:?}");
         }
-        let all = run.recording.operations.iter();
-        let mut late = all.filter(|one| (5.0..5.4).contains(&one.arrived.as_secs()));
+        let requests = run.recording.operations.iter();
+        let mut late = requests.filter(|request| (5.0..5.4).contains(&request.arrived.as_secs()));
         assert_eq!(
-            late.find(|one| !one.is_full()),
+            late.find(|request| !request.is_full()),
             None,
             "{fault}, seed {seed}: no lock is left"
         );
@@ -77,7 +77,7 @@ fn crash(target: &str) -> Value {
 }
 
 #[test]
-fn no_fault_tears_a_transaction() {
+fn transactions_stay_atomic_under_every_fault() {
     let scenario = scenario(&json!({ "mode": "single" }));
     for target in ["router", "a"] {
         check(&scenario, &crash(target));
@@ -101,7 +101,7 @@ fn both_keys_may_be_at_one_shard_and_callers_may_retry() {
 }
 
 #[test]
-fn a_shard_that_forgets_tears_transactions() {
+fn a_non_durable_shard_breaks_atomicity() {
     let mut scenario = scenario(&json!({ "mode": "single", "durability": "memory" }));
     scenario["nodes"]["a"]["fsync"] = json!("300ms");
     let run = run(scenario, &crash("a"), 1);
@@ -109,7 +109,7 @@ fn a_shard_that_forgets_tears_transactions() {
 }
 
 #[test]
-fn transactions_that_cannot_be_are_refused() {
+fn unsupported_cross_shard_transactions_are_refused() {
     for (path, value, says) in [
         (
             "nodes.router.pairs",
@@ -144,17 +144,17 @@ fn transactions_that_cannot_be_are_refused() {
     }
 }
 
-/// The copy of a key times out at a slow shard, and is carried out when another copy and a transaction have overtaken it.
+/// A migration write times out at a slow shard, and executes after its retry and a later transaction.
 #[test]
-fn a_late_copy_undoes_nothing() {
+fn a_late_migration_copy_does_not_overwrite_newer_data() {
     let mut scenario = scenario(&json!({ "mode": "single" }));
     scenario["nodes"]["c"]["write"] = json!("exp(100ms)");
     scenario["workload"]["users"]["rate"] = json!("40/s");
     scenario["workload"]["users"]["mix"]["requests"] = json!(["look", "gift"]);
     for seed in 1..=40 {
         let run = labs::run(&labs::document(scenario.clone()), seed);
-        let found = verdict(&run, "both-or-neither");
-        assert_eq!(found.holds, Holds::Yes, "seed {seed}: {found:?}");
+        let atomicity = verdict(&run, "both-or-neither");
+        assert_eq!(atomicity.holds, Holds::Yes, "seed {seed}: {atomicity:?}");
     }
 }
 
@@ -185,6 +185,6 @@ fn a_transaction_may_be_repeated_through_a_service() {
     scenario["workload"]["users"]["to"] = json!("app");
     scenario["workload"]["users"]["mix"]["requests"] = json!(["look", "gift"]);
     let run = labs::run(&labs::document(scenario), 1);
-    let found = verdict(&run, "linearizable");
-    assert_eq!(found.holds, Holds::Yes, "{found:?}");
+    let linearizability = verdict(&run, "linearizable");
+    assert_eq!(linearizability.holds, Holds::Yes, "{linearizability:?}");
 }

@@ -107,8 +107,8 @@ fn forget_writes(run: &mut Recording) {
 }
 
 fn skip_opening(run: &mut Recording) {
-    let mut all = run.observations.iter();
-    let first = all.position(|seen| matches!(seen.what, Observed::Breaker { .. }));
+    let mut observations = run.observations.iter();
+    let first = observations.position(|seen| matches!(seen.what, Observed::Breaker { .. }));
     run.observations.remove(first.expect("the breaker opens"));
 }
 
@@ -155,7 +155,10 @@ fn a_planted_bug_fails_its_verdict() {
 fn every_verdict_has_a_bug_that_fails_it() {
     let mut untested: BTreeSet<_> = evaluation::verdicts().map(|verdict| verdict.id).collect();
     let planted = BUGS.iter().map(|bug| bug.0);
-    for verdict in planted.chain(MISTAKES.map(|own| own.0)).chain(EXEMPT) {
+    for verdict in planted
+        .chain(MISTAKES.map(|(verdict, _)| verdict))
+        .chain(EXEMPT)
+    {
         assert!(untested.remove(verdict), "{verdict} is no verdict");
     }
     for lab in presets::all() {

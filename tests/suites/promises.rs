@@ -1,7 +1,7 @@
-//! Promises of the store modes under each kind of fault: a table, tested over random seeds.
+//! The guarantees of each store mode under each kind of fault: a table, tested over random seeds.
 //!
-//! A promise is kept on every seed; `NETSPLIT_SEEDS=100` tries more of them, and `NETSPLIT_MODE=quorum` only the mode of that name. Where the table says that there is none, some seed shows a violation. A new mode of
-//! stores is a line in `MODES` and a column in `TABLE`.
+//! A guarantee must hold on every seed, and a `Broken` cell must fail on some seed. `NETSPLIT_SEEDS=100` tries more seeds, and
+//! `NETSPLIT_MODE=quorum` selects one mode. A new store mode needs an entry in `MODES` and a column in `TABLE`.
 
 use netsplit_core::experiment::Run;
 use netsplit_core::history;
@@ -13,31 +13,31 @@ use netsplit_tests::dice::Dice;
 use netsplit_tests::labs;
 use serde_json::{Value, json};
 
-/// Number of seeds that must all keep a promise, on a change.
+/// The default number of seeds on which every guarantee must hold.
 const SEEDS: u32 = 12;
 
-/// Number of seeds of which one must show a violation, where nothing is promised.
-const SEEDS_TO_SHOW: u32 = 60;
+/// The number of seeds within which a `Broken` cell must show a violation.
+const VIOLATION_SEEDS: u32 = 60;
 
-/// Promise of a mode under a kind of fault.
+/// The guarantee of a store mode under a kind of fault.
 #[derive(Clone, Copy, Debug)]
-enum Promise {
+enum Guarantee {
     /// Every history is linearizable.
     Linearizable,
-    /// Histories may be anything that these verdicts allow.
+    /// Every history passes these verdicts.
     Keeps(&'static [&'static str]),
     /// Some histories are not linearizable.
     Broken,
-    /// No promise, though short histories hardly ever show a violation.
-    Unsaid,
+    /// No guarantee, but violations in short histories are too rare to require.
+    Unspecified,
 }
 
-use Promise::{Broken, Keeps, Linearizable, Unsaid};
+use Guarantee::{Broken, Keeps, Linearizable, Unspecified};
 
 use crate::sample::{Sample, property_test};
 
-/// No user sees an effect without its cause, and one log explains what all of them see.
-const CAUSAL: Promise = Keeps(&[
+/// Sequential consistency, causal reads and all four session guarantees.
+const CAUSAL: Guarantee = Keeps(&[
     "sequential",
     "causal-reads",
     "monotonic-reads",
@@ -47,13 +47,13 @@ const CAUSAL: Promise = Keeps(&[
 ]);
 
 /// No read misses a write that is older than the bound.
-const BOUNDED: Promise = Keeps(&["bounded-staleness"]);
+const BOUNDED: Guarantee = Keeps(&["bounded-staleness"]);
 
-/// Users see their own writes, and never less than before.
-const SESSION: Promise = Keeps(&["read-your-writes", "monotonic-reads"]);
+/// Read-your-writes and monotonic reads.
+const SESSION: Guarantee = Keeps(&["read-your-writes", "monotonic-reads"]);
 
-/// All four guarantees of a session, and no effect without its cause.
-const FOUR: Promise = Keeps(&[
+/// Causal reads and all four session guarantees.
+const CAUSAL_SESSION: Guarantee = Keeps(&[
     "causal-reads",
     "read-your-writes",
     "monotonic-reads",
@@ -61,8 +61,8 @@ const FOUR: Promise = Keeps(&[
     "writes-follow-reads",
 ]);
 
-/// Counters and sets hold what their updates come to.
-const CRDT: Promise = Keeps(&["updates-kept"]);
+/// Counters and sets lose no update.
+const CRDT: Guarantee = Keeps(&["updates-kept"]);
 
 /// Modes of a store, in the order of the columns: name, replication, and attempts of a caller.
 const MODES: [(&str, &str, u32); 30] = [
@@ -210,26 +210,25 @@ const MODES: [(&str, &str, u32); 30] = [
     ),
 ];
 
-/// Promises by kind of fault (row) and mode (column).
+/// Guarantees by kind of fault (row) and mode (column).
 ///
-/// A single process cannot tell a late message from a new write, and may apply a retried write twice; a Raft group
-/// remembers its callers. A new leader that reads locally may not know yet what its predecessor has confirmed, and where heartbeats
-/// get lost an old one may not know of the new.
-/// Overlapping quorums alone order nothing: the clocks of coordinators do, and a later read may miss a write that an
-/// earlier one has seen. A follower that takes over has all that was confirmed only if somebody waited for it. Several leaders
-/// wait for nobody, so even without a fault each is behind the others. A spare may confirm what no replica has, and two halves
-/// of a store that is cut in two each find enough spares. Followers answer with less than all, but keep what they promise. So do
-/// replicas that are told what a user has seen, unless clocks make a write older than what it replaces.
+/// - A single process may apply a retried write twice. Raft deduplicates by client.
+/// - With local reads, a new leader may lag behind its predecessor's commits, and a deposed leader may serve stale data.
+/// - Plain quorums order writes by coordinator clocks, and a read may miss a write that an earlier read returned.
+/// - A promoted follower has every acknowledged write only under synchronous replication.
+/// - Multi-leader replication is asynchronous, so reads are stale even without faults.
+/// - Sloppy quorums need not overlap: each side of a partition can find enough spares.
+/// - Follower reads and sessions keep their weaker guarantees, unless clock skew orders a write before the value it replaces.
 #[rustfmt::skip]
-const TABLE: [(Faults, [Promise; MODES.len()]); 7] = [
+const TABLE: [(Faults, [Guarantee; MODES.len()]); 7] = [
     //                  fsync         retried       memory        read-index    with checks   leader-local  quorum        atomic        async         sync          leaders       siblings      paxos         multi-paxos   sloppy        compared      causal        bounded  raft causal   quorum ses.  leaders ses.   paxos causal  versions  counters  sets  keys  dependencies  rings
-    (Faults::None,      [Linearizable, Linearizable, Linearizable, Linearizable, Linearizable, Linearizable, Unsaid,       Linearizable, Linearizable, Linearizable, Broken,       Broken,       Linearizable, Linearizable, Unsaid,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT, Linearizable, FOUR, FOUR, Linearizable, FOUR]),
-    (Faults::Clock,     [Linearizable, Linearizable, Linearizable, Linearizable, Linearizable, Linearizable, Broken,       Linearizable, Unsaid,       Unsaid,       Broken,       Broken,       Linearizable, Linearizable, Unsaid,       Linearizable, Unsaid,       Unsaid,  CAUSAL,       Unsaid,       Unsaid,        CAUSAL,       Unsaid,   CRDT,     CRDT, Linearizable, Unsaid, Unsaid, Linearizable, Unsaid]),
-    (Faults::Loss,      [Linearizable, Unsaid,       Linearizable, Linearizable, Linearizable, Unsaid,       Unsaid,       Linearizable, Unsaid,       Unsaid,       Broken,       Broken,       Linearizable, Linearizable, Unsaid,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT, Linearizable, FOUR, FOUR, Linearizable, FOUR]),
-    (Faults::Process,   [Linearizable, Linearizable, Broken,       Linearizable, Linearizable, Broken,       Unsaid,       Linearizable, Broken,       Linearizable, Broken,       Broken,       Linearizable, Linearizable, Unsaid,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT, Linearizable, FOUR, FOUR, Linearizable, FOUR]),
-    (Faults::Host,      [Linearizable, Linearizable, Broken,       Linearizable, Linearizable, Broken,       Unsaid,       Linearizable, Broken,       Linearizable, Broken,       Broken,       Linearizable, Linearizable, Unsaid,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT, Linearizable, FOUR, FOUR, Linearizable, FOUR]),
-    (Faults::Pause,     [Linearizable, Unsaid,       Linearizable, Linearizable, Linearizable, Broken,       Unsaid,       Linearizable, Broken,       Linearizable, Broken,       Broken,       Linearizable, Linearizable, Unsaid,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT, Linearizable, FOUR, FOUR, Linearizable, FOUR]),
-    (Faults::Partition, [Linearizable, Broken,       Linearizable, Linearizable, Linearizable, Broken,       Unsaid,       Linearizable, Broken,       Linearizable, Broken,       Broken,       Linearizable, Linearizable, Broken,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT, Linearizable, FOUR, FOUR, Linearizable, FOUR]),
+    (Faults::None,      [Linearizable, Linearizable, Linearizable, Linearizable, Linearizable, Linearizable, Unspecified,       Linearizable, Linearizable, Linearizable, Broken,       Broken,       Linearizable, Linearizable, Unspecified,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT, Linearizable, CAUSAL_SESSION, CAUSAL_SESSION, Linearizable, CAUSAL_SESSION]),
+    (Faults::Clock,     [Linearizable, Linearizable, Linearizable, Linearizable, Linearizable, Linearizable, Broken,       Linearizable, Unspecified,       Unspecified,       Broken,       Broken,       Linearizable, Linearizable, Unspecified,       Linearizable, Unspecified,       Unspecified,  CAUSAL,       Unspecified,       Unspecified,        CAUSAL,       Unspecified,   CRDT,     CRDT, Linearizable, Unspecified, Unspecified, Linearizable, Unspecified]),
+    (Faults::Loss,      [Linearizable, Unspecified,       Linearizable, Linearizable, Linearizable, Unspecified,       Unspecified,       Linearizable, Unspecified,       Unspecified,       Broken,       Broken,       Linearizable, Linearizable, Unspecified,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT, Linearizable, CAUSAL_SESSION, CAUSAL_SESSION, Linearizable, CAUSAL_SESSION]),
+    (Faults::Process,   [Linearizable, Linearizable, Broken,       Linearizable, Linearizable, Broken,       Unspecified,       Linearizable, Broken,       Linearizable, Broken,       Broken,       Linearizable, Linearizable, Unspecified,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT, Linearizable, CAUSAL_SESSION, CAUSAL_SESSION, Linearizable, CAUSAL_SESSION]),
+    (Faults::Host,      [Linearizable, Linearizable, Broken,       Linearizable, Linearizable, Broken,       Unspecified,       Linearizable, Broken,       Linearizable, Broken,       Broken,       Linearizable, Linearizable, Unspecified,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT, Linearizable, CAUSAL_SESSION, CAUSAL_SESSION, Linearizable, CAUSAL_SESSION]),
+    (Faults::Pause,     [Linearizable, Unspecified,       Linearizable, Linearizable, Linearizable, Broken,       Unspecified,       Linearizable, Broken,       Linearizable, Broken,       Broken,       Linearizable, Linearizable, Unspecified,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT, Linearizable, CAUSAL_SESSION, CAUSAL_SESSION, Linearizable, CAUSAL_SESSION]),
+    (Faults::Partition, [Linearizable, Broken,       Linearizable, Linearizable, Linearizable, Broken,       Unspecified,       Linearizable, Broken,       Linearizable, Broken,       Broken,       Linearizable, Linearizable, Broken,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT, Linearizable, CAUSAL_SESSION, CAUSAL_SESSION, Linearizable, CAUSAL_SESSION]),
 ];
 
 /// Kinds of faults.
@@ -254,7 +253,7 @@ impl Faults {
     /// Faults of this kind at random moments, one after another.
     fn draw(self, dice: &mut Dice, processes: &[String]) -> Vec<Value> {
         let starts = [500, 1500, 2500].map(|start| start + dice.between(0, 400));
-        let each = |start: u32| {
+        let fault_at = |start: u32| {
             let (at, lasts) = (
                 format!("{start}ms"),
                 format!("{}ms", dice.between(100, 700)),
@@ -286,7 +285,7 @@ impl Faults {
             (fault["at"], fault["lasts"]) = (json!(at), json!(lasts));
             Some(fault)
         };
-        starts.into_iter().filter_map(each).collect()
+        starts.into_iter().filter_map(fault_at).collect()
     }
 }
 
@@ -340,16 +339,16 @@ fn run((_, mode, attempts): Mode, faults: Faults, seed: u32) -> Run {
     labs::run(&scenario(&mode, attempts, faults, seed), seed)
 }
 
-fn promised(run: &Run, id: &str) -> Verdict {
-    let found = run.summary.verdict(id);
-    found.expect("a store is judged by its promise").clone()
+fn verdict_of(run: &Run, id: &str) -> Verdict {
+    let verdict = run.summary.verdict(id);
+    verdict.expect("a store is judged by its promise").clone()
 }
 
-/// A history that exhausts a run's step limit is checked again with ten times as many steps.
+/// An inconclusive history may have exhausted the step limit, so it is checked again with ten times as many steps.
 fn linearizable(mode: Mode, faults: Faults, seed: u32) -> Verdict {
     let run = run(mode, faults, seed);
-    let verdict = promised(&run, "linearizable");
-    if !verdict.says.contains("step limit") {
+    let verdict = verdict_of(&run, "linearizable");
+    if verdict.holds != Holds::Undecided {
         return verdict;
     }
     let text = Format::Edn.write(&run).expect("a store has a history");
@@ -361,48 +360,50 @@ fn linearizable(mode: Mode, faults: Faults, seed: u32) -> Verdict {
 }
 
 /// Problem of one cell of the table, if there is one.
-fn wrong(mode: Mode, faults: Faults, promise: Promise) -> Option<String> {
+fn cell_problem(mode: Mode, faults: Faults, guarantee: Guarantee) -> Option<String> {
     let name = mode.0;
     let verdicts = |seeds| (1..=seeds).map(move |seed| linearizable(mode, faults, seed));
-    match promise {
+    match guarantee {
         Keeps(ids) => (1..=netsplit_tests::seeds(SEEDS))
             .map(|seed| run(mode, faults, seed))
-            .flat_map(|run| ids.iter().map(move |id| promised(&run, id)))
+            .flat_map(|run| ids.iter().map(move |id| verdict_of(&run, id)))
             .find(|verdict| verdict.holds != Holds::Yes)
             .map(|verdict| format!("{name} under {faults:?}: {}", verdict.says)),
         Linearizable => verdicts(netsplit_tests::seeds(SEEDS))
             .zip(1..)
             .find(|(verdict, _)| verdict.holds != Holds::Yes)
-            .map(|(own, seed)| format!("{name} under {faults:?}, seed {seed}: {}", own.says)),
-        Unsaid => None,
-        Broken => verdicts(SEEDS_TO_SHOW)
+            .map(|(verdict, seed)| {
+                format!("{name} under {faults:?}, seed {seed}: {}", verdict.says)
+            }),
+        Unspecified => None,
+        Broken => verdicts(VIOLATION_SEEDS)
             .all(|verdict| verdict.holds != Holds::No)
             .then(|| format!("{name} under {faults:?}: nothing shows that it promises nothing")),
     }
 }
 
 /// True unless the environment names another mode.
-fn is_wanted(mode: Mode) -> bool {
+fn is_selected(mode: Mode) -> bool {
     std::env::var("NETSPLIT_MODE").map_or(true, |wanted| wanted == mode.0)
 }
 
-fn every_store_keeps_what_its_mode_promises(sample: Sample) {
-    assert!(MODES.into_iter().any(is_wanted), "there is no such mode");
-    let cells = TABLE.into_iter().flat_map(|(faults, promises)| {
-        let cells = MODES.into_iter().zip(promises);
+fn every_store_mode_keeps_its_guarantees(sample: Sample) {
+    assert!(MODES.into_iter().any(is_selected), "there is no such mode");
+    let cells = TABLE.into_iter().flat_map(|(faults, guarantees)| {
+        let cells = MODES.into_iter().zip(guarantees);
         cells
-            .filter(|(mode, _)| is_wanted(*mode))
-            .map(move |(mode, promise)| (mode, faults, promise))
+            .filter(|(mode, _)| is_selected(*mode))
+            .map(move |(mode, guarantee)| (mode, faults, guarantee))
     });
-    let check = |(mode, faults, promise)| wrong(mode, faults, promise);
+    let check = |(mode, faults, guarantee)| cell_problem(mode, faults, guarantee);
     let wrong: Vec<_> = sample.of(cells).into_iter().filter_map(check).collect();
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
-property_test!(every_store_keeps_what_its_mode_promises);
+property_test!(every_store_mode_keeps_its_guarantees);
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn what_sessions_do_not_promise_is_seen_broken() {
+fn session_modes_violate_stronger_guarantees() {
     let across_keys = ["monotonic-writes", "writes-follow-reads", "sequential"];
     for (kind, ids) in [
         ("sessions", &across_keys[..]),
@@ -411,20 +412,20 @@ fn what_sessions_do_not_promise_is_seen_broken() {
         for mode in MODES.into_iter().filter(|mode| mode.0.ends_with(kind)) {
             for id in ids {
                 let is_broken =
-                    |seed| promised(&run(mode, Faults::Partition, seed), id).holds == Holds::No;
-                assert!((1..=SEEDS_TO_SHOW).any(is_broken), "{}: {id}", mode.0);
+                    |seed| verdict_of(&run(mode, Faults::Partition, seed), id).holds == Holds::No;
+                assert!((1..=VIOLATION_SEEDS).any(is_broken), "{}: {id}", mode.0);
             }
         }
     }
 }
 
-/// While the monitor stands still, a write reaches the disk of a follower, and not that of the next leader.
+/// While the monitor is paused, a write reaches a follower's disk but not the next leader's.
 #[test]
 fn no_causal_read_shows_a_write_that_a_failover_drops() {
     let mode = MODES.into_iter().find(|mode| mode.0 == "followers, causal");
     let run = run(mode.expect("it is in the table"), Faults::Pause, 69);
     for id in ["monotonic-reads", "sequential"] {
-        let verdict = promised(&run, id);
+        let verdict = verdict_of(&run, id);
         assert_eq!(verdict.holds, Holds::Yes, "{}", verdict.says);
     }
 }

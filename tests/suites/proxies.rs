@@ -65,15 +65,18 @@ fn metric(document: &Document, id: &str) -> f64 {
     let metrics = labs::run(document, 1).summary.metrics;
     metrics
         .iter()
-        .find(|own| own.id == id)
-        .and_then(|own| own.value)
+        .find(|metric| metric.id == id)
+        .and_then(|metric| metric.value)
         .expect("a value")
 }
 
 #[track_caller]
 fn assert_availability(text: &str, changes: &[(&str, Value)], expected: f64) {
-    let found = metric(&system(text, changes), "availability");
-    assert!((found - expected).abs() < 0.007, "{found}: {text}");
+    let availability = metric(&system(text, changes), "availability");
+    assert!(
+        (availability - expected).abs() < 0.007,
+        "{availability}: {text}"
+    );
 }
 
 /// Four slots time out twice each: 8 of 500 requests.
@@ -231,12 +234,12 @@ proxy_read_timeout 9s; proxi 1;
 
 #[test]
 fn each_file_of_a_dump_takes_the_place_of_its_include() {
-    let found = read(DUMP);
+    let import = read(DUMP);
     assert_eq!(
-        ["cart", "mail", "news"].map(|name| &found.policies[name]["timeout"]),
+        ["cart", "mail", "news"].map(|name| &import.policies[name]["timeout"]),
         ["4s", "9s", "9s"]
     );
-    let notes = found.notes.concat();
+    let notes = import.notes.concat();
     assert!(
         notes.contains("(line 11, column 24)") && !notes.contains("not read"),
         "{notes}"
@@ -404,8 +407,8 @@ fn a_default_connect_timeout_lets_a_retry_reach_another_host() {
     let text = "routes: [{ route: { cluster: app, retry_policy: { retry_on: connect-failure, num_retries: 2 } } }]\n---\n\
         clusters: [{ name: app, circuit_breakers: { thresholds: [{ max_retries: 1000 }] } }]";
     // A third of the first attempts wait for 5 s, and about a third of their retries meet the lost host again.
-    let found = metric(&system(text, &[("faults", lost)]), "availability");
-    assert!((0.8..=1.0).contains(&found), "{found}");
+    let availability = metric(&system(text, &[("faults", lost)]), "availability");
+    assert!((0.8..=1.0).contains(&availability), "{availability}");
     let route =
         "kind: VirtualService\nspec: { http: [{ route: [{ destination: { host: app } }] }] }";
     assert_eq!(

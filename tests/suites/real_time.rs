@@ -1,4 +1,4 @@
-//! Histories of transactions that are serializable, and strictly so or not.
+//! Serializable histories that do or do not satisfy strict serializability.
 
 use netsplit_core::history::workload::{self, End, Step};
 use netsplit_core::verdicts::isolation::Level;
@@ -7,7 +7,7 @@ use netsplit_core::verdicts::workloads::Workload::{self, ListAppend, RwRegister}
 use netsplit_core::verdicts::workloads::check;
 
 /// Confirmed transactions, one a line, each with its start and its end.
-fn steps(all: &[(u32, u32, &str)]) -> Vec<Step> {
+fn steps(transactions: &[(u32, u32, &str)]) -> Vec<Step> {
     let step = |(line, &(began, ended, parts))| {
         let text = format!("{{:process 0, :type :invoke, :f :txn, :value [{parts}]}}");
         let step = workload::read(text.as_bytes())
@@ -20,15 +20,15 @@ fn steps(all: &[(u32, u32, &str)]) -> Vec<Step> {
             ..step
         }
     };
-    (1..).zip(all).map(step).collect()
+    (1..).zip(transactions).map(step).collect()
 }
 
 /// The anomaly that only real time shows; empty if there is none.
 fn anomaly(workload: Workload, steps: &[Step]) -> String {
     let [plain, strict] = [Level::Serializable, Level::StrictSerializable].map(|level| {
-        let found =
+        let finding =
             check(workload, steps, level, &Options::default()).expect("they are transactions");
-        found
+        finding
             .evidence
             .into_iter()
             .map(|fault| fault.says)
@@ -41,66 +41,70 @@ fn anomaly(workload: Workload, steps: &[Step]) -> String {
 #[test]
 fn a_read_may_miss_only_a_write_that_was_not_confirmed() {
     for (workload, write) in [(ListAppend, "[:append 7 1]"), (RwRegister, "[:w 7 1]")] {
-        let found = |ended, end| {
+        let anomaly_of = |ended, end| {
             let mut steps = steps(&[(0, ended, write), (2, 4, "[:r 7 nil]")]);
             steps[0].end = end;
             anomaly(workload, &steps)
         };
         let stale = "A stale read (G-single-realtime): The transaction on line 2 read key 7 before the transaction on line 1 wrote it. The transaction on line 1 completed before the transaction on line 2 started.";
-        assert_eq!(found(1, End::Done), stale);
-        assert_eq!(found(3, End::Done), "");
-        assert_eq!(found(1, End::Failed), "");
-        assert_eq!(found(1, End::Unknown), "");
+        assert_eq!(anomaly_of(1, End::Done), stale);
+        assert_eq!(anomaly_of(3, End::Done), "");
+        assert_eq!(anomaly_of(1, End::Failed), "");
+        assert_eq!(anomaly_of(1, End::Unknown), "");
     }
 }
 
 #[test]
 fn anomalies_have_the_names_that_elle_gives_them() {
-    let has = |code, all: &[_]| anomaly(ListAppend, &steps(all)).contains(code);
-    let (one, two) = ("[:append x 1]", "[:append x 2]");
-    assert!(has(
+    let has_anomaly =
+        |code, transactions: &[_]| anomaly(ListAppend, &steps(transactions)).contains(code);
+    let (append_1, append_2) = ("[:append x 1]", "[:append x 2]");
+    assert!(has_anomaly(
         "(G0-realtime)",
-        &[(0, 1, one), (2, 3, two), (4, 5, "[:r x [2 1]]")]
+        &[(0, 1, append_1), (2, 3, append_2), (4, 5, "[:r x [2 1]]")]
     ));
-    assert!(has("(G1c-realtime)", &[(0, 1, "[:r x [1]]"), (2, 3, one)]));
+    assert!(has_anomaly(
+        "(G1c-realtime)",
+        &[(0, 1, "[:r x [1]]"), (2, 3, append_1)]
+    ));
     let slow = (0, 9, "[:r x []] [:append y 1]");
-    assert!(has(
+    assert!(has_anomaly(
         "(G2-item-realtime)",
-        &[slow, (1, 2, one), (3, 4, "[:r y []]")]
+        &[slow, (1, 2, append_1), (3, 4, "[:r y []]")]
     ));
 }
 
 #[test]
 fn real_time_orders_the_versions_of_a_register() {
-    let found = |ended, read| {
-        let all = [
+    let anomaly_of = |ended, read| {
+        let transactions = [
             (0, ended, "[:w x 1]"),
             (2, 20, "[:w x 3]"),
             (3, 5, "[:w x 2]"),
             (6, 7, read),
         ];
-        anomaly(RwRegister, &steps(&all))
+        anomaly(RwRegister, &steps(&transactions))
     };
     assert!(
-        found(1, "[:r x 1]").contains(
+        anomaly_of(1, "[:r x 1]").contains(
             "The transaction on line 3 completed before the transaction on line 4 started."
         )
     );
-    assert_eq!(found(1, "[:r x 2]"), "");
-    assert_eq!(found(1, "[:r x 3]"), "");
-    assert_eq!(found(4, "[:r x 1]"), "");
+    assert_eq!(anomaly_of(1, "[:r x 2]"), "");
+    assert_eq!(anomaly_of(1, "[:r x 3]"), "");
+    assert_eq!(anomaly_of(4, "[:r x 1]"), "");
 }
 
-/// Two crowds, one after the other, are 25 million pairs.
+/// Two consecutive batches of concurrent transactions have 25 million real-time edges.
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn a_circle_leaves_out_all_that_ran_meanwhile() {
-    let mut all = vec![(0, 30_000, "[:append 7 1]"), (1, 2, "[:r 7 [1]]")];
+fn a_cycle_omits_unrelated_transactions() {
+    let mut transactions = vec![(0, 30_000, "[:append 7 1]"), (1, 2, "[:r 7 [1]]")];
     let crowds = (10..5010).chain(10_010..15_010);
-    all.extend(crowds.map(|began| (began, began + 5000, "[:r 8 []]")));
-    all.push((25_000, 25_001, "[:r 7 []]"));
+    transactions.extend(crowds.map(|began| (began, began + 5000, "[:r 8 []]")));
+    transactions.push((25_000, 25_001, "[:r 7 []]"));
     assert_eq!(
-        anomaly(ListAppend, &steps(&all)),
+        anomaly(ListAppend, &steps(&transactions)),
         "A stale read (G-single-realtime): The transaction on line 10003 read key 7 before the transaction on line 1 wrote it. The transaction on line 2 read the value of key 7 written by the transaction on line 1. \
          The transaction on line 2 completed before the transaction on line 10003 started."
     );

@@ -1,11 +1,11 @@
-//! Rolling updates replace every process of their target, and let enough of them serve at any time.
+//! A rolling update replaces every replica and keeps the minimum number available.
 
 use netsplit_core::vocabulary::{DeploymentChange, Observed, StartupChange};
 use netsplit_tests::labs;
 use serde_json::json;
 
-/// Number of replacements among five processes of which `serve` have to serve, and the fewest that served.
-fn rolled(serve: u32, seed: u32) -> (usize, usize) {
+/// Updates five replicas, of which `serve` must stay available. Returns the number replaced and the minimum available.
+fn run_rollout(serve: u32, seed: u32) -> (usize, usize) {
     let recording = labs::record(
         &labs::document(json!({
             "v": 1,
@@ -34,12 +34,12 @@ fn rolled(serve: u32, seed: u32) -> (usize, usize) {
 }
 
 #[test]
-fn all_are_replaced_and_enough_serve() {
+fn a_rollout_replaces_every_replica_and_keeps_the_minimum_available() {
     for seed in 1..=20 {
         for serve in 0..5 {
-            assert_eq!(rolled(serve, seed), (5, serve as usize), "seed {seed}");
+            assert_eq!(run_rollout(serve, seed), (5, serve as usize), "seed {seed}");
         }
-        assert_eq!(rolled(5, seed), (0, 5), "seed {seed}");
+        assert_eq!(run_rollout(5, seed), (0, 5), "seed {seed}");
     }
 }
 

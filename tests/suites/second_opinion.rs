@@ -1,4 +1,4 @@
-//! The checkers of histories beside those of Stateright, on random histories of three clients and two registers.
+//! Compares our history checkers with Stateright's, on random histories of three clients and two registers.
 
 use std::fmt::Write as _;
 
@@ -33,7 +33,7 @@ impl SequentialSpec for Registers {
     }
 }
 
-/// Accesses of one operation at most, and the EDN of such an operation.
+/// The maximum number of accesses per operation, and a function that prints an operation as EDN.
 type Notation = (u32, fn(&[(&str, usize, String)]) -> String);
 
 const KEYS: Notation = (1, |accesses| {
@@ -48,10 +48,10 @@ const TRANSACTIONS: Notation = (3, |accesses| {
     format!(":f :txn, :value [{}]", parts.collect::<Vec<_>>().join(" "))
 });
 
-fn printed((_, print): Notation, accesses: &[Access], told: &[u32]) -> String {
+fn printed((_, print): Notation, accesses: &[Access], results: &[u32]) -> String {
     let part = |(place, (key, written)): (usize, &Access)| {
         let value = written
-            .or(told.get(place).copied())
+            .or(results.get(place).copied())
             .filter(|value| *value > 0);
         let value = value.map_or("nil".to_owned(), |value| value.to_string());
         (written.map_or("read", |_| "write"), *key, value)
@@ -59,7 +59,7 @@ fn printed((_, print): Notation, accesses: &[Access], told: &[u32]) -> String {
     print(&accesses.iter().enumerate().map(part).collect::<Vec<_>>())
 }
 
-/// A history as text, which a tester is told too. Some operations are answered from an older state, and some never end.
+/// Generates a history as text, and feeds it to a Stateright tester. Some operations return stale values, and some never complete.
 fn history(
     seed: u64,
     notation: Notation,
@@ -71,13 +71,13 @@ fn history(
     for _ in 0..18 {
         let client = dice.between(0, 2) as usize;
         let (kind, event) = if let Some(accesses) = open[client].take() {
-            let told = dice.pick(&states).invoke(&accesses);
+            let stale = dice.pick(&states).invoke(&accesses);
             let mut newest = states[states.len() - 1].clone();
             let fresh = newest.invoke(&accesses);
             states.push(newest);
-            let told = if dice.chance(0.5) { told } else { fresh };
-            let event = printed(notation, &accesses, &told);
-            tester.on_return(client, told).expect("it was invoked");
+            let results = if dice.chance(0.5) { stale } else { fresh };
+            let event = printed(notation, &accesses, &results);
+            tester.on_return(client, results).expect("it was invoked");
             ("ok", event)
         } else {
             let count = dice.between(1, notation.0);
@@ -129,17 +129,17 @@ fn agree<T: ConsistencyTester<usize, Registers>>(
     assert!(answers.iter().all(|count| *count > 100), "{answers:?}");
 }
 
-fn keys_are_linearizable_for_both_or_neither(sample: Sample) {
+fn linearizability_agrees_with_stateright(sample: Sample) {
     agree(sample, "linearizable", KEYS, LinearizabilityTester::new);
 }
-property_test!(keys_are_linearizable_for_both_or_neither);
+property_test!(linearizability_agrees_with_stateright);
 
-fn keys_are_sequentially_consistent_for_both_or_neither(sample: Sample) {
+fn sequential_consistency_agrees_with_stateright(sample: Sample) {
     agree(sample, "sequential", KEYS, SequentialConsistencyTester::new);
 }
-property_test!(keys_are_sequentially_consistent_for_both_or_neither);
+property_test!(sequential_consistency_agrees_with_stateright);
 
-fn transactions_are_linearizable_for_both_or_neither(sample: Sample) {
+fn transaction_linearizability_agrees_with_stateright(sample: Sample) {
     agree(
         sample,
         "linearizable",
@@ -147,4 +147,4 @@ fn transactions_are_linearizable_for_both_or_neither(sample: Sample) {
         LinearizabilityTester::new,
     );
 }
-property_test!(transactions_are_linearizable_for_both_or_neither);
+property_test!(transaction_linearizability_agrees_with_stateright);

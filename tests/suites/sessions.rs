@@ -73,7 +73,7 @@ fn an_exported_history_gets_every_consistency_verdict_of_its_run(sample: Sample)
         let format = [Format::Edn, Format::Jsonl][number / 120];
         let history = format.write(&run).expect("a history");
         GUARANTEES.map(|(_, name)| {
-            let own = run.summary.verdict(verdict_id(name)).expect("it is wanted");
+            let simulated = run.summary.verdict(verdict_id(name)).expect("it is wanted");
             let report = check(
                 history.as_bytes(),
                 &Question::default(),
@@ -81,7 +81,11 @@ fn an_exported_history_gets_every_consistency_verdict_of_its_run(sample: Sample)
                 |_| {},
             );
             let checked = report.expect("a valid history").judged.holds();
-            assert_eq!(own.holds, checked, "design {number}, {name}: {}", own.says);
+            assert_eq!(
+                simulated.holds, checked,
+                "design {number}, {name}: {}",
+                simulated.says
+            );
             (name, checked == Holds::Yes)
         })
     };
@@ -124,9 +128,12 @@ fn every_successful_call_after_the_first_is_a_duplicate_in_every_mode() {
             calls.filter(|call| call.kind.mutates() && call.outcome == Some(Outcome::Success));
         let requests: BTreeSet<_> = writes.clone().map(|call| call.request).collect();
         let expected = writes.count() - requests.len();
-        let found = run.summary.metric("duplicates").and_then(|own| own.value);
+        let duplicates = run
+            .summary
+            .metric("duplicates")
+            .and_then(|metric| metric.value);
         assert!(expected > 10, "{mode}");
-        assert_eq!(found, Some(expected as f64), "{mode}");
+        assert_eq!(duplicates, Some(expected as f64), "{mode}");
     }
 }
 

@@ -45,7 +45,7 @@ fn run(set: &Value) -> Summary {
 fn metric(summary: &Summary, id: &str) -> f64 {
     summary
         .metric(id)
-        .and_then(|own| own.value)
+        .and_then(|metric| metric.value)
         .expect("it is measured")
 }
 
@@ -53,7 +53,7 @@ fn assert_notices(cases: &[(Value, &str)]) {
     for (set, start) in cases {
         let notices = run(set).notices;
         assert!(
-            notices.iter().any(|own| own.starts_with(start)),
+            notices.iter().any(|notice| notice.starts_with(start)),
             "{start}: {notices:?}"
         );
     }
@@ -150,7 +150,7 @@ fn traffic_without_effect_has_a_notice() {
 }
 
 #[test]
-fn a_need_that_is_met_or_can_be_met_has_no_notice() {
+fn a_satisfiable_prerequisite_has_no_notice() {
     let fault =
         json!([{ "fault": "set", "at": "1s", "path": "calls.lb->app.retry.attempts", "value": 3 }]);
     let mut by_path = with(&json!({}));
@@ -172,7 +172,7 @@ fn a_need_that_is_met_or_can_be_met_has_no_notice() {
 }
 
 #[test]
-fn a_need_is_in_the_reference_and_in_the_inspector() {
+fn a_prerequisite_appears_in_the_reference_and_the_inspector() {
     let schema = scenario::schema();
     let help = &schema["properties"]["calls"]["additionalProperties"]["properties"]["retry"]["properties"]
         ["base"]["description"];
@@ -185,8 +185,8 @@ fn a_need_is_in_the_reference_and_in_the_inspector() {
     let reason = |path: &str| {
         inactive
             .iter()
-            .find(|own| own.0 == path)
-            .map(|own| own.1.as_str())
+            .find(|(setting, _)| setting == path)
+            .map(|(_, reason)| reason.as_str())
     };
     assert_eq!(
         reason("calls.app->db.retry.base"),
@@ -198,14 +198,14 @@ fn a_need_is_in_the_reference_and_in_the_inspector() {
 #[test]
 fn request_types_take_the_keys_of_the_mix() {
     // An LRU cache that is full of equally popular keys hits capacity / keys of the lookups.
-    for (own, expected) in [(json!({}), 0.1), (json!({ "keys": 2000 }), 0.5)] {
+    for (request_type, expected) in [(json!({}), 0.1), (json!({ "keys": 2000 }), 0.5)] {
         let mix = json!({ "requests": ["view"], "keys": 10_000 });
         let summary = run(
-            &json!({ "requests.view": own, "workload.users.mix": mix, "nodes.redis.capacity": 1000 }),
+            &json!({ "requests.view": request_type, "workload.users.mix": mix, "nodes.redis.capacity": 1000 }),
         );
         assert!(
             (metric(&summary, "hit_ratio") - expected).abs() < 0.025,
-            "{own}"
+            "{request_type}"
         );
     }
 }
@@ -218,10 +218,10 @@ fn a_cache_has_its_stated_hit_ratio_whatever_the_keys() {
             &json!({ "nodes.redis.hit_ratio": format!("{percent}%"), "workload.users.mix.keys": keys }),
         );
         // 4,500 lookups have a standard error of at most 0.75 points.
-        let found = metric(&summary, "hit_ratio");
+        let hit_ratio = metric(&summary, "hit_ratio");
         assert!(
-            (found - f64::from(percent) / 100.0).abs() < 0.025,
-            "{percent}: {found}"
+            (hit_ratio - f64::from(percent) / 100.0).abs() < 0.025,
+            "{percent}: {hit_ratio}"
         );
         // A hit returns the last written value. Only a read that overlaps a write can be stale.
         assert!(
@@ -325,12 +325,12 @@ fn a_strict_bound_excludes_its_value() {
         ("Durability of acknowledged writes", Holds::Yes),
     ];
     let summary = run(&json!({ "slos": slos.map(|(want, _)| want) }));
-    let found: Vec<_> = summary
+    let outcomes: Vec<_> = summary
         .objectives
         .iter()
-        .map(|own| (own.want.as_str(), own.holds))
+        .map(|slo| (slo.want.as_str(), slo.holds))
         .collect();
-    assert_eq!(found, slos);
+    assert_eq!(outcomes, slos);
 }
 
 #[test]
@@ -344,7 +344,7 @@ fn every_title_names_its_metric_or_verdict() {
             metric.name
         );
         assert_eq!(
-            result_id(metric.id, catalogue.metrics.iter().map(|own| own.0)),
+            result_id(metric.id, catalogue.metrics.iter().map(|metric| metric.0)),
             Some(metric.id)
         );
     }
@@ -424,12 +424,12 @@ fn text_and_labels_use_standard_terms_unless_the_file_does_not() {
     );
     let labels: Vec<_> = parameters(&changed, &changed, "faults.0")
         .into_iter()
-        .map(|own| own.label)
+        .map(|parameter| parameter.label)
         .collect();
     assert!(
         ["Start time", "Duration"]
             .iter()
-            .all(|own| labels.iter().any(|label| label == own)),
+            .all(|expected| labels.iter().any(|label| label == expected)),
         "{labels:?}"
     );
     for lab in presets::all() {

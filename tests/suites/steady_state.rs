@@ -69,10 +69,10 @@ impl Results {
             .0
             .iter()
             .filter_map(|(name, &(expected, tolerance))| {
-                let found = self.0.get(name).map_or(0.0, |(value, _)| *value);
-                let text = format!("{name}: expected {expected:.3}, found {found:.3}");
-                ((found - expected).abs() > tolerance)
-                    .then(|| ((name.clone(), found > expected), text))
+                let actual = self.0.get(name).map_or(0.0, |(value, _)| *value);
+                let text = format!("{name}: expected {expected:.3}, found {actual:.3}");
+                ((actual - expected).abs() > tolerance)
+                    .then(|| ((name.clone(), actual > expected), text))
             });
         differences.collect()
     }
@@ -92,27 +92,27 @@ struct Case {
 impl Case {
     fn differences(&self) -> Vec<String> {
         let compare = |seed| {
-            let [found, expected] =
+            let [actual, expected] =
                 [&self.disturbed, &self.reference].map(|document| Results::of(document, seed));
-            let mut differences = found.differences(&expected);
-            if found != expected
+            let mut differences = actual.differences(&expected);
+            if actual != expected
                 && self
                     .unchanged
                     .as_ref()
-                    .is_some_and(|document| Results::of(document, seed) == found)
+                    .is_some_and(|document| Results::of(document, seed) == actual)
             {
                 differences.insert((String::new(), true), "no effect".to_owned());
             }
             differences
         };
-        let mut found = compare(self.seeds.start);
+        let mut differences = compare(self.seeds.start);
         for seed in self.seeds.clone().skip(1) {
-            if !found.is_empty() {
-                let again = compare(seed);
-                found.retain(|key, _| again.contains_key(key));
+            if !differences.is_empty() {
+                let recurring = compare(seed);
+                differences.retain(|key, _| recurring.contains_key(key));
             }
         }
-        found.into_values().collect()
+        differences.into_values().collect()
     }
 
     /// An exception covers the cases whose name has all parts of `case`, and in them the listed `results`, or all.

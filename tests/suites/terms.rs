@@ -11,37 +11,41 @@ use serde_json::{Value, json};
 
 /// Every key below a schema, with its path and its schema. `*` stands for a name or an index.
 fn keys<'a>(schema: &'a Value, path: &str, into: &mut Vec<(String, &'a Value)>) {
-    for (key, own) in schema["properties"].as_object().into_iter().flatten() {
-        into.push((format!("{path}{key}"), own));
-        keys(own, &format!("{path}{key}."), into);
+    for (key, property) in schema["properties"].as_object().into_iter().flatten() {
+        into.push((format!("{path}{key}"), property));
+        keys(property, &format!("{path}{key}."), into);
     }
-    for own in ["anyOf", "oneOf"]
+    for subschema in ["anyOf", "oneOf"]
         .iter()
         .filter_map(|any| schema[any].as_array())
         .flatten()
     {
-        keys(own, path, into);
+        keys(subschema, path, into);
     }
-    for own in ["items", "additionalProperties"]
+    for subschema in ["items", "additionalProperties"]
         .iter()
-        .filter_map(|each| schema.get(each))
+        .filter_map(|keyword| schema.get(keyword))
     {
-        keys(own, &format!("{path}*."), into);
+        keys(subschema, &format!("{path}*."), into);
     }
 }
 
 fn all_keys(schema: &Value) -> Vec<(String, &Value)> {
-    let mut all = Vec::new();
-    keys(schema, "", &mut all);
-    keys(&schema["$defs"]["step"], "nodes.*.handlers.*.*.", &mut all);
-    all
+    let mut collected = Vec::new();
+    keys(schema, "", &mut collected);
+    keys(
+        &schema["$defs"]["step"],
+        "nodes.*.handlers.*.*.",
+        &mut collected,
+    );
+    collected
 }
 
 #[test]
 fn every_optional_parameter_says_what_none_means() {
     let schema = scenario::annotated_schema();
     let mut optional = all_keys(&schema);
-    optional.retain(|(_, own)| own["anyOf"][1]["type"] == "null");
+    optional.retain(|(_, property)| property["anyOf"][1]["type"] == "null");
     assert!(optional.len() > 100, "{}", optional.len());
     let paths = optional.iter().map(|(path, _)| path);
     let unlabelled: Vec<_> = paths.filter(|path| none_label(path).is_none()).collect();
@@ -51,9 +55,10 @@ fn every_optional_parameter_says_what_none_means() {
 #[test]
 fn every_term_stands_for_a_key_or_a_value_of_the_schema() {
     let schema = scenario::annotated_schema();
-    let all = all_keys(&schema);
+    let schema_keys = all_keys(&schema);
     let named = |key: &'static str| {
-        all.iter()
+        schema_keys
+            .iter()
             .filter(move |(path, _)| path.rsplit('.').next() == Some(key))
     };
     for (key, term) in STANDARD_TERMS {
@@ -62,7 +67,7 @@ fn every_term_stands_for_a_key_or_a_value_of_the_schema() {
     for (key, value, term) in OPTION_TERMS {
         let value = format!("\"const\":\"{value}\"");
         assert!(
-            named(key).any(|(_, own)| own.to_string().contains(&value)),
+            named(key).any(|(_, property)| property.to_string().contains(&value)),
             "{term}"
         );
     }
@@ -97,10 +102,10 @@ fn an_unknown_key_gets_the_nearest_key_or_alias() {
 fn an_error_in_a_file_has_its_line_and_column() {
     let text = "{ \"v\": 1, \"workload\": {},\n  \"nodes\": { \"r\": { \"kind\": \"router\", \"shards\": [], \"virtual_node\": 8 } } }";
     let issues = Document::parse(text).and_then(|document| document.scenario());
-    let said = located(text, issues.expect_err("it is no key")).to_string();
+    let message = located(text, issues.expect_err("it is no key")).to_string();
     assert!(
-        said.ends_with("did you mean `virtual_nodes`? (line 2, column 53)"),
-        "{said}"
+        message.ends_with("did you mean `virtual_nodes`? (line 2, column 53)"),
+        "{message}"
     );
 }
 
@@ -115,9 +120,9 @@ fn a_label_is_accepted_as_its_value() {
         queue.map(|state| state.label_of(&state.text)),
         Some("unbounded")
     );
-    let own = json!({ "name": "q", "label": "Queue", "path": "nodes.app.queue", "labels": { "none": "endless" } });
+    let queue_control = json!({ "name": "q", "label": "Queue", "path": "nodes.app.queue", "labels": { "none": "endless" } });
     document
-        .set("controls", json!([own]))
+        .set("controls", json!([queue_control]))
         .expect("the path is there");
     apply(&mut document, "q", "5").expect("it is allowed");
     apply(&mut document, "q", "endless").expect("it is the label");
@@ -132,8 +137,8 @@ fn a_label_is_accepted_as_its_value() {
 fn a_typed_value_widens_its_slider() {
     for (name, text, end) in [("rate", "2000/s", 2000.0), ("latency", "3s", 3.0)] {
         let link = Link::follow(&format!("?lab=start&{name}={text}")).expect("it opens");
-        let mut all = controls(&link.document, &link.original).into_iter();
-        let editor = all
+        let mut states = controls(&link.document, &link.original).into_iter();
+        let editor = states
             .find(|state| state.name == name)
             .map(|state| state.editor);
         assert!(
@@ -238,16 +243,16 @@ fn search_finds_labs_by_the_terms_of_engineers() {
         };
         (listed, scenario.story.keywords.clone())
     };
-    let (all, keywords): (Vec<_>, Vec<_>) = presets::all().iter().map(listed).unzip();
+    let (listings, keywords): (Vec<_>, Vec<_>) = presets::all().iter().map(listed).unzip();
     let searches: Vec<_> = SEARCHES
         .split("; ")
-        .filter_map(|one| one.split_once('='))
+        .filter_map(|search| search.split_once('='))
         .collect();
     assert!(searches.len() >= 50);
     let mut missed = Vec::new();
     for (term, labs) in searches {
-        let found = presets::search_with_keywords(&all, &keywords, term).0;
-        let first: Vec<_> = found.iter().take(3).map(|lab| lab.id.as_str()).collect();
+        let hits = presets::search_with_keywords(&listings, &keywords, term).0;
+        let first: Vec<_> = hits.iter().take(3).map(|lab| lab.id.as_str()).collect();
         if !labs.split(' ').any(|lab| first.contains(&lab)) {
             missed.push(format!("{term}: {first:?}"));
         }

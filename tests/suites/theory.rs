@@ -17,7 +17,7 @@ const SEEDS: u32 = 10;
 const ERRORS: f64 = 4.0;
 
 /// Largest meaningful standard error, as a share of the figure: a larger one would accept anything.
-const COARSEST: f64 = 0.05;
+const MAX_RELATIVE_ERROR: f64 = 0.05;
 
 /// Measurement of a figure in one run.
 type Reading<'a> = &'a dyn Fn(&Run) -> f64;
@@ -42,7 +42,7 @@ fn check(system: &str, runs: &[Run], figures: &[(&str, f64, Reading<'_>)]) {
         let (mean, error) = mean_and_error(&readings);
         println!("{system}, {name}: expected {expected:.6}, measured {mean:.6} +- {error:.6}");
         assert!(
-            error <= COARSEST * expected,
+            error <= MAX_RELATIVE_ERROR * expected,
             "{system}, {name}: {mean} +- {error} says too little"
         );
         assert!(

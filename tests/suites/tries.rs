@@ -13,16 +13,16 @@ use rayon::prelude::*;
 use serde_json::json;
 
 /// Results of a try on the default seed, before and after it.
-struct Done<'a> {
+struct TryResult<'a> {
     before: &'a Summary,
     after: Summary,
 }
 
-impl Done<'_> {
-    fn of<'a>(document: &Document, before: &'a Summary, one: &Try) -> Done<'a> {
-        let document = changed(document, &one.set).expect("the settings are allowed");
+impl TryResult<'_> {
+    fn of<'a>(document: &Document, before: &'a Summary, step: &Try) -> TryResult<'a> {
+        let document = changed(document, &step.set).expect("the settings are allowed");
         let after = labs::run(&document, 1).summary;
-        Done { before, after }
+        TryResult { before, after }
     }
 
     /// True if a metric has another value.
@@ -32,7 +32,8 @@ impl Done<'_> {
     }
 
     fn verdicts(&self, id: &str) -> [Option<&Verdict>; 2] {
-        let find = |summary: &'_ Summary| summary.verdicts.iter().position(|one| one.id == id);
+        let find =
+            |summary: &'_ Summary| summary.verdicts.iter().position(|verdict| verdict.id == id);
         [
             find(self.before).map(|index| &self.before.verdicts[index]),
             find(&self.after).map(|index| &self.after.verdicts[index]),
@@ -52,18 +53,18 @@ impl Done<'_> {
 }
 
 /// Each metric of a try changes, each verdict changes or has evidence, and something changes at all.
-fn check(name: &str, done: &Done<'_>, one: &Try) {
+fn check(name: &str, result: &TryResult<'_>, step: &Try) {
     let mut changes = false;
-    for shown in &one.shows {
+    for shown in &step.shows {
         match shown {
             Shown::Metric(id) => {
-                assert!(done.metric_changes(id), "{name}: {id} is as before");
+                assert!(result.metric_changes(id), "{name}: {id} is as before");
                 changes = true;
             }
             Shown::Verdict(id) => {
-                let is_other = done.verdict_changes(id);
+                let is_other = result.verdict_changes(id);
                 assert!(
-                    is_other || done.has_evidence(id),
+                    is_other || result.has_evidence(id),
                     "{name}: {id} shows nothing"
                 );
                 changes |= is_other;
@@ -71,7 +72,7 @@ fn check(name: &str, done: &Done<'_>, one: &Try) {
             Shown::Tab(_) | Shown::Select(_) => {}
         }
     }
-    assert!(changes || one.set.is_empty(), "{name}: nothing changes");
+    assert!(changes || step.set.is_empty(), "{name}: nothing changes");
 }
 
 /// True if every SLO passes. A design that fails no SLO must not have an inconclusive one, such as a check of a part that it removes.
@@ -86,7 +87,7 @@ fn is_cure(name: &str, summary: &Summary) -> bool {
 
 /// A lab may show a warning only if one of its answers explains warnings.
 fn check_warnings(name: &str, summary: &Summary, tries: &[Try]) {
-    let is_lesson = tries.iter().any(|one| one.answer.contains("warning"));
+    let is_lesson = tries.iter().any(|step| step.answer.contains("warning"));
     for slo in &summary.objectives {
         let warning = slo_warnings(summary, &slo.want).next();
         assert!(is_lesson || warning.is_none(), "{name}: {warning:?}");
@@ -103,12 +104,13 @@ fn a_cure_passes_on_19_of_20_seeds() {
     let mut flaky = Vec::new();
     for preset in all {
         let document = preset.document();
-        for one in &document.scenario().expect("a preset").story.tries.0 {
-            let design = changed(&document, &one.set).expect("the settings are allowed");
+        for step in &document.scenario().expect("a preset").story.tries.0 {
+            let design = changed(&document, &step.set).expect("the settings are allowed");
             let passes = |seed: &u32| labs::broken(&labs::run(&design, *seed)).is_empty();
-            if !one.set.is_empty() && passes(&1) {
+            if !step.set.is_empty() && passes(&1) {
                 let count = (1..=20).into_par_iter().filter(passes).count();
-                flaky.extend((count < 19).then(|| format!("{}, {count}: {}", preset.id, one.says)));
+                flaky
+                    .extend((count < 19).then(|| format!("{}, {count}: {}", preset.id, step.says)));
             }
         }
     }
@@ -124,16 +126,20 @@ fn tries_have_their_effects_and_one_meets_every_slo() {
         let before = labs::run(&document, 1).summary;
         let scenario = document.scenario().expect("a preset");
         let tries = &scenario.story.tries.0;
-        assert!(tries.iter().any(|one| !one.set.is_empty()), "{}", preset.id);
+        assert!(
+            tries.iter().any(|step| !step.set.is_empty()),
+            "{}",
+            preset.id
+        );
         check_warnings(preset.id, &before, tries);
         let mut has_cure = false;
-        for one in tries {
-            let name = format!("{}: {}", preset.id, one.says);
-            let done = Done::of(&document, &before, one);
-            check(&name, &done, one);
-            answers::check(&name, one, &done.after);
-            check_warnings(&name, &done.after, tries);
-            has_cure |= is_cure(&name, &done.after);
+        for step in tries {
+            let name = format!("{}: {}", preset.id, step.says);
+            let result = TryResult::of(&document, &before, step);
+            check(&name, &result, step);
+            answers::check(&name, step, &result.after);
+            check_warnings(&name, &result.after, tries);
+            has_cure |= is_cure(&name, &result.after);
         }
         assert!(has_cure, "{}: no try meets every SLO", preset.id);
     }
@@ -141,7 +147,7 @@ fn tries_have_their_effects_and_one_meets_every_slo() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn nothing_in_a_preset_means_nothing() {
+fn no_preset_has_an_ineffective_setting() {
     for preset in presets::all() {
         let (_, notices) = lint(&preset.document()).unwrap_or_else(|issues| panic!("{issues}"));
         assert_eq!(notices, [], "{}", preset.id);
@@ -163,10 +169,10 @@ fn a_story_has_at_most_four_sentences() {
 fn a_step_has_at_most_two_sentences() {
     for preset in presets::all() {
         let document = preset.document();
-        for one in &document.scenario().expect("a preset").story.tries.0 {
-            let pages = netsplit_core::session::introduction_pages(&one.says);
-            let is_short = pages.len() == 1 && one.says.len() <= 200;
-            assert!(is_short, "{}: {}", preset.id, one.says);
+        for step in &document.scenario().expect("a preset").story.tries.0 {
+            let pages = netsplit_core::session::introduction_pages(&step.says);
+            let is_short = pages.len() == 1 && step.says.len() <= 200;
+            assert!(is_short, "{}: {}", preset.id, step.says);
         }
     }
 }
@@ -174,7 +180,7 @@ fn a_step_has_at_most_two_sentences() {
 /// The figures that a lab shows beside what its source says are those of the default seed.
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn tables_of_sources_show_what_is_measured() {
+fn source_tables_match_the_measured_values() {
     for preset in presets::all() {
         let document = preset.document();
         let story = &document.scenario().expect("a preset").story;
@@ -206,7 +212,7 @@ fn with_tries(tries: serde_json::Value) -> Document {
 }
 
 #[test]
-fn a_plain_text_is_a_try_that_only_says() {
+fn a_plain_string_is_a_try_without_settings() {
     let document = with_tries(json!(["Drag it.", { "says": "Look.", "at": "3s" }]));
     let scenario = document.scenario().expect("both forms are read");
     let says: Vec<_> = scenario
@@ -214,14 +220,14 @@ fn a_plain_text_is_a_try_that_only_says() {
         .tries
         .0
         .iter()
-        .map(|one| one.says.as_str())
+        .map(|step| step.says.as_str())
         .collect();
     assert_eq!(says, ["Drag it.", "Look."]);
     validate_tries(&document).expect("there is nothing to do wrong");
 }
 
 #[test]
-fn a_try_that_cannot_be_done_is_refused_with_its_path() {
+fn an_invalid_try_is_refused_with_its_path() {
     for (bad, path, words) in [
         (
             json!({ "set": { "colour": "red" } }),
@@ -262,9 +268,9 @@ fn a_try_that_cannot_be_done_is_refused_with_its_path() {
             "a node (app",
         ),
     ] {
-        let mut one = bad.clone();
-        one["says"] = json!("Try.");
-        let issues = validate_tries(&with_tries(json!([one]))).expect_err("it cannot be done");
+        let mut step = bad.clone();
+        step["says"] = json!("Try.");
+        let issues = validate_tries(&with_tries(json!([step]))).expect_err("it cannot be done");
         assert_eq!(issues.0[0].path, format!("story.tries.0.{path}"));
         assert!(issues.0[0].problem.contains(words), "{issues}");
     }

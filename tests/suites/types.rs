@@ -1,4 +1,4 @@
-//! The types for TypeScript match the inputs and results of the interface for other pages.
+//! The TypeScript declarations match the inputs and results of the JavaScript API.
 //!
 //! The part of `netsplit.d.ts` below the line that says so is made from the core; after an intended change of the core,
 //! `UPDATE_TYPES=1 cargo test --package netsplit-tests types` writes it anew. `tests/e2e/types/` compares it with each release.
@@ -8,7 +8,7 @@ use netsplit_tests::typescript::{alias, interfaces};
 use serde_json::{Map, Value, json};
 
 const FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../static/netsplit.d.ts");
-const LINE: &str = "// Made from the core from here on.\n";
+const GENERATED_MARKER: &str = "// Made from the core from here on.\n";
 
 /// Sources that define the contents of a summary.
 const SOURCES: [&str; 5] = [
@@ -37,8 +37,8 @@ fn each_object(schema: &mut Value, visit: &mut dyn FnMut(&mut Map<String, Value>
 fn with_overrides(mut schema: Value, step: &str) -> Value {
     each_object(&mut schema, &mut |part| {
         let types = part.get("anyOf").and_then(Value::as_array);
-        if types.is_some_and(|all| {
-            all[0]["type"] == "integer" && all.iter().any(|form| form["pattern"] == "%$")
+        if types.is_some_and(|forms| {
+            forms[0]["type"] == "integer" && forms.iter().any(|form| form["pattern"] == "%$")
         }) {
             part.insert("tsType".to_owned(), "any".into());
         } else if part.get("$ref").is_some_and(|to| to == "#/$defs/step") {
@@ -78,13 +78,13 @@ fn without_help(mut schema: Value) -> Value {
 }
 
 #[test]
-fn the_types_are_those_of_the_core() {
+fn typescript_declarations_match_the_rust_types() {
     let input = with_overrides(
         with_loose_spellings(scenario::schema()),
         "StepFields<Short>",
     );
     let canonical = without_help(with_overrides(scenario::annotated_schema(), "Step"));
-    let made = interfaces(&SOURCES, &["Summary", "Issue"])
+    let generated = interfaces(&SOURCES, &["Summary", "Issue"])
         + &alias(
             "ScenarioFields<Short>",
             "The fields of {@link Scenario} and {@link ScenarioInput}.",
@@ -97,18 +97,21 @@ fn the_types_are_those_of_the_core() {
             &input["$defs"]["step"],
         );
     let text = std::fs::read_to_string(FILE).expect("the types are there");
-    let (own, frozen) = text
-        .split_once(LINE)
+    let (handwritten, frozen) = text
+        .split_once(GENERATED_MARKER)
         .expect("the line that ends what is written by hand");
     if std::env::var_os("UPDATE_TYPES").is_some() {
-        return std::fs::write(FILE, format!("{own}{LINE}{made}"))
+        return std::fs::write(FILE, format!("{handwritten}{GENERATED_MARKER}{generated}"))
             .expect("the types can be written");
     }
-    for (made, frozen) in made.lines().zip(frozen.lines()) {
-        assert_eq!(made, frozen, "a line of the core, then of netsplit.d.ts");
+    for (generated, frozen) in generated.lines().zip(frozen.lines()) {
+        assert_eq!(
+            generated, frozen,
+            "a line of the core, then of netsplit.d.ts"
+        );
     }
     assert_eq!(
-        made.len(),
+        generated.len(),
         frozen.len(),
         "netsplit.d.ts is as long as what the core says"
     );

@@ -9,13 +9,13 @@ use netsplit_core::validation::{Figure, Reference, Row, TOPICS, Tolerance, Topic
 use wasm_bindgen_test::wasm_bindgen_test as test;
 
 /// Largest meaningful value of four standard errors, as a share of the figure: a larger one would accept anything.
-const COARSEST: f64 = 0.15;
+const MAX_RELATIVE_ERROR: f64 = 0.15;
 
-/// Minimum of other tolerances, in standard errors.
-const ERRORS: f64 = 2.0;
+/// The smallest allowed absolute or relative tolerance, in standard errors.
+const MIN_STANDARD_ERRORS: f64 = 2.0;
 
 /// Most events, over all runs of a reference, that the default tests simulate.
-const QUICK: u64 = 4_000_000;
+const MAX_QUICK_EVENTS: u64 = 4_000_000;
 
 fn topic(id: &str) -> Topic {
     let source = TOPICS.iter().find(|source| source.id == id);
@@ -26,13 +26,13 @@ fn topic(id: &str) -> Topic {
 /// Checks either the long references of a topic or the others.
 fn check(id: &str, long: bool) {
     let topic = topic(id);
-    let all = topic.references.iter();
-    for reference in all.filter(|own| is_long(&topic, own) == long) {
+    let references = topic.references.iter();
+    for reference in references.filter(|reference| is_long(&topic, reference) == long) {
         let rows = rows(&topic, reference);
         for (figure, row) in reference.figures.iter().zip(&rows) {
             assert_eq!(row.holds, !row.is_known_miss(), "{row:?}");
             assert!(
-                row.is_known_miss() || means_something(figure, row),
+                row.is_known_miss() || is_precise_enough(figure, row),
                 "says too little: {row:?}"
             );
         }
@@ -47,7 +47,7 @@ fn is_long(topic: &Topic, reference: &Reference) -> bool {
         let measured = figure.measure.read(&run);
         assert!(measured.is_ok(), "{}: {measured:?}", reference.name);
     }
-    run.summary.events * u64::from(reference.runs) > QUICK
+    run.summary.events * u64::from(reference.runs) > MAX_QUICK_EVENTS
 }
 
 fn rows(topic: &Topic, reference: &Reference) -> Vec<Row> {
@@ -60,11 +60,13 @@ fn rows(topic: &Topic, reference: &Reference) -> Vec<Row> {
 }
 
 /// True if the standard error is small enough for the row to be meaningful.
-fn means_something(figure: &Figure, row: &Row) -> bool {
+fn is_precise_enough(figure: &Figure, row: &Row) -> bool {
     let error = row.standard_error.unwrap_or_default();
     match figure.tolerance {
-        Tolerance::Errors(_) => row.tolerance <= COARSEST * row.expected.abs(),
-        Tolerance::Relative(_) | Tolerance::Absolute(_) => error * ERRORS <= row.tolerance,
+        Tolerance::Errors(_) => row.tolerance <= MAX_RELATIVE_ERROR * row.expected.abs(),
+        Tolerance::Relative(_) | Tolerance::Absolute(_) => {
+            error * MIN_STANDARD_ERRORS <= row.tolerance
+        }
     }
 }
 
@@ -137,11 +139,11 @@ fn calls_give_the_same_figures_everywhere() {
         let error = row.standard_error.unwrap_or_default();
         format!("{}\t{:?}\t{error:?}\n", row.name, row.measured)
     };
-    let found: String = rows.map(line).collect();
+    let actual: String = rows.map(line).collect();
     #[cfg(not(target_arch = "wasm32"))]
     if std::env::var_os("UPDATE_FIGURES").is_some() {
         let file = concat!(env!("CARGO_MANIFEST_DIR"), "/suites/figures.txt");
-        return std::fs::write(file, found).expect("the figures can be written");
+        return std::fs::write(file, actual).expect("the figures can be written");
     }
-    assert_eq!(found, include_str!("figures.txt"));
+    assert_eq!(actual, include_str!("figures.txt"));
 }

@@ -36,12 +36,12 @@ fn background_errors_do_not_change_the_recovery_time() {
         for errors in ["0%", "2%", max] {
             design["global"] = json!({ "errors": errors });
             for seed in 1..=10 {
-                let found = summary(&design, seed)
+                let recovery = summary(&design, seed)
                     .metric("recovery")
-                    .and_then(|own| own.value);
+                    .and_then(|metric| metric.value);
                 assert!(
-                    found.is_some_and(|time| expected.contains(&time)),
-                    "{errors}, seed {seed}: {found:?}"
+                    recovery.is_some_and(|time| expected.contains(&time)),
+                    "{errors}, seed {seed}: {recovery:?}"
                 );
             }
         }
@@ -53,16 +53,16 @@ fn probes_and_health_checks_are_not_requests() {
     let mut design = design(&json!([]));
     design["nodes"]["api"]["readiness"] = json!({ "period": "1s" });
     design["calls"] = json!({ "users->api": { "health_check": { "interval": "100ms" } } });
-    let found = summary(&design, 1);
-    let api = found
+    let result = summary(&design, 1);
+    let api = result
         .nodes
         .iter()
-        .find(|own| own.node == "api")
+        .find(|node| node.node == "api")
         .expect("a node");
     assert!((api.throughput - 20.0).abs() < 0.1, "{api:?}");
     assert_eq!(api.time_in_node, Some(0.01));
     assert_eq!(
-        found.verdict("littles-law").map(|own| own.holds),
+        result.verdict("littles-law").map(|verdict| verdict.holds),
         Some(Holds::Yes)
     );
 }

@@ -1,4 +1,4 @@
-//! Pools of connections, limits of those that a node accepts, and services that need them to start.
+//! Random connection pools, connection limits and startup probes.
 
 use serde_json::{Value, json};
 
@@ -41,7 +41,7 @@ impl Architecture {
         })
     }
 
-    /// A pool where nothing contradicts it: the processes of the callee are alike, and the link is a stream.
+    /// Adds connection pools where they are supported: interchangeable callee instances and a stream transport.
     fn pools(&mut self) {
         let names: Vec<_> = self.calls.keys().cloned().collect();
         for name in names {

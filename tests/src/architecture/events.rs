@@ -1,19 +1,18 @@
-//! Brokers, and those who publish and subscribe: services, tables with outboxes, ledgers.
+//! A random broker with its publishers and subscribers: services, outboxes and ledgers.
 
 use serde_json::{Value, json};
 
 use super::{Architecture, ZONES};
 use crate::dice::Dice;
 
-/// The one broker.
+/// The name of the broker.
 const BROKER: &str = "events";
 
-/// Topics: what services tell of, and what a ledger answers.
+/// The topics: events from services, and replies from the ledger.
 const TOPICS: [&str; 2] = ["news", "answers"];
 
 impl Architecture {
-    /// May let services publish events, and others handle them. Nobody publishes because of an event that comes back to it.
-    /// Returns what goes wrong on the way.
+    /// May add publishers and subscribers, without a cycle of events. Returns the faults to inject into them.
     pub(super) fn events(&mut self) -> Vec<Value> {
         let names = self.nodes.keys();
         let services: Vec<_> = names
@@ -32,7 +31,7 @@ impl Architecture {
         self.publish(&publisher);
         let news = self.topic(&[&subscriber, "stock"]);
         let answers = self.topic(&[&subscriber]);
-        // Some answer what they have handled, in a transaction. It takes no luck, so that the rest stays as it was.
+        // Some subscribers publish a transactional reply. Derived without a random draw, so that later draws are unaffected.
         if news["parallel"]
             .as_u64()
             .is_some_and(|parallel| parallel % 2 == 0)
@@ -67,7 +66,7 @@ impl Architecture {
             .collect()
     }
 
-    /// Lets the handlers of a service tell of what they did, by themselves or by an outbox.
+    /// Makes a service's handlers publish events, directly or through an outbox.
     fn publish(&mut self, service: &str) {
         let news = json!({ "publish": "news", "to": BROKER });
         let step = if self.dice.chance(0.5) {
@@ -116,7 +115,7 @@ impl Architecture {
     }
 }
 
-/// Lets some brokers know what is published again, drop what is too old, or keep their log on several processes. It takes no luck either.
+/// Gives some brokers deduplication, retention or replication, without a random draw.
 fn vary(broker: &mut Value) {
     let concurrency = broker["concurrency"].as_u64().unwrap_or_default();
     broker["idempotent"] = json!(concurrency.is_multiple_of(2));

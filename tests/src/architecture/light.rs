@@ -90,7 +90,7 @@ impl LightDesign {
         scenario
     }
 
-    /// Adds what stands behind the last tier. Returns the step that uses it.
+    /// Adds the backend of the last tier. Returns the step that calls it.
     fn add_backend(&self, scenario: &mut Value, name: &str, dice: &mut Dice) -> Value {
         let (zones, mut step) = (self.zones, json!({ "call": name }));
         let store =

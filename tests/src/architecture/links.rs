@@ -37,7 +37,7 @@ pub(super) const PAXOS: [&str; 7] = [
     "inquiry",
 ];
 
-/// Kinds of messages between replicas of which one leads and any quorum decides.
+/// Kinds of messages between Multi-Paxos replicas.
 pub(super) const MULTI_PAXOS: [&str; 7] = [
     "prepare",
     "promise",

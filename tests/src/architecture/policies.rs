@@ -1,10 +1,10 @@
-//! Policies of calls, and queues.
+//! Random call policies and queue disciplines.
 
 use serde_json::{Value, json};
 
 use super::{Architecture, LIMITER};
 
-/// Limits that a limiter can have.
+/// The algorithms of a rate limiter node.
 const LIMITS: [&str; 5] = [
     "token-bucket",
     "leaky-bucket",
@@ -13,11 +13,11 @@ const LIMITS: [&str; 5] = [
     "sliding-window",
 ];
 
-/// Limits that only callers can have.
-const SEARCHED: [&str; 3] = ["aimd", "gradient", "throttle"];
+/// The adaptive algorithms, which only a caller supports.
+const ADAPTIVE_LIMITS: [&str; 3] = ["aimd", "gradient", "throttle"];
 
 impl Architecture {
-    /// The limiter that handlers may ask.
+    /// Adds the shared rate limiter.
     pub(super) fn limiter(&mut self) {
         let by = self.dice.pick(&LIMITS);
         let limiter = json!({
@@ -34,8 +34,8 @@ impl Architecture {
         if self.dice.chance(0.7) {
             return Value::Null;
         }
-        let all = [&LIMITS[..], &SEARCHED].concat();
-        let by = self.dice.pick(&all);
+        let algorithms = [&LIMITS[..], &ADAPTIVE_LIMITS].concat();
+        let by = self.dice.pick(&algorithms);
         self.limit_by(by)
     }
 
@@ -78,7 +78,7 @@ impl Architecture {
         let deadline = self
             .dice
             .pick(&[Value::Null, Value::Null, json!("20ms"), json!("400ms")]);
-        // A fallback for a write that the callee keeps is refused.
+        // The planner rejects a fallback for a write to a stateful callee.
         let falls_back = callee.starts_with("service") && self.dice.chance(0.3);
         json!({
             "timeout": timeout,

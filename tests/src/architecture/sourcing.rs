@@ -9,7 +9,7 @@ use super::{Architecture, ZONES};
 const NAMES: [&str; 2] = ["journal", "view"];
 
 impl Architecture {
-    /// An event store, a projection and a client of their own. Returns what goes wrong on the way.
+    /// Adds an event store, a projection and their client. Returns the faults to inject into them.
     pub(super) fn sourcing(&mut self) -> Vec<Value> {
         let [journal, view] = NAMES;
         let snapshots = self.dice.pick(&[Value::Null, json!(1), json!(10)]);
@@ -46,10 +46,10 @@ impl Architecture {
             self.links.insert(format!("{view}->{journal}"), link);
         }
         self.writers();
-        self.accidents()
+        self.sourcing_faults()
     }
 
-    /// Users who may want to see their own writes, and the service that they use.
+    /// Adds users that may require read-your-writes, and the service that they call.
     fn writers(&mut self) {
         let [journal, view] = NAMES;
         let expects =
@@ -70,8 +70,8 @@ impl Architecture {
         self.workload.insert("client-writer".to_owned(), load);
     }
 
-    /// Crashes, a view that is made anew, and a version with a bug.
-    fn accidents(&mut self) -> Vec<Value> {
+    /// Crashes, a projection rebuild, and a buggy projection version.
+    fn sourcing_faults(&mut self) -> Vec<Value> {
         let [journal, view] = NAMES;
         let faults = [
             json!({ "fault": "crash", "lasts": "100ms", "target": journal }),
@@ -79,13 +79,13 @@ impl Architecture {
             json!({ "fault": "flush", "target": view }),
             json!({ "fault": "set", "path": "nodes.journal.bug", "value": "50%" }),
         ];
-        let mut happen = Vec::new();
+        let mut injected = Vec::new();
         for mut fault in faults {
             if self.dice.chance(0.4) {
                 fault["at"] = json!(format!("{}ms", self.dice.between(0, 1500)));
-                happen.push(fault);
+                injected.push(fault);
             }
         }
-        happen
+        injected
     }
 }

@@ -1,4 +1,4 @@
-//! Stores in every mode, and caches before and beside them.
+//! Random stores in every mode, with inline and cache-aside caches.
 
 use serde_json::{Value, json};
 
@@ -41,7 +41,7 @@ impl Architecture {
         names
     }
 
-    /// A router of all stores with a client of its own, and a change of its shards in the middle of the run.
+    /// Adds a shard router over all stores, with its client. Returns a mid-run resharding.
     pub(super) fn partitions(&mut self) -> Option<Value> {
         let stores = self.nodes.keys().filter(|name| name.starts_with("store"));
         let stores: Vec<_> = stores.cloned().collect();
@@ -77,7 +77,7 @@ impl Architecture {
         })
     }
 
-    /// Up to two caches before stores, and one that stands aside. Returns those that serve.
+    /// Adds up to two inline caches and one cache-aside node. Returns the caches that can be called directly.
     pub(super) fn caches(&mut self) -> Vec<String> {
         let names: Vec<_> = (0..self.dice.between(0, 2))
             .map(|index| format!("cache-{index}"))

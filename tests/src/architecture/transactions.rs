@@ -1,4 +1,4 @@
-//! A database, a lock service, and steps that use them; what participants stand on.
+//! A random database and lock service, the steps that use them, and the backends of participants.
 
 use serde_json::{Value, json};
 
@@ -11,7 +11,7 @@ const LEDGER: &str = "ledger";
 const LOCKS: &str = "locks";
 
 impl Architecture {
-    /// The database and the lock service that handlers may ask.
+    /// Adds the shared database and lock service.
     pub(super) fn ledger(&mut self) {
         let read =
             json!([{ "read": ["a", "b"] }, { "work": self.time() }, { "write": { "a": "b + 1" } }]);
@@ -38,8 +38,8 @@ impl Architecture {
         self.nodes.insert(LOCKS.to_owned(), locks);
     }
 
-    /// A participant that promises may get a store and a service. Returns crashes that make it read its log from a store in trouble.
-    pub(super) fn behind_participant(&mut self) -> Vec<Value> {
+    /// May give a 2PC participant a store and a service. Returns crashes that make it recover its log from a faulty store.
+    pub(super) fn participant_backends(&mut self) -> Vec<Value> {
         let first = self.nodes.get("saga-0");
         if first.is_none_or(|node| node["protocol"] == "saga") || self.dice.chance(0.3) {
             return Vec::new();

@@ -19,7 +19,7 @@ fn comment(text: &str, level: usize) -> String {
     comment
 }
 
-/// A type as the element of a list.
+/// The TypeScript array type of `item`.
 fn list(item: &str) -> String {
     if is_union(item) {
         format!("({item})[]")

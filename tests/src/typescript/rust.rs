@@ -10,9 +10,9 @@ use syn::{
 
 use super::{comment, list};
 
-/// Fields that serde skips, because they travel beside the rest, and that the interface for other pages restores: struct,
-/// name, description and type.
-const PUT_BACK: [(&str, &str, &str, &str); 1] = [(
+/// Fields that serde skips because they are transferred separately, and that the JavaScript API restores: struct, name,
+/// description and type.
+const RESTORED_FIELDS: [(&str, &str, &str, &str); 1] = [(
     "Line",
     "values",
     "A value for each moment, see `bin` of the chart; `null` where there was nothing to measure.",
@@ -51,8 +51,8 @@ pub fn interfaces(sources: &[&str], roots: &[&str]) -> String {
 fn items(source: &str) -> Vec<(String, Item)> {
     let file = syn::parse_file(source).expect("the source is Rust");
     let named = |item: Item| match &item {
-        Item::Struct(found) => Some((found.ident.to_string(), item)),
-        Item::Enum(found) => Some((found.ident.to_string(), item)),
+        Item::Struct(declaration) => Some((declaration.ident.to_string(), item)),
+        Item::Enum(declaration) => Some((declaration.ident.to_string(), item)),
         _ => None,
     };
     file.items.into_iter().filter_map(named).collect()
@@ -67,7 +67,7 @@ fn interface(item: &ItemStruct) -> (String, Vec<String>) {
     let mut named = Vec::new();
     let mut text = format!(
         "\n{}export interface {owner} {{\n",
-        comment(&about(&item.attrs), 0)
+        comment(&doc_text(&item.attrs), 0)
     );
     for field in &fields.named {
         let name = field
@@ -75,12 +75,12 @@ fn interface(item: &ItemStruct) -> (String, Vec<String>) {
             .as_ref()
             .map(ToString::to_string)
             .unwrap_or_default();
-        let put_back = PUT_BACK
+        let put_back = RESTORED_FIELDS
             .iter()
-            .find(|(of, field, _, _)| *of == owner && *field == name);
+            .find(|(parent, field, _, _)| *parent == owner && *field == name);
         let (help, kind) = match (put_back, serde(&field.attrs).as_deref()) {
             (Some((_, _, help, kind)), Some("skip")) => ((*help).to_owned(), (*kind).to_owned()),
-            (None, None) => (about(&field.attrs), written(&field.ty, &mut named)),
+            (None, None) => (doc_text(&field.attrs), to_typescript(&field.ty, &mut named)),
             (_, other) => panic!("{owner}.{name}: serde's {other:?} is not known here"),
         };
         text += &comment(&help, 1);
@@ -90,7 +90,7 @@ fn interface(item: &ItemStruct) -> (String, Vec<String>) {
     (text, named)
 }
 
-/// An enum of words.
+/// A union of string literals for a fieldless enum.
 fn union(item: &ItemEnum) -> String {
     assert_eq!(
         serde(&item.attrs).as_deref(),
@@ -100,20 +100,24 @@ fn union(item: &ItemEnum) -> String {
     );
     let mut text = format!(
         "\n{}export type {} =\n",
-        comment(&about(&item.attrs), 0),
+        comment(&doc_text(&item.attrs), 0),
         item.ident
     );
     let last = item.variants.len() - 1;
     for (index, variant) in item.variants.iter().enumerate() {
         assert_eq!(variant.fields, Fields::Unit, "{} holds values", item.ident);
-        text += &comment(&about(&variant.attrs), 1);
+        text += &comment(&doc_text(&variant.attrs), 1);
         let end = if index == last { ";" } else { "" };
-        let _ = writeln!(text, "  | \"{}\"{end}", snake(&variant.ident.to_string()));
+        let _ = writeln!(
+            text,
+            "  | \"{}\"{end}",
+            snake_case(&variant.ident.to_string())
+        );
     }
     text
 }
 
-fn snake(name: &str) -> String {
+fn snake_case(name: &str) -> String {
     let mut snake = String::new();
     for letter in name.chars() {
         if letter.is_uppercase() && !snake.is_empty() {
@@ -125,29 +129,29 @@ fn snake(name: &str) -> String {
 }
 
 /// A type as serde writes its values; collects the types of the core that it names.
-fn written(kind: &Type, named: &mut Vec<String>) -> String {
+fn to_typescript(kind: &Type, named: &mut Vec<String>) -> String {
     match kind {
-        Type::Array(array) => list(&written(&array.elem, named)),
+        Type::Array(array) => list(&to_typescript(&array.elem, named)),
         Type::Tuple(tuple) => {
             let parts: Vec<_> = tuple
                 .elems
                 .iter()
-                .map(|part| written(part, named))
+                .map(|part| to_typescript(part, named))
                 .collect();
             format!("[{}]", parts.join(", "))
         }
         Type::Path(path) => {
             let last = path.path.segments.last().expect("a path has segments");
             let inner = match &last.arguments {
-                PathArguments::AngleBracketed(all) => {
-                    all.args.iter().find_map(|argument| match argument {
+                PathArguments::AngleBracketed(generics) => {
+                    generics.args.iter().find_map(|argument| match argument {
                         GenericArgument::Type(inner) => Some(inner),
                         _ => None,
                     })
                 }
                 _ => None,
             };
-            let inner = inner.map(|inner| written(inner, named));
+            let inner = inner.map(|inner| to_typescript(inner, named));
             of_name(&last.ident.to_string(), inner, named)
         }
         _ => panic!("a type is neither named nor a list nor a tuple"),
@@ -171,7 +175,7 @@ fn of_name(name: &str, inner: Option<String>, named: &mut Vec<String>) -> String
 }
 
 /// The documentation, as one line without links.
-fn about(attributes: &[Attribute]) -> String {
+fn doc_text(attributes: &[Attribute]) -> String {
     let line = |attribute: &Attribute| match &attribute.meta {
         Meta::NameValue(pair) if pair.path.is_ident("doc") => match &pair.value {
             Expr::Lit(literal) => match &literal.lit {

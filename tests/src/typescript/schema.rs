@@ -16,11 +16,11 @@ pub fn alias(name: &str, help: &str, schema: &Value) -> String {
     format!(
         "\n{}export type {name} = {};\n",
         comment(help, 0),
-        written(schema, 0)
+        to_typescript(schema, 0)
     )
 }
 
-fn written(schema: &Value, level: usize) -> String {
+fn to_typescript(schema: &Value, level: usize) -> String {
     let Value::Object(schema) = schema else {
         return "unknown".to_owned();
     };
@@ -35,7 +35,11 @@ fn written(schema: &Value, level: usize) -> String {
     }
     for keyword in ["anyOf", "oneOf"] {
         if let Some(Value::Array(alternatives)) = schema.get(keyword) {
-            return union(alternatives.iter().map(|one| written(one, level)));
+            return union(
+                alternatives
+                    .iter()
+                    .map(|alternative| to_typescript(alternative, level)),
+            );
         }
     }
     let kind = schema.get("type").unwrap_or(&Value::Null);
@@ -67,7 +71,7 @@ fn of_type(kind: &Value, schema: &Map<String, Value>, level: usize) -> String {
         Some("integer" | "number") => "number".to_owned(),
         Some("boolean") => "boolean".to_owned(),
         Some("null") => "null".to_owned(),
-        Some("array") => list(&written(
+        Some("array") => list(&to_typescript(
             schema.get("items").unwrap_or(&Value::Bool(true)),
             level,
         )),
@@ -78,12 +82,12 @@ fn of_type(kind: &Value, schema: &Map<String, Value>, level: usize) -> String {
 }
 
 fn union(alternatives: impl Iterator<Item = String>) -> String {
-    let mut all: Vec<_> = alternatives.collect();
-    all.dedup();
-    if all.contains(&"unknown".to_owned()) {
+    let mut members: Vec<_> = alternatives.collect();
+    members.dedup();
+    if members.contains(&"unknown".to_owned()) {
         return "unknown".to_owned();
     }
-    all.join(" | ")
+    members.join(" | ")
 }
 
 fn object(schema: &Map<String, Value>, level: usize) -> String {
@@ -91,15 +95,15 @@ fn object(schema: &Map<String, Value>, level: usize) -> String {
         let others = schema
             .get("additionalProperties")
             .unwrap_or(&Value::Bool(true));
-        return format!("Record<string, {}>", written(others, level));
+        return format!("Record<string, {}>", to_typescript(others, level));
     };
     let required = schema.get("required").and_then(Value::as_array);
     let mut text = "{\n".to_owned();
     for (name, property) in properties {
-        let must = required.is_some_and(|all| all.contains(&Value::from(name.as_str())));
-        let sign = if must { "" } else { "?" };
+        let is_required = required.is_some_and(|names| names.contains(&Value::from(name.as_str())));
+        let sign = if is_required { "" } else { "?" };
         text += &comment(&help(property), level + 1);
-        let kind = written(property, level + 1);
+        let kind = to_typescript(property, level + 1);
         let _ = writeln!(text, "{}{name}{sign}: {kind};", "  ".repeat(level + 1));
     }
     text + &"  ".repeat(level) + "}"

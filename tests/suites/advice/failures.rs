@@ -29,7 +29,7 @@ fn assert_cured(document: &Document, failure: &Failure, remedy: &str) {
     for seed in 1..=SEEDS {
         let objectives = summarise(&cured, seed).expect("it runs").objectives;
         assert!(
-            objectives.iter().all(|one| one.holds == Holds::Yes),
+            objectives.iter().all(|slo| slo.holds == Holds::Yes),
             "{objectives:?}"
         );
     }
@@ -133,5 +133,6 @@ fn an_exhausted_thread_pool_is_not_cured_by_waiting_out_the_outage() {
     assert_cured(&document, &failure, "");
     let cured = failure.cure.expect("a cure").advice.mend(&document);
     let summary = summarise(&cured.expect("it applies"), 1).expect("it runs");
-    assert!(summary.metric("p99").and_then(|own| own.value) <= Some(4.0));
+    let p99 = summary.metric("p99").and_then(|metric| metric.value);
+    assert!(p99.expect("p99 is measured") <= 4.0, "{p99:?}");
 }

@@ -21,7 +21,11 @@ fn availability(document: &Document) -> Vec<f64> {
 }
 
 fn ratings(fixed: &Fixed) -> Vec<Rating> {
-    fixed.skipped.iter().map(|one| one.rating).collect()
+    fixed
+        .skipped
+        .iter()
+        .map(|assessment| assessment.rating)
+        .collect()
 }
 
 fn without_timeouts(work: &str) -> Document {
@@ -149,7 +153,10 @@ fn advice_is_ordered_by_benefit_not_by_rule() {
         "nodes.api.handlers.any": vec![json!({ "call": "search" }); 5],
     }));
     let advice = ranked(&document, &simulator()).expect("it runs");
-    let rules: Vec<_> = advice.iter().map(|one| one.advice.rule).collect();
+    let rules: Vec<_> = advice
+        .iter()
+        .map(|assessment| assessment.advice.rule)
+        .collect();
     assert_eq!(rules, ["calls-in-a-row", "no-timeout"]);
     assert_eq!(advice[0].rating, Rating::Improves);
 }

@@ -5,7 +5,7 @@
 use netsplit_core::guidance::Weakness;
 use serde_json::{Value, json};
 
-use super::stress::with;
+use super::stress::with_report;
 use crate::sample::{Sample, property_test};
 
 /// Requests per second.
@@ -189,9 +189,12 @@ fn a_planted_weakness_ranks_first_and_is_never_harmless(sample: Sample) {
     for (seed, plant) in sample.of((0..).zip(KINDS.iter().cycle().take(designs))) {
         let mut design = Design::sound(seed);
         let (weakness, target, title) = plant(&mut design);
-        with(design.scenario, |report, simulator| {
+        with_report(design.scenario, |report, simulator| {
             assert!(
-                !report.survived.iter().any(|own| own.starts_with(title)),
+                !report
+                    .survived
+                    .iter()
+                    .any(|survived| survived.starts_with(title)),
                 "design {seed}"
             );
             let first = &report.findings[0];

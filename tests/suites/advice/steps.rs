@@ -59,7 +59,7 @@ fn examples() -> Vec<(Value, Option<&'static str>, bool)> {
     ]
 }
 
-/// The same for steps that contain steps.
+/// Like [`examples`], for steps that contain steps.
 fn nested_examples() -> Vec<(Value, Option<&'static str>, bool)> {
     let write = json!([{ "call": "search" }]);
     vec![
@@ -120,8 +120,8 @@ fn with_handlers(handlers: &Value) -> Document {
 
 fn rules_at(document: &Document, path: &str) -> Vec<&'static str> {
     let advice = advise(document).unwrap_or_else(|issues| panic!("{issues}"));
-    let advice = advice.iter().filter(|one| one.path == path);
-    advice.map(|one| one.rule).collect()
+    let advice = advice.iter().filter(|advice| advice.path == path);
+    advice.map(|advice| advice.rule).collect()
 }
 
 fn retry(document: &mut Document, call: &str) {
@@ -165,10 +165,10 @@ fn the_call_of_every_kind_of_step_is_checked() {
             let mut document = with_handlers(&handlers);
             retry(&mut document, &call);
             let rules = rules_at(&document, &format!("calls.{call}"));
-            let found =
+            let triggered =
                 ["no-timeout", "retry-unlimited", "retry-twice"].map(|rule| rules.contains(&rule));
             assert_eq!(
-                found,
+                triggered,
                 [is_awaited, true, has_effect],
                 "{call} in {handlers}"
             );

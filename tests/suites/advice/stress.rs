@@ -22,7 +22,10 @@ fn shop() -> Value {
     })
 }
 
-pub(super) fn with<T>(scenario: Value, check: impl FnOnce(StressReport, &Simulator<'_>) -> T) -> T {
+pub(super) fn with_report<T>(
+    scenario: Value,
+    check: impl FnOnce(StressReport, &Simulator<'_>) -> T,
+) -> T {
     let run = |jobs: &[Job]| jobs.iter().map(Job::run).collect();
     let simulator = Simulator::new(1, 3e5, &run);
     let document = Document::from_value(scenario).expect("it is a scenario");
@@ -36,18 +39,18 @@ fn targets(report: &StressReport, weakness: Weakness) -> Vec<&Finding> {
     report
         .findings
         .iter()
-        .filter(|one| one.weakness == weakness)
+        .filter(|finding| finding.weakness == weakness)
         .collect()
 }
 
 #[test]
 fn only_a_required_single_instance_is_a_single_point_of_failure() {
-    with(shop(), |report, simulator| {
+    with_report(shop(), |report, simulator| {
         let [db] = targets(&report, Weakness::SinglePointOfFailure)[..] else {
             panic!("{report:?}");
         };
         assert_eq!(db.target, "db");
-        // It is down for 4 of the 12 measured seconds. In 4 of all 13 seconds, calls make three attempts.
+        // `db` is down for 4 of the 12 measured seconds. In 4 of all 13 seconds, calls make three attempts.
         assert!((db.harm - 1.0 / 3.0).abs() < 0.03, "{db:?}");
         assert!(
             (db.amplification.unwrap() - 21.0 / 13.0).abs() < 0.05,
@@ -60,11 +63,11 @@ fn only_a_required_single_instance_is_a_single_point_of_failure() {
 
 #[test]
 fn the_bottleneck_is_found_just_above_its_capacity() {
-    with(shop(), |report, _| {
+    with_report(shop(), |report, _| {
         // Four times the load is the capacity, and three bisections of 4 to 8 end at 4.5.
-        let found = targets(&report, Weakness::Bottleneck)[0];
+        let bottleneck = targets(&report, Weakness::Bottleneck)[0];
         assert_eq!(
-            (&*found.target, &*found.title),
+            (&*bottleneck.target, &*bottleneck.title),
             ("db", "The load is 4.5 times higher")
         );
     });
@@ -75,7 +78,7 @@ fn assumed_capacity_and_unreached_nodes_are_not_tested() {
     let mut scenario = shop();
     scenario["provenance"] = json!({ "nodes.db.concurrency": "assumed" });
     scenario["nodes"]["idle"] = json!({ "kind": "service" });
-    with(scenario, |report, _| {
+    with_report(scenario, |report, _| {
         assert!(targets(&report, Weakness::Bottleneck).is_empty());
         let untested = report.not_tested_by_reason().concat();
         for part in [
@@ -97,9 +100,12 @@ fn a_write_gets_no_fallback_hedge_or_blind_retry() {
     let mut scenario = shop();
     (scenario["duration"], scenario["calls"]) = (json!("4s"), json!({}));
     scenario["workload"]["users"]["mix"] = json!({ "reads": "0%" });
-    with(scenario, |report, simulator| {
-        let findings = report.findings.iter().filter(|own| own.target == "db");
-        let fixes = findings.filter_map(|own| own.fix(simulator));
+    with_report(scenario, |report, simulator| {
+        let findings = report
+            .findings
+            .iter()
+            .filter(|finding| finding.target == "db");
+        let fixes = findings.filter_map(|finding| finding.fix(simulator));
         let changes: Vec<_> = fixes.flat_map(|(fix, _)| fix.advice.fix).collect();
         assert!(
             changes.iter().any(|(path, _)| path.ends_with(".reconnect")),
@@ -118,11 +124,11 @@ fn a_write_gets_no_fallback_hedge_or_blind_retry() {
 }
 
 #[test]
-fn own_faults_are_removed_and_missing_slos_are_assumed() {
+fn scenario_faults_are_removed_and_missing_slos_are_assumed() {
     let mut scenario = shop();
     scenario["objectives"] = json!([]);
     scenario["faults"] = json!([{ "fault": "crash", "at": "1s", "target": "db" }]);
-    with(scenario, |report, _| {
+    with_report(scenario, |report, _| {
         assert!(
             report.notes[0].contains("1 fault") && report.notes[1].contains("availability >= 99%")
         );
@@ -139,13 +145,13 @@ fn replicas_that_an_autoscaler_may_add_do_not_count() {
     db["cpu"] = json!({ "request": 1 });
     db["autoscale"] = json!({ "min": 1, "max": 4 });
     (db["replicas"], db["zones"]) = (json!(1), json!(["home/a", "home/b"]));
-    with(scenario, |report, _| {
+    with_report(scenario, |report, _| {
         let single = targets(&report, Weakness::SinglePointOfFailure);
         assert_eq!(single[0].title, "db crashes");
-        let all = json!(report).to_string();
+        let report_json = json!(report).to_string();
         assert!(
-            !all.contains("of db crash") && !all.contains("home/b"),
-            "{all}"
+            !report_json.contains("of db crash") && !report_json.contains("home/b"),
+            "{report_json}"
         );
     });
 }
@@ -155,12 +161,12 @@ fn a_cpu_limit_is_a_bottleneck_although_threads_are_free() {
     let mut scenario = shop();
     scenario["nodes"]["db"]["concurrency"] = json!(10_000);
     scenario["nodes"]["db"]["cpu"] = json!({ "limit": 0.9 });
-    with(scenario, |report, _| {
-        let found = targets(&report, Weakness::Bottleneck)[0];
-        assert_eq!(found.target, "db");
+    with_report(scenario, |report, _| {
+        let bottleneck = targets(&report, Weakness::Bottleneck)[0];
+        assert_eq!(bottleneck.target, "db");
         assert!(
-            found.evidence.concat().contains("the CPU of db"),
-            "{found:?}"
+            bottleneck.evidence.concat().contains("the CPU of db"),
+            "{bottleneck:?}"
         );
     });
 }
@@ -179,22 +185,22 @@ fn a_fix_passes_only_if_every_broken_slo_does() {
         "objectives": [{ "want": "availability >= 99%" }, { "want": "p99 <= 200ms" }],
     });
     let mut outcomes = std::collections::BTreeSet::new();
-    with(scenario, |report, simulator| {
+    with_report(scenario, |report, simulator| {
         for finding in &report.findings {
             let Some((fix, passes)) = finding.fix(simulator) else {
                 continue;
             };
             let fixed = fix.advice.mend(&finding.document).unwrap();
             let run = netsplit_core::experiment::run(&fixed, 1).unwrap().summary;
-            let open = run.objectives.iter().filter(|own| own.holds != Holds::Yes);
+            let open = run.objectives.iter().filter(|slo| slo.holds != Holds::Yes);
             let open: Vec<_> = open
-                .filter(|own| finding.broken.contains(&own.want))
+                .filter(|slo| finding.broken.contains(&slo.want))
                 .collect();
             let warning = fix.warning.unwrap_or_default();
             let is_harmless = open.is_empty() && !warning.contains("some harm remains");
             assert_eq!(passes, is_harmless, "{finding:?}");
             assert!(
-                open.iter().all(|own| warning.contains(&own.want)),
+                open.iter().all(|slo| warning.contains(&slo.want)),
                 "{warning}"
             );
             outcomes.insert(passes);
@@ -217,11 +223,11 @@ fn a_traced_operation_gets_a_fallback_only_if_its_name_says_that_it_reads() {
         scenario["nodes"]["web"]["handlers"] =
             json!({ "any": [{ "call": "db", "endpoint": operation }] });
         scenario["nodes"]["db"] = json!({ "kind": "service", "replicas": 2, "handlers": { operation: [{ "work": "10ms" }] } });
-        with(scenario, |report, simulator| {
+        with_report(scenario, |report, simulator| {
             let outages = targets(&report, Weakness::HardDependency);
             let outage = outages
                 .iter()
-                .find(|own| own.target == "db")
+                .find(|finding| finding.target == "db")
                 .expect("db is required");
             let changes = outage.fix(simulator).map(|(fix, _)| fix.advice.fix);
             assert_eq!(
@@ -238,7 +244,7 @@ fn an_overload_behind_a_bounded_queue_ranks_first() {
     let mut scenario = shop();
     scenario["nodes"]["db"]["handlers"]["any"] = json!([{ "work": "80ms" }]);
     scenario["nodes"]["db"]["queue"] = json!(1);
-    with(scenario, |report, _| {
+    with_report(scenario, |report, _| {
         assert_eq!(report.findings[0].title, "The present load is too high");
     });
 }
@@ -250,9 +256,12 @@ fn dropped_asynchronous_writes_are_harm() {
         scenario["nodes"]["audit"] = json!({ "kind": "store" });
         scenario["nodes"]["ads"]["handlers"] = json!({ "any": [{ "call": "audit" }] });
         scenario["nodes"]["web"]["handlers"]["any"][1] = json!({ "async": [first] });
-        with(scenario, |report, _| {
-            let all = targets(&report, Weakness::SinglePointOfFailure);
-            let lost = all.iter().find(|one| one.target == "audit").expect(first);
+        with_report(scenario, |report, _| {
+            let findings = targets(&report, Weakness::SinglePointOfFailure);
+            let lost = findings
+                .iter()
+                .find(|finding| finding.target == "audit")
+                .expect(first);
             // 4 of 13 s at 50 requests/s are lost.
             let words: Vec<_> = lost.evidence[0].split(' ').collect();
             let completed: f64 = words[1].parse().expect(&lost.evidence[0]);
@@ -263,12 +272,12 @@ fn dropped_asynchronous_writes_are_harm() {
 
 #[test]
 fn a_write_that_fails_behind_a_fallback_is_harm_and_a_read_is_not() {
-    for (does, is_harm) in [("write", true), ("read", false)] {
+    for (verb, is_harm) in [("write", true), ("read", false)] {
         let mut scenario = shop();
-        scenario["requests"] = json!({ "order": { "does": does } });
+        scenario["requests"] = json!({ "order": { "does": verb } });
         scenario["workload"]["users"]["mix"] = json!({ "requests": ["order"] });
         scenario["calls"]["web->db"] = json!({ "fallback": "static" });
-        with(scenario, |report, _| {
+        with_report(scenario, |report, _| {
             let is_harmless = report.survived.contains(&"db crashes".to_owned());
             assert_eq!(is_harmless, !is_harm, "{report:?}");
         });
@@ -278,11 +287,11 @@ fn a_write_that_fails_behind_a_fallback_is_harm_and_a_read_is_not() {
 #[test]
 fn asynchronous_work_that_overflows_its_queue_is_an_overload() {
     let mut scenario = shop();
-    // It serves 20 of 50 calls/s.
+    // `ads` serves 20 of 50 calls/s.
     scenario["nodes"]["ads"] = json!({
         "kind": "service", "concurrency": 1, "queue": 5, "handlers": { "any": [{ "work": "50ms" }] },
     });
-    with(scenario, |report, _| {
+    with_report(scenario, |report, _| {
         let first = &report.findings[0];
         assert_eq!(
             (&*first.target, first.load),
@@ -298,10 +307,13 @@ fn an_outage_that_ends_before_a_deep_probe_fails_is_not_harmless() {
         let mut scenario = shop();
         scenario["nodes"]["web"]["handlers"]["deep"] = json!([{ "call": "ads" }]);
         scenario["nodes"]["web"]["readiness"] = json!({ "endpoint": "deep", "period": period });
-        with(scenario, |report, _| {
+        with_report(scenario, |report, _| {
             let title = "ads crashes";
-            let did_harm = report.findings.iter().any(|own| own.title == title);
-            let is_untested = report.not_tested.iter().any(|own| own.title == title);
+            let did_harm = report.findings.iter().any(|finding| finding.title == title);
+            let is_untested = report
+                .not_tested
+                .iter()
+                .any(|untested| untested.title == title);
             assert_eq!(
                 (did_harm, is_untested),
                 (is_tested, !is_tested),

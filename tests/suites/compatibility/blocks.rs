@@ -29,12 +29,12 @@ fn check(frozen: &Value) {
     let designs: Vec<_> = designs
         .map(|design| (&design.name, &design.settings))
         .collect();
-    let found = json!({
+    let actual = json!({
         "designs": designs, "hide": resolved.hide, "max_height": resolved.max_height,
         "title": resolved.title, "height": resolved.height, "steps": resolved.steps, "expectations": expectations,
         "seed": link.seed, "at": link.at.map(|at| at as u64),
     });
-    for (key, value) in found.as_object().unwrap() {
+    for (key, value) in actual.as_object().unwrap() {
         assert!(
             frozen[key].is_null() || frozen[key] == *value,
             "{text}: {key} is {value}"
@@ -57,7 +57,7 @@ fn check(frozen: &Value) {
 fn released_blocks_resolve() {
     let files = release::all()
         .into_iter()
-        .map(|one| release::folder().join(one.name).join("blocks.jsonl"));
+        .map(|frozen| release::folder().join(frozen.name).join("blocks.jsonl"));
     let lines: String = files
         .filter(|file| file.exists())
         .map(|file| release::read(&file))

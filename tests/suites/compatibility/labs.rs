@@ -205,10 +205,10 @@ fn each_kind_of_breaking_change_is_found_and_a_revision_fixes_it() {
                 |text: &str| Link::follow_with_revisions(text, |_| Ok(changed.clone()), revisions);
             broken_links(&lab, 1, &follow)
         };
-        let found = broken(&[]);
+        let problems = broken(&[]);
         assert!(
-            found.iter().any(|one| one.starts_with(finding)),
-            "{path}: {found:?}"
+            problems.iter().any(|problem| problem.starts_with(finding)),
+            "{path}: {problems:?}"
         );
         assert_eq!(broken(&[(1, released.clone())]), [""; 0], "{path}");
     }

@@ -28,7 +28,7 @@ pub(super) fn frozen(name: &str) -> String {
 }
 
 #[test]
-fn released_links_open_with_all_that_they_say() {
+fn released_links_open_with_all_their_settings() {
     for row in rows() {
         let name = &row["name"];
         let link = Link::follow(address(&row)).unwrap_or_else(|issues| panic!("{name}: {issues}"));
@@ -64,14 +64,14 @@ fn released_links_open_with_all_that_they_say() {
 fn every_link_parameter_is_in_a_frozen_link() {
     let rows = rows();
     for name in RESERVED_NAMES.iter().chain(&VIEW_NAMES) {
-        let has = |row: &Value| {
+        let has_parameter = |row: &Value| {
             let (query, _) = Link::parts(address(row));
             query
                 .split('&')
                 .any(|pair| pair.starts_with(&format!("{name}=")))
         };
         assert!(
-            rows.iter().any(has),
+            rows.iter().any(has_parameter),
             "add a link with {name}= to links.jsonl"
         );
     }

@@ -18,39 +18,39 @@ fn explained(lab: &str, (name, value): (&str, &str), focus: &str) -> [String; 2]
     })
 }
 
-fn assert_says(found: &[String; 2], expected: [&str; 2]) {
-    let matches = found
+fn assert_says(sentences: &[String; 2], expected: [&str; 2]) {
+    let matches = sentences
         .iter()
         .zip(expected)
         .all(|(says, part)| says.contains(part));
-    assert!(matches, "expected {expected:?}, found {found:?}");
+    assert!(matches, "expected {expected:?}, found {sentences:?}");
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn packet_loss_is_named_and_the_crash_of_both_runs_is_not() {
-    let found = explained("start", ("global.loss", "15%"), "availability");
+    let sentences = explained("start", ("global.loss", "15%"), "availability");
     assert_says(
-        &found,
+        &sentences,
         [
             "threads of App spend longer waiting for lost packets",
             "less time waiting for lost packets",
         ],
     );
     assert!(
-        found
+        sentences
             .iter()
             .all(|says| says.contains("queue") && !says.contains("App 2")),
-        "{found:?}"
+        "{sentences:?}"
     );
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_retry_that_hides_a_crash_is_named() {
-    let found = explained("start", ("attempts", "2"), "availability");
+    let sentences = explained("start", ("attempts", "2"), "availability");
     assert_says(
-        &found,
+        &sentences,
         [
             "More requests succeed on another replica",
             "Fewer requests succeed on another replica",
@@ -61,9 +61,9 @@ fn a_retry_that_hides_a_crash_is_named() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_metric_without_parts_is_stated_without_a_cause() {
-    let found = explained("caching", ("ttl", "1s"), "hit_ratio");
+    let sentences = explained("caching", ("ttl", "1s"), "hit_ratio");
     assert_says(
-        &found,
+        &sentences,
         [
             "Hit ratio\u{201d} falls from 78.0 % to 57.5 %.",
             "Hit ratio\u{201d} rises from 57.5 % to 78.0 %.",
@@ -74,9 +74,9 @@ fn a_metric_without_parts_is_stated_without_a_cause() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_broker_that_redelivers_is_named() {
-    let found = explained("exactly-once", ("global.loss", "10%"), "duplicates");
+    let sentences = explained("exactly-once", ("global.loss", "10%"), "duplicates");
     assert_says(
-        &found,
+        &sentences,
         [
             "More writes get executed twice after they get redelivered to Payment",
             "Fewer writes get executed twice after they get redelivered to Payment",
@@ -87,9 +87,9 @@ fn a_broker_that_redelivers_is_named() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_saga_on_a_slow_network_is_named() {
-    let found = explained("saga-orchestration", ("global.latency", "10ms"), "saga_p99");
+    let sentences = explained("saga-orchestration", ("global.latency", "10ms"), "saga_p99");
     assert_says(
-        &found,
+        &sentences,
         ["longer on the network", "less time on the network"],
     );
 }
@@ -97,57 +97,57 @@ fn a_saga_on_a_slow_network_is_named() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_store_whose_verdict_changes_gives_its_cause() {
-    let found = explained(
+    let sentences = explained(
         "raft-partition",
         ("nodes.db.replication.reads", "leader-local"),
         "p99",
     );
     assert_says(
-        &found,
+        &sentences,
         ["\u{201c}Linearizability\u{201d} now fails.", "now passes."],
     );
     assert!(
-        found
+        sentences
             .iter()
             .all(|says| says.contains("deposed leader") && !says.contains("read by request")),
-        "{found:?}"
+        "{sentences:?}"
     );
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_setting_without_effect_is_said_to_have_none() {
-    let found = explained("start", ("global.load", "1.0001"), "availability");
-    assert_says(&found, ["Nothing changes", "Nothing changes"]);
+    let sentences = explained("start", ("global.load", "1.0001"), "availability");
+    assert_says(&sentences, ["Nothing changes", "Nothing changes"]);
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_median_that_falls_on_another_request_does_not_blame_its_work() {
-    let found = explained("load-balancing", ("global.loss", "10%"), "p50");
+    let sentences = explained("load-balancing", ("global.loss", "10%"), "p50");
     assert!(
-        found.iter().all(|says| !says.contains("processed")),
-        "{found:?}"
+        sentences.iter().all(|says| !says.contains("processed")),
+        "{sentences:?}"
     );
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn packet_loss_that_acts_as_jitter_shortens_the_backoff() {
-    let found = explained("backoff-contention", ("global.loss", "22%"), "finished");
-    assert_says(&found, ["less time in backoff", "longer in backoff"]);
+    let sentences = explained("backoff-contention", ("global.loss", "22%"), "finished");
+    assert_says(&sentences, ["less time in backoff", "longer in backoff"]);
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn the_largest_effect_comes_before_the_number_on_screen() {
-    let found = explained(
+    let sentences = explained(
         "rolling-deployment",
         ("global.latency", "150ms"),
         "availability",
     );
     assert_says(
-        &found,
+        &sentences,
         [
             "spend longer on the network",
             "spend less time on the network",
@@ -158,22 +158,22 @@ fn the_largest_effect_comes_before_the_number_on_screen() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_single_machine_saves_round_trips_on_the_same_network() {
-    let found = explained("cap", ("store", "is one machine"), "availability");
-    assert_says(&found, ["round trips between the replicas"; 2]);
+    let sentences = explained("cap", ("store", "is one machine"), "availability");
+    assert_says(&sentences, ["round trips between the replicas"; 2]);
     assert!(
-        found
+        sentences
             .iter()
             .all(|says| !says.contains("network") && !says.contains("due to")),
-        "{found:?}"
+        "{sentences:?}"
     );
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_verdict_that_depends_on_the_seed_is_reported_and_never_cured() {
-    let found = explained("raft-membership", ("global.errors", "10%"), "availability");
+    let sentences = explained("raft-membership", ("global.errors", "10%"), "availability");
     assert_says(
-        &found,
+        &sentences,
         [
             "fails in this run, which may be chance",
             "passes in this run, which may be chance",
@@ -184,23 +184,23 @@ fn a_verdict_that_depends_on_the_seed_is_reported_and_never_cured() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_change_of_the_request_mix_is_not_a_shorter_wait() {
-    let found = explained("timeline-fanout", ("readers", "5.2/s"), "p50");
-    assert_says(&found, ["smaller share", "larger share"]);
+    let sentences = explained("timeline-fanout", ("readers", "5.2/s"), "p50");
+    assert_says(&sentences, ["smaller share", "larger share"]);
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_queue_limit_comes_before_the_retries_that_it_causes() {
-    let found = explained("retry-jitter", ("queue", "none"), "availability");
-    assert_says(&found, ["can queue more", "can queue fewer"]);
+    let sentences = explained("retry-jitter", ("queue", "none"), "availability");
+    assert_says(&sentences, ["can queue more", "can queue fewer"]);
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn connection_setup_is_named() {
-    let found = explained("fallacies", ("tls", "new connections"), "p50");
+    let sentences = explained("fallacies", ("tls", "new connections"), "p50");
     assert_says(
-        &found,
+        &sentences,
         ["for a connection to Shop", "for a connection to Shop"],
     );
 }
@@ -208,15 +208,15 @@ fn connection_setup_is_named() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_lagging_follower_is_not_a_lost_quorum() {
-    let found = explained("raft-replication", ("batch", "64"), "availability");
-    assert_says(&found, ["lagging follower"; 2]);
+    let sentences = explained("raft-replication", ("batch", "64"), "availability");
+    assert_says(&sentences, ["lagging follower"; 2]);
     assert!(
-        found.iter().all(|says| !says.contains("quorum")),
-        "{found:?}"
+        sentences.iter().all(|says| !says.contains("quorum")),
+        "{sentences:?}"
     );
 }
 
-/// A lab, a move, the number on screen, and the words for the mechanism.
+/// Each case has a lab, a setting change, the displayed metric, and the expected words for the mechanism.
 const LESSONS: &[(&str, &str, &str, &str)] = &[
     (
         "raft-election",
@@ -337,8 +337,8 @@ fn the_mechanism_that_a_lab_teaches_is_named_in_both_directions() {
     let missed: Vec<_> = LESSONS
         .iter()
         .filter_map(|(lab, setting, focus, words)| {
-            let found = explained(lab, setting.split_once('=').unwrap(), focus);
-            (!found.iter().all(|says| says.contains(words))).then_some((lab, words, found))
+            let sentences = explained(lab, setting.split_once('=').unwrap(), focus);
+            (!sentences.iter().all(|says| says.contains(words))).then_some((lab, words, sentences))
         })
         .collect();
     assert!(missed.is_empty(), "{missed:#?}");
@@ -347,20 +347,20 @@ fn the_mechanism_that_a_lab_teaches_is_named_in_both_directions() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_shorter_timeout_does_not_make_requests_faster() {
-    let found = explained(
+    let sentences = explained(
         "timeouts-and-deadlines",
         ("user_timeout", "390ms"),
         "p99_success",
     );
     assert_says(
-        &found,
+        &sentences,
         ["More requests time out", "Fewer requests time out"],
     );
     assert!(
-        found
+        sentences
             .iter()
             .all(|says| !says.contains("successful requests spend")),
-        "{found:?}"
+        "{sentences:?}"
     );
 }
 

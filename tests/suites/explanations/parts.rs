@@ -101,7 +101,7 @@ fn a_later_fault_changes_no_earlier_cause() {
         faulty.intervene(
             json!({ "fault": "crash", "at": "5.5s", "duration": "1s", "target": "weak" }),
         );
-        let [without, with] = [plain, faulty].map(|document| {
+        let [without, faulty_causes] = [plain, faulty].map(|document| {
             let profile = profile(&labs::run(&document, 1));
             // These requests have ended or timed out by the fault.
             let is_early = |part: &&Part| part.witness.at < Instant::from_secs(3.9);
@@ -113,8 +113,8 @@ fn a_later_fault_changes_no_earlier_cause() {
                 .map(|part| (part.cause, part.witness))
                 .collect::<Vec<_>>()
         });
-        assert_eq!(without, with, "{:?}", plant.setting);
-        compared += with.len();
+        assert_eq!(without, faulty_causes, "{:?}", plant.setting);
+        compared += faulty_causes.len();
     }
     assert!(compared > 500, "only {compared} causes were compared");
 }
@@ -206,6 +206,10 @@ fn the_messages_of_a_lock_holder_are_not_the_network_time_of_its_waiter() {
         },
         "workload": { "users": { "loop": "open", "to": "front", "rate": "20/s", "mix": { "reads": "0%", "keys": 2 } } }
     });
-    let why = experiment::why(&labs::run(&document(&scenario), 1), 1);
-    assert!(why.says.contains("waiting for a lock"), "{}", why.says);
+    let breakdown = experiment::why(&labs::run(&document(&scenario), 1), 1);
+    assert!(
+        breakdown.says.contains("waiting for a lock"),
+        "{}",
+        breakdown.says
+    );
 }

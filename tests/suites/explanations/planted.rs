@@ -9,7 +9,7 @@ use rayon::prelude::*;
 use serde_json::{Value, json};
 
 /// A design in which one setting exposes a weakness of the node `weak`.
-pub(super) struct Plant {
+pub(super) struct PlantedWeakness {
     pub(super) scenario: Value,
     pub(super) setting: (&'static str, String),
     /// Words that only the planted mechanism has.
@@ -47,8 +47,8 @@ fn with_fault(mut scenario: Value, mut fault: Value, replica: u32) -> Value {
     scenario
 }
 
-fn plant(scenario: Value, path: &'static str, value: &str, words: &'static str) -> Plant {
-    Plant {
+fn plant(scenario: Value, path: &'static str, value: &str, words: &'static str) -> PlantedWeakness {
+    PlantedWeakness {
         scenario,
         setting: (path, value.to_owned()),
         words,
@@ -59,15 +59,15 @@ fn crash() -> Value {
     json!({ "fault": "crash", "at": "3s", "duration": "2s" })
 }
 
-fn in_consensus(dice: &mut Dice) -> Vec<Plant> {
+fn in_consensus(dice: &mut Dice) -> Vec<PlantedWeakness> {
     let five = json!({ "mode": dice.pick(&["raft", "multi-paxos"]), "replicas": 5 });
     let degraded = with_fault(
         with_fault(stores(&five, "0%", dice), crash(), 1),
         crash(),
         2,
     );
-    let patient = json!({ "mode": "raft", "election_timeout": "500ms", "election_spread": "500ms", "heartbeat": "20ms" });
-    let mut hasty = stores(&patient, "0%", dice);
+    let slow_election = json!({ "mode": "raft", "election_timeout": "500ms", "election_spread": "500ms", "heartbeat": "20ms" });
+    let mut hasty = stores(&slow_election, "0%", dice);
     hasty["nodes"]["weak"]["replication"]["election_timeout"] = json!("60ms");
     hasty["nodes"]["weak"]["replication"]["election_spread"] = json!("20ms");
     let mut duel = stores(
@@ -86,7 +86,7 @@ fn in_consensus(dice: &mut Dice) -> Vec<Plant> {
         ),
         plant(hasty, "global.latency", "55ms", "votes take longer"),
         plant(
-            stores(&patient, "0%", dice),
+            stores(&slow_election, "0%", dice),
             "nodes.weak.replication.election_spread",
             "0s",
             "split votes",
@@ -101,7 +101,7 @@ fn in_consensus(dice: &mut Dice) -> Vec<Plant> {
     ]
 }
 
-fn in_replication(dice: &mut Dice) -> Vec<Plant> {
+fn in_replication(dice: &mut Dice) -> Vec<PlantedWeakness> {
     let quorum = json!({ "mode": "quorum", "timeout": "200ms" });
     let mut wide = stores(
         &json!({ "mode": "quorum", "replicas": 5, "write": 1, "read": 5 }),
@@ -147,7 +147,7 @@ fn in_replication(dice: &mut Dice) -> Vec<Plant> {
     ]
 }
 
-fn in_workflows(dice: &mut Dice) -> Vec<Plant> {
+fn in_workflows(dice: &mut Dice) -> Vec<PlantedWeakness> {
     let (service, participant) = (
         super::service(&json!([{ "work": "30ms" }])),
         json!({ "kind": "participant", "refuse": "3%" }),
@@ -194,7 +194,7 @@ fn in_workflows(dice: &mut Dice) -> Vec<Plant> {
 }
 
 /// One design for each kind of weakness and seed.
-pub(super) fn plants() -> Vec<Plant> {
+pub(super) fn plants() -> Vec<PlantedWeakness> {
     let of_seed = |seed: u32| {
         let dice = &mut Dice::new(seed.into());
         [in_consensus(dice), in_replication(dice), in_workflows(dice)]
@@ -211,7 +211,7 @@ fn with(document: &Document, path: &str, value: &str) -> Document {
     changed
 }
 
-impl Plant {
+impl PlantedWeakness {
     /// The design without and with its weakness exposed.
     pub(super) fn documents(&self) -> [Document; 2] {
         let good = super::document(&self.scenario);

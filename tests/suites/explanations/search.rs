@@ -9,14 +9,14 @@ use serde_json::{Value, json};
 
 use super::{design, document, one_design_per_step, service};
 
-fn begun(scenario: &Value, runs: u32, faults: (u32, u32), want: Option<&str>) -> Search {
+fn start_search(scenario: &Value, runs: u32, faults: (u32, u32), want: Option<&str>) -> Search {
     let want = want.map(str::to_owned);
     Search::new(Link::to(document(scenario)), Bounds { runs, faults, want })
         .expect("the test sets it up")
 }
 
-fn searched(scenario: &Value, runs: u32, faults: (u32, u32), want: Option<&str>) -> Search {
-    let mut search = begun(scenario, runs, faults, want);
+fn run_search(scenario: &Value, runs: u32, faults: (u32, u32), want: Option<&str>) -> Search {
+    let mut search = start_search(scenario, runs, faults, want);
     while let Some((number, trial)) = search.next_trial() {
         search.record(number, trial.evaluate());
     }
@@ -25,8 +25,8 @@ fn searched(scenario: &Value, runs: u32, faults: (u32, u32), want: Option<&str>)
 }
 
 /// The faults of each run that a search would make.
-fn drawn(scenario: &Value, runs: u32) -> Vec<Vec<Value>> {
-    let mut search = begun(scenario, runs, (3, 3), None);
+fn drawn_faults(scenario: &Value, runs: u32) -> Vec<Vec<Value>> {
+    let mut search = start_search(scenario, runs, (3, 3), None);
     let trials = std::iter::from_fn(|| search.next_trial());
     let faults = trials.filter_map(|(_, trial)| trial.document.get("faults")?.as_array().cloned());
     faults.collect()
@@ -50,7 +50,7 @@ fn failover_after(timeout: &str) -> Value {
 #[test]
 fn an_outage_that_outlasts_the_failover_timeout_loses_writes() {
     for timeout in ["30s", "50s"] {
-        let search = searched(&failover_after(timeout), 1000, (0, 3), Some("nothing-lost"));
+        let search = run_search(&failover_after(timeout), 1000, (0, 3), Some("nothing-lost"));
         let finding = search
             .finding()
             .expect("asynchronous replication loses writes");
@@ -61,7 +61,7 @@ fn an_outage_that_outlasts_the_failover_timeout_loses_writes() {
 
 #[test]
 fn the_coverage_names_the_timeouts_that_no_fault_outlasts() {
-    let coverage = begun(&failover_after("90s"), 1, (0, 3), None).coverage();
+    let coverage = start_search(&failover_after("90s"), 1, (0, 3), None).coverage();
     assert_eq!(
         coverage.timeouts_not_reached[0].path,
         "nodes.db.replication.timeout"
@@ -70,7 +70,7 @@ fn the_coverage_names_the_timeouts_that_no_fault_outlasts() {
         coverage
             .timeouts
             .iter()
-            .any(|one| one.path == "calls.users->db.timeout")
+            .any(|timeout| timeout.path == "calls.users->db.timeout")
     );
     assert_eq!(coverage.permanent, ["db/1", "db/2"]);
     let lines = coverage.lines().join("\n");
@@ -91,7 +91,7 @@ fn zones_are_lost_and_every_node_keeps_a_replica() {
     scenario["nodes"]["app"]["replicas"] = json!(3);
     scenario["nodes"]["app"]["zones"] = json!(["home/a", "home/b", "home/c"]);
     let (mut zones, mut permanent) = (Vec::new(), Vec::new());
-    for faults in drawn(&scenario, 300) {
+    for faults in drawn_faults(&scenario, 300) {
         let crashes = faults.iter().filter(|fault| fault["fault"] == "crash");
         let target = |fault: &Value| fault["target"].as_str().unwrap().to_owned();
         let for_good: Vec<_> = crashes
@@ -103,9 +103,9 @@ fn zones_are_lost_and_every_node_keeps_a_replica() {
         permanent.extend(for_good);
         zones.extend(crashes.map(target).filter(|target| target.contains(':')));
     }
-    for all in [&mut zones, &mut permanent] {
-        all.sort();
-        all.dedup();
+    for targets in [&mut zones, &mut permanent] {
+        targets.sort();
+        targets.dedup();
     }
     assert_eq!(zones, ["zone:home/a", "zone:home/b", "zone:home/c"]);
     // The only replica of `target` is in the first zone.
@@ -118,7 +118,7 @@ fn zones_are_lost_and_every_node_keeps_a_replica() {
 #[test]
 fn the_node_and_the_call_behind_every_kind_of_step_are_hit() {
     for (step, scenario) in one_design_per_step() {
-        let faults = drawn(&scenario, 60).concat();
+        let faults = drawn_faults(&scenario, 60).concat();
         assert!(
             faults
                 .iter()
@@ -138,7 +138,7 @@ fn the_node_and_the_call_behind_every_kind_of_step_are_hit() {
 fn a_replica_that_is_down_at_the_end_is_no_failure_to_converge() {
     let mut scenario = store(&json!({ "mode": "multi-leader", "replicas": 3 }));
     scenario["duration"] = json!("30s");
-    let search = searched(&scenario, 60, (1, 1), Some("converges"));
+    let search = run_search(&scenario, 60, (1, 1), Some("converges"));
     assert_eq!(
         search.outcome(),
         Holds::Yes,
@@ -159,7 +159,7 @@ fn a_truncated_run_does_not_pass() {
         "faults": [{ "fault": "crash", "at": "300s", "target": "till" }],
         "objectives": [{ "want": "availability >= 99%" }]
     });
-    let search = searched(&scenario, 1, (0, 0), None);
+    let search = run_search(&scenario, 1, (0, 0), None);
     assert_eq!((search.outcome(), search.bound()), (Holds::Undecided, None));
     assert_eq!(
         search.inconclusive().reasons[0].first.cause,
@@ -185,7 +185,7 @@ fn invalid(mut trial: Trial) -> Trial {
 
 #[test]
 fn inconclusive_runs_do_not_add_to_the_bound() {
-    let mut search = begun(&healthy(), 10, (0, 0), Some("availability >= 99%"));
+    let mut search = start_search(&healthy(), 10, (0, 0), Some("availability >= 99%"));
     while let Some((number, trial)) = search.next_trial() {
         let trial = if number.place < 3 {
             invalid(trial)
@@ -209,7 +209,7 @@ fn inconclusive_runs_do_not_add_to_the_bound() {
 fn an_undecided_verdict_matters_only_if_it_was_asked_for() {
     let scenario = store(&json!({ "mode": "raft" }));
     for (want, outcome) in [(None, Holds::Yes), (Some("linearizable"), Holds::Undecided)] {
-        let mut search = begun(&scenario, 2, (0, 0), want);
+        let mut search = start_search(&scenario, 2, (0, 0), want);
         let undecided = json!({ "violated": [], "inconclusive": [{ "cause": "undecided", "want": "linearizable", "says": "" }] });
         while let Some((number, _)) = search.next_trial() {
             search.record(number, serde_json::from_value(undecided.clone()).unwrap());

@@ -13,10 +13,10 @@ fn explained(scenario: &Value) -> Explanation {
     )
 }
 
-fn assert_near(found: f64, expected: f64, tolerance: f64) {
+fn assert_near(actual: f64, expected: f64, tolerance: f64) {
     assert!(
-        (found - expected).abs() <= tolerance,
-        "found {found}, expected {expected}"
+        (actual - expected).abs() <= tolerance,
+        "found {actual}, expected {expected}"
     );
 }
 
@@ -228,13 +228,13 @@ fn statements_of_a_transaction_are_work_and_lock_waits_are_waits() {
     use super::database;
     use netsplit_core::views::Spent;
     let times = |work: &str| {
-        let why = explained(&design(
+        let breakdown = explained(&design(
             &json!([{ "transaction": "pay", "at": "target" }]),
             &database(work),
         ))
         .latency;
         [Spent::Work, Spent::Inside].map(|spent| {
-            let parts = why.parts.iter().filter(|part| part.spent == spent);
+            let parts = breakdown.parts.iter().filter(|part| part.spent == spent);
             parts.map(|part| part.usual).sum::<f64>()
         })
     };

@@ -111,8 +111,9 @@ impl<'a> Audit<'a> {
     fn observed_at(&self, name: &str) -> impl Iterator<Item = Observed> + use<'a> {
         let shape = &self.plan.shape;
         let node = shape.node(name);
-        let all = self.recording.observations.iter();
-        all.filter(move |seen| Some(shape.processes[seen.process as usize].node) == node)
+        let observations = self.recording.observations.iter();
+        observations
+            .filter(move |seen| Some(shape.processes[seen.process as usize].node) == node)
             .map(|seen| seen.what)
     }
 

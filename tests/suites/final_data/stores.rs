@@ -108,8 +108,8 @@ fn run(scenario: &Value, seed: u32, end: u32) -> (Recording, Holds) {
 }
 
 pub(super) fn writes(recording: &Recording) -> impl Iterator<Item = &ClientRequest> {
-    let all = recording.operations.iter();
-    all.filter(|request| request.kind != Verb::Read)
+    let requests = recording.operations.iter();
+    requests.filter(|request| request.kind != Verb::Read)
 }
 
 /// True if a failover monitor promotes a replica after the judged run has ended. That may be a deposed leader with its lost writes.
@@ -130,26 +130,29 @@ fn may_revive(judged: &Recording, audit: &Recording) -> bool {
 }
 
 fn compare(holds: Holds, [judged, audit]: [&Recording; 2], mode: &Value) -> Agreement {
-    let mut found = BTreeMap::<u32, BTreeSet<u32>>::new();
+    let mut final_values = BTreeMap::<u32, BTreeSet<u32>>::new();
     for request in &audit.operations {
         let is_late = request.arrived.0 >= u64::from(AUDIT) * 1_000_000;
         if request.kind == Verb::Read && request.is_success() && is_late {
-            found.entry(request.key).or_default().insert(request.value);
+            final_values
+                .entry(request.key)
+                .or_default()
+                .insert(request.value);
         }
     }
     let (mut is_lost, mut is_unknown) = (false, false);
     for write in writes(judged).filter(|write| write.is_success()) {
         let is_only = writes(audit).filter(|other| other.key == write.key).count() == 1;
-        match found.get(&write.key) {
+        match final_values.get(&write.key) {
             Some(values) if is_only => is_lost |= !values.contains(&write.value),
             // A replicated store may have the data and no leader. Another that no auditor can read has lost its only host.
-            None if found.is_empty() && mode == "single" => is_lost = true,
+            None if final_values.is_empty() && mode == "single" => is_lost = true,
             Some(_) | None => is_unknown = true,
         }
     }
     match (holds, is_lost) {
         (Holds::Undecided, _) => Agreement::Inconclusive,
-        (_, false) if found.is_empty() => Agreement::Unverified,
+        (_, false) if final_values.is_empty() => Agreement::Unverified,
         (Holds::Yes, false) => Agreement::TruePass,
         (Holds::Yes, true) => Agreement::FalsePass,
         (Holds::No, true) => Agreement::TrueAlarm,
@@ -188,7 +191,7 @@ fn durability_agrees_with_the_final_data_of_every_store_mode(sample: Sample) {
         .into_par_iter()
         .flat_map_iter(check)
         .collect();
-    let count = |wanted| results.iter().filter(|own| **own == wanted).count();
+    let count = |wanted| results.iter().filter(|result| **result == wanted).count();
     let [
         passes,
         alarms,

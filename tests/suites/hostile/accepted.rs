@@ -8,15 +8,15 @@ use serde_json::{Value, json};
 #[cfg(target_arch = "wasm32")]
 use wasm_bindgen_test::wasm_bindgen_test as test;
 
-use super::patience::ends;
+use super::watchdog::with_timeout;
 use super::{open, with};
 
 /// Number of events after which a run may be truncated.
 const BUDGET: u64 = 200_000;
 
-/// Runs a scenario to its end, or to the budget, and judges it.
-fn settle(name: &str, document: Document) {
-    let summary = ends(name, move || {
+/// Runs a scenario to its end or to the event budget, and checks the result.
+fn assert_terminates(name: &str, document: Document) {
+    let summary = with_timeout(name, move || {
         let plan = labs::plan(&document).unwrap_or_else(|issues| panic!("refused: {issues}"));
         let recording = labs::simulation(&document, 1).with_budget(BUDGET).run();
         experiment::judge(&plan, &recording)
@@ -44,20 +44,20 @@ fn settle(name: &str, document: Document) {
     }
 }
 
-fn settle_all(rows: &[(&str, Value)]) {
+fn assert_all_terminate(rows: &[(&str, Value)]) {
     for (name, changes) in rows {
         let changes = changes.as_object().expect("a patch");
         let changes: Vec<_> = changes
             .iter()
             .map(|(path, value)| (path.as_str(), value.clone()))
             .collect();
-        settle(name, with(&changes));
+        assert_terminates(name, with(&changes));
     }
 }
 
 #[test]
-fn nothing_to_do_and_nothing_to_wait_for() {
-    settle_all(&[
+fn empty_and_zero_valued_settings_terminate() {
+    assert_all_terminate(&[
         (
             "no work",
             json!({ "nodes.app.handlers.any": [{ "work": "0s" }] }),
@@ -97,8 +97,8 @@ fn nothing_to_do_and_nothing_to_wait_for() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn too_much_to_do() {
-    settle_all(&[
+fn extreme_overload_terminates() {
+    assert_all_terminate(&[
         (
             "a million requests a second",
             json!({ "workload.users.rate": "1000000/s" }),
@@ -136,12 +136,12 @@ fn too_much_to_do() {
 }
 
 #[test]
-fn faults_that_contradict_each_other() {
-    let all = |faults: Value| json!({ "faults": faults });
-    settle_all(&[
+fn contradictory_faults_terminate() {
+    let with_faults = |faults: Value| json!({ "faults": faults });
+    assert_all_terminate(&[
         (
             "crash, pause and restart at once",
-            all(json!([
+            with_faults(json!([
                 { "fault": "crash", "at": "1s", "lasts": "300ms", "target": "app" },
                 { "fault": "pause", "at": "1s", "lasts": "200ms", "target": "app" },
                 { "fault": "restart", "at": "1s", "boot": "100ms", "target": "app/1" },
@@ -150,7 +150,7 @@ fn faults_that_contradict_each_other() {
         ),
         (
             "cut all, both ways and one way, twice",
-            all(json!([
+            with_faults(json!([
                 { "fault": "cut", "at": "1s", "from": ["app"], "lasts": "500ms" },
                 { "fault": "cut", "at": "1s", "from": ["app"], "to": ["app"], "lasts": "1us" },
                 { "fault": "cut", "at": "1200ms", "from": ["users", "app", "db"], "one_way": true },
@@ -158,7 +158,7 @@ fn faults_that_contradict_each_other() {
         ),
         (
             "a parameter with two values at once",
-            all(json!([
+            with_faults(json!([
                 { "fault": "set", "at": "1s", "path": "nodes.app.concurrency", "value": 1 },
                 { "fault": "set", "at": "1s", "path": "nodes.app.concurrency", "value": 100 },
                 { "fault": "set", "at": "500ms", "path": "calls.users->app.timeout", "value": null },
@@ -166,7 +166,7 @@ fn faults_that_contradict_each_other() {
         ),
         (
             "slow and fast, clocks ahead and behind",
-            all(json!([
+            with_faults(json!([
                 { "fault": "slow", "at": "0s", "target": "app", "factor": 0.01 },
                 { "fault": "slow", "at": "0s", "target": "app", "factor": 10_000 },
                 { "fault": "clock", "at": "0s", "target": "users", "offset": "24h", "behind": true, "rate": 0.1 },
@@ -175,18 +175,18 @@ fn faults_that_contradict_each_other() {
         ),
         (
             "after the end",
-            all(json!([{ "fault": "crash", "at": "24h", "target": "db" }])),
+            with_faults(json!([{ "fault": "crash", "at": "24h", "target": "db" }])),
         ),
         (
             "on what is gone",
-            all(json!([{ "fault": "crash", "at": "1s", "target": "app/7" }])),
+            with_faults(json!([{ "fault": "crash", "at": "1s", "target": "app/7" }])),
         ),
     ]);
 }
 
 /// Nothing takes any time, so time never advances: only the budget ends the run.
 #[test]
-fn a_circle_in_no_time_is_cut_by_the_budget() {
+fn a_zero_delay_loop_stops_at_the_event_budget() {
     let document = with(&[
         ("nodes.app.handlers.any", json!([{ "work": "0s" }])),
         ("network.latency", json!("0s")),
@@ -196,7 +196,7 @@ fn a_circle_in_no_time_is_cut_by_the_budget() {
             json!({ "loop": "closed", "to": "app", "users": 3, "think": "0s" }),
         ),
     ]);
-    let run: Run = ends("a circle in no time", move || labs::run(&document, 1));
+    let run: Run = with_timeout("a circle in no time", move || labs::run(&document, 1));
     let says = run.summary.truncated.expect("it ends before its time");
     assert!(says.contains("truncated at 0.000 s"), "{says}");
     assert!(
@@ -209,8 +209,8 @@ fn a_circle_in_no_time_is_cut_by_the_budget() {
 
 /// A chain in which each service calls the next one twice: the calls of one request double at each step.
 #[test]
-fn work_that_doubles_at_every_step() {
-    let mut value = super::fine();
+fn exponential_fan_out_terminates() {
+    let mut value = super::valid_scenario();
     for index in 0..60 {
         let next = if index == 59 {
             "db".to_owned()
@@ -221,41 +221,42 @@ fn work_that_doubles_at_every_step() {
     }
     value["workload"]["users"]["to"] = json!("s0");
     value["calls"] = json!({});
-    settle("work that doubles", labs::document(value));
+    assert_terminates("work that doubles", labs::document(value));
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn handlers_without_end() {
+fn huge_handlers_terminate() {
     for step in [json!({ "work": "0s" }), json!({ "call": "db" })] {
         let steps = vec![step; 70_000];
-        settle_or_refuse(
+        assert_terminates_or_is_refused(
             "many steps",
             with(&[("nodes.app.handlers.any", json!(steps))]),
         );
     }
     let callees = vec!["db"; 70_000];
-    settle_or_refuse(
+    assert_terminates_or_is_refused(
         "many calls",
         with(&[("nodes.app.handlers.any", json!([{ "parallel": callees }]))]),
     );
 }
 
-/// Both are correct: to refuse it as too large, or to run it.
-fn settle_or_refuse(name: &str, document: Document) {
+/// A very large scenario may be either refused or run.
+fn assert_terminates_or_is_refused(name: &str, document: Document) {
     let text = document.text();
-    match ends(name, move || open(&text).err()) {
+    match with_timeout(name, move || open(&text).err()) {
         Some(issues) => issues.0.iter().for_each(super::check_sentence),
-        None => settle(name, document),
+        None => assert_terminates(name, document),
     }
 }
 
 /// Processes in a region each, all linked.
 #[test]
-fn a_region_for_everyone() {
-    let zones = |of: &str| -> Vec<_> { (0..200).map(|index| format!("{of}{index}/a")).collect() };
+fn one_region_per_process_terminates() {
+    let zones =
+        |prefix: &str| -> Vec<_> { (0..200).map(|index| format!("{prefix}{index}/a")).collect() };
     let services = |zones: Vec<String>, handlers: Value| json!({ "kind": "service", "replicas": 200, "zones": zones, "handlers": handlers });
-    settle_or_refuse(
+    assert_terminates_or_is_refused(
         "regions",
         with(&[
             (
@@ -269,12 +270,12 @@ fn a_region_for_everyone() {
 
 /// Many interventions, each on many links.
 #[test]
-fn a_thousand_cuts() {
+fn a_thousand_partitions_terminate() {
     let crowd =
         json!({ "kind": "service", "replicas": 200, "handlers": { "any": [{ "call": "b" }] } });
     let cut = |index: u32| json!({ "fault": "cut", "at": format!("{index}ms"), "lasts": "500ms", "from": ["app"] });
     let cuts: Vec<_> = (0..1000).map(cut).collect();
-    settle_or_refuse(
+    assert_terminates_or_is_refused(
         "cuts",
         with(&[
             ("nodes.app", crowd),
@@ -290,10 +291,10 @@ fn a_thousand_cuts() {
 /// Each `set` has settings of its own, with tables for the largest number of keys.
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn a_thousand_settings_of_a_million_keys() {
+fn a_thousand_set_faults_on_a_million_keys_terminate() {
     let set = |index: u32| json!({ "fault": "set", "at": format!("{index}ms"), "path": "nodes.app.concurrency", "value": 1 + index });
     let sets: Vec<_> = (0..1000).map(set).collect();
-    settle_or_refuse(
+    assert_terminates_or_is_refused(
         "settings",
         with(&[
             (
@@ -305,26 +306,26 @@ fn a_thousand_settings_of_a_million_keys() {
     );
 }
 
-/// What is worth knowing about a scenario that can be run.
-fn told(document: &Document) -> Vec<String> {
+/// The notices of a valid scenario.
+fn notices_of(document: &Document) -> Vec<String> {
     let (_, notices) = experiment::lint(document).expect("it can be run");
     notices.iter().map(ToString::to_string).collect()
 }
 
 #[test]
-fn a_region_that_does_not_exist_is_told() {
+fn an_unknown_region_gets_a_notice() {
     let document = with(&[("network.regions", json!({ "home~moon": "80ms" }))]);
     let expected =
         "network.regions.home~moon: no node runs in the region moon, so this latency has no effect";
-    assert_eq!(told(&document), [expected]);
+    assert_eq!(notices_of(&document), [expected]);
 }
 
 #[test]
-fn a_lag_that_is_longer_than_the_run_is_told() {
+fn a_lag_longer_than_the_run_gets_a_notice() {
     for mode in ["leader-follower", "multi-leader"] {
         let replication = json!({ "mode": mode, "lag": "1h" });
         let document = with(&[("nodes.db.replication", replication)]);
         let expected = "nodes.db.replication.lag: no write reaches another replica, because the replication lag is 3600s and the run ends after 2s";
-        assert_eq!(told(&document), [expected], "{mode}");
+        assert_eq!(notices_of(&document), [expected], "{mode}");
     }
 }

@@ -8,16 +8,16 @@ use serde_json::{Value, json};
 use wasm_bindgen_test::wasm_bindgen_test as test;
 
 use super::check_sentence;
-use super::patience::ends;
+use super::watchdog::with_timeout;
 
 /// Opens a link; whatever its contents, there is a scenario that runs.
 fn open(query: &str, fragment: &str) -> Link {
-    let (asked, rest) = (query.to_owned(), fragment.to_owned());
+    let (owned_query, owned_fragment) = (query.to_owned(), fragment.to_owned());
     let name = format!("{query}#{fragment}")
         .chars()
         .take(100)
         .collect::<String>();
-    let link = ends(&name, move || Link::open(&asked, &rest));
+    let link = with_timeout(&name, move || Link::open(&owned_query, &owned_fragment));
     link.problems.iter().for_each(check_sentence);
     assert!(
         link.document.scenario().is_ok(),
@@ -114,7 +114,7 @@ fn each_broken_part_is_named() {
 }
 
 #[test]
-fn endless_values_are_refused_in_a_short_sentence() {
+fn huge_values_are_refused_with_a_short_message() {
     let long = "9".repeat(100_000);
     for (name, words) in [
         ("rate", "a rate such as"),
@@ -139,7 +139,7 @@ fn expect_problem(query: &str, path: &str, words: &[&str]) {
 }
 
 #[test]
-fn interventions_that_are_none() {
+fn malformed_interventions_are_reported() {
     for bad in [
         json!("crash"),
         json!({ "fault": "crash" }),
@@ -156,7 +156,7 @@ fn interventions_that_are_none() {
 }
 
 #[test]
-fn a_packed_scenario_that_was_cut_or_changed() {
+fn a_truncated_or_corrupt_packed_scenario_is_handled() {
     let packed = pack(presets::first().document().value());
     for end in (0..packed.len()).step_by(11) {
         let link = open("", &format!("s1={}", &packed[..end]));
@@ -180,7 +180,7 @@ fn a_packed_scenario_that_was_cut_or_changed() {
 }
 
 #[test]
-fn noise() {
+fn random_links_open_without_panic() {
     let mut dice = Dice::new(1);
     let parts = [
         "lab=",
@@ -212,7 +212,7 @@ fn noise() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn bombs_and_depths_do_not_unfold() {
+fn decompression_bombs_and_deep_nesting_are_refused() {
     let bomb = pack(&json!("a".repeat(20_000_000)));
     assert!(
         unpack(&bomb)

@@ -7,12 +7,12 @@ use serde_json::{Map, Value, json};
 #[cfg(target_arch = "wasm32")]
 use wasm_bindgen_test::wasm_bindgen_test as test;
 
-use super::patience::ends;
-use super::{check_sentence, fine, open, with};
+use super::watchdog::with_timeout;
+use super::{check_sentence, open, valid_scenario, with};
 
 fn refusal(name: &str, document: &Document) -> Vec<Issue> {
     let text = document.text();
-    let issues = ends(name, move || open(&text).err());
+    let issues = with_timeout(name, move || open(&text).err());
     let Some(issues) = issues else {
         panic!("accepted: {name}");
     };
@@ -37,18 +37,18 @@ fn check(row: &Value) {
     let fits = |issue: &Issue| {
         row["at"] == *issue.path && says.iter().all(|word| issue.problem.contains(word))
     };
-    let found: Vec<_> = issues.iter().map(ToString::to_string).collect();
+    let messages: Vec<_> = issues.iter().map(ToString::to_string).collect();
     assert!(
         issues.iter().any(fits),
         "{name}\nwanted {}: {says:?}\nfound {}",
         row["at"],
-        found.join("\n")
+        messages.join("\n")
     );
 }
 
 /// Each row of `refused.json`: changes of the valid scenario by path, and the refusal.
 #[test]
-fn every_bad_scenario_of_the_table() {
+fn every_listed_invalid_scenario_is_refused() {
     let table: Value =
         serde_json::from_str(include_str!("refused.json")).expect("the table is JSON");
     let groups = table.as_object().expect("groups of rows");
@@ -62,7 +62,7 @@ fn every_bad_scenario_of_the_table() {
 }
 
 #[test]
-fn names_that_are_none() {
+fn invalid_names_are_refused() {
     let (markup, long) = ("<script>alert(1)</script>", "a".repeat(5000));
     for name in [
         markup,
@@ -75,7 +75,7 @@ fn names_that_are_none() {
         "\u{202e}app",
         "app\u{0}",
     ] {
-        let mut value = fine();
+        let mut value = valid_scenario();
         value["nodes"][name] = json!({ "kind": "store" });
         let issues = refusal(name, &Document::from_value(value).expect("an object"));
         assert!(issues[0].path.starts_with("nodes"), "{:?}", issues[0]);
@@ -88,7 +88,7 @@ fn names_that_are_none() {
 }
 
 #[test]
-fn values_with_control_characters_or_without_end() {
+fn control_characters_and_huge_values_are_refused() {
     let bad = [
         "\u{7}\u{1b}[31m",
         &"9".repeat(100_000),
@@ -120,7 +120,7 @@ fn values_with_control_characters_or_without_end() {
 }
 
 #[test]
-fn too_much_of_everything() {
+fn oversized_scenarios_are_refused() {
     let many = |count: usize, node: &Value| -> Map<String, Value> {
         (0..count)
             .map(|index| (format!("n{index}"), node.clone()))
@@ -130,7 +130,12 @@ fn too_much_of_everything() {
     let crowd = json!({ "kind": "service", "replicas": 200 });
     let fault = json!({ "fault": "pause", "at": "1s", "target": "db" });
     let mut nodes = many(11, &crowd);
-    nodes.extend(fine()["nodes"].as_object().expect("nodes").clone());
+    nodes.extend(
+        valid_scenario()["nodes"]
+            .as_object()
+            .expect("nodes")
+            .clone(),
+    );
     let crowds = json!({
         "nodes.app": { "kind": "service", "replicas": 200, "handlers": { "any": [{ "parallel": ["b", "c"] }] } },
         "nodes.b": crowd, "nodes.c": { "kind": "service", "replicas": 60 },
@@ -154,7 +159,7 @@ fn too_much_of_everything() {
 }
 
 /// Short texts that are no scenario, each with words of the refusal.
-const SMALL: [(&str, &str); 14] = [
+const MALFORMED: [(&str, &str); 14] = [
     ("", "invalid JSON"),
     ("\u{0}\u{1}\u{2}", "invalid JSON"),
     ("null", "not an object"),
@@ -175,7 +180,7 @@ const SMALL: [(&str, &str); 14] = [
 ];
 
 #[test]
-fn text_that_is_no_scenario() {
+fn malformed_text_is_refused() {
     let deep = "[".repeat(10_000);
     let deeper = "{\"v\":".repeat(10_000);
     let inside = format!("{{\"v\":1,\"story\":{}", "{\"claim\":".repeat(10_000));
@@ -186,10 +191,10 @@ fn text_that_is_no_scenario() {
         (inside, "invalid JSON"),
         (ten_megabytes, "at most 2000000 bytes, found 10000018"),
     ];
-    let small = SMALL.map(|(text, words)| (text.to_owned(), words));
+    let small = MALFORMED.map(|(text, words)| (text.to_owned(), words));
     for (text, words) in small.into_iter().chain(large) {
         let name: String = text.chars().take(40).collect();
-        let issues = ends(&name, move || open(&text).err());
+        let issues = with_timeout(&name, move || open(&text).err());
         let issues = issues.unwrap_or_else(|| panic!("accepted: {name}"));
         issues.0.iter().for_each(check_sentence);
         assert!(issues.to_string().contains(words), "{issues}");
@@ -197,7 +202,7 @@ fn text_that_is_no_scenario() {
 }
 
 #[test]
-fn a_preset_that_was_cut_short() {
+fn a_truncated_preset_is_refused() {
     let text = presets::first().text.trim_end();
     for end in (0..text.len())
         .step_by(7)

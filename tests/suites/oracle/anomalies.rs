@@ -88,8 +88,8 @@ fn textbook_anomalies_get_their_published_verdicts() {
                     b'?' => Expected::Disputed,
                     sign => Expected::valid_if(sign == b'+'),
                 };
-                let found = expected(&parse(*model, text), level);
-                assert_eq!(found, verdict, "{anomaly}, {model:?}, {name}");
+                let actual = expected(&parse(*model, text), level);
+                assert_eq!(actual, verdict, "{anomaly}, {model:?}, {name}");
             }
         }
     }
@@ -110,9 +110,9 @@ fn correct_databases_satisfy_their_level() {
             let model = dice.pick(&[LIST, REGISTER]);
             let mut history = generator::workload(dice, model, Values::Unique);
             generator::execute(dice, &mut history, clock, reads);
-            let found = expected(&history, level(name));
-            let is_right = matches!(found, Expected::Valid | Expected::NothingToCheck);
-            assert!(is_right, "{name}: {found:?}\n{}", history.to_edn());
+            let actual = expected(&history, level(name));
+            let is_right = matches!(actual, Expected::Valid | Expected::NothingToCheck);
+            assert!(is_right, "{name}: {actual:?}\n{}", history.to_edn());
         }
     }
 }
@@ -124,11 +124,14 @@ fn each_level_implies_the_weaker_ones() {
         let model = dice.pick(&[LIST, REGISTER]);
         let history = generator::any(dice, model, Values::Unique);
         let verdicts = LEVELS.map(|(name, level)| (name, level, expected(&history, level)));
-        for (name, strong, _) in verdicts.iter().filter(|one| one.2 == Expected::Valid) {
-            for (weaker, weak, found) in verdicts {
+        for (name, strong, _) in verdicts
+            .iter()
+            .filter(|(.., verdict)| *verdict == Expected::Valid)
+        {
+            for (weaker, weak, actual) in verdicts {
                 let is_implied = weak.0 <= strong.0 && weak.1 <= strong.1;
                 assert!(
-                    !is_implied || found == Expected::Valid,
+                    !is_implied || actual == Expected::Valid,
                     "{name} but not {weaker}\n{}",
                     history.to_edn()
                 );

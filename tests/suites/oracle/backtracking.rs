@@ -35,11 +35,11 @@ fn is_serializable(keys: &[Key]) -> bool {
     let mut is_prefix = vec![false; 1 << TRANSACTIONS];
     is_prefix[0] = true;
     for set in 0..is_prefix.len() {
-        let has = |transaction: u32| set >> transaction & 1 == 1;
+        let contains = |transaction: u32| set >> transaction & 1 == 1;
         for next in 0..TRANSACTIONS {
             let allows = |key: &Key| {
-                (key.reader != next || has(key.source))
-                    && (key.rival != next || has(key.source) == has(key.reader))
+                (key.reader != next || contains(key.source))
+                    && (key.rival != next || contains(key.source) == contains(key.reader))
             };
             if is_prefix[set] && keys.iter().all(allows) {
                 is_prefix[set | 1 << next] = true;
@@ -53,9 +53,9 @@ fn is_serializable(keys: &[Key]) -> bool {
 fn to_edn(keys: &[Key], dice: &mut Dice) -> String {
     schedule::to_edn((0..TRANSACTIONS).map(|process| {
         let operation = |(name, key): (usize, &Key)| match process {
-            own if own == key.source => format!("[:w {name} 1]"),
-            own if own == key.rival => format!("[:w {name} 2]"),
-            own if own == key.reader => format!("[:r {name} 1]"),
+            id if id == key.source => format!("[:w {name} 1]"),
+            id if id == key.rival => format!("[:w {name} 2]"),
+            id if id == key.reader => format!("[:r {name} 1]"),
             _ => String::new(),
         };
         let operations: String = keys.iter().enumerate().map(operation).collect();

@@ -96,17 +96,22 @@ pub(super) fn workload(dice: &mut Dice, model: Model, values: Values) -> History
 pub(super) fn execute(dice: &mut Dice, history: &mut History, clock: Clock, reads: Reads) {
     let model = history.model;
     let skews: Vec<u32> = (0..4).map(|_| dice.between(0, 200)).collect();
-    history.transactions.sort_by_cached_key(|one| match clock {
-        Clock::RealTime => one.timing.point(dice),
-        Clock::Skewed => one.timing.point(dice) + skews[one.timing.process as usize % skews.len()],
-        Clock::Arbitrary => dice.between(0, 1000),
-    });
+    history
+        .transactions
+        .sort_by_cached_key(|transaction| match clock {
+            Clock::RealTime => transaction.timing.point(dice),
+            Clock::Skewed => {
+                transaction.timing.point(dice)
+                    + skews[transaction.timing.process as usize % skews.len()]
+            }
+            Clock::Arbitrary => dice.between(0, 1000),
+        });
     let mut states = vec![model.initial_state()];
     let mut committed: Vec<Transaction> = Vec::new();
     for transaction in &mut history.transactions {
         let conflict = committed
             .iter()
-            .rposition(|one| one.conflicts_with(transaction));
+            .rposition(|earlier| earlier.conflicts_with(transaction));
         let oldest = match reads {
             Reads::Latest => committed.len(),
             Reads::Snapshot => conflict.map_or(0, |position| position + 1),
@@ -162,9 +167,9 @@ fn damage(dice: &mut Dice, history: &mut History) {
     let ok = history
         .transactions
         .iter_mut()
-        .filter(|one| one.timing.is_ok());
+        .filter(|transaction| transaction.timing.is_ok());
     let mut reads: Vec<_> = ok
-        .flat_map(|one| &mut one.ops)
+        .flat_map(|transaction| &mut transaction.ops)
         .filter_map(|op| match op {
             Op::Read(key, version) => Some((*key, version)),
             Op::Write(..) => None,
@@ -175,8 +180,10 @@ fn damage(dice: &mut Dice, history: &mut History) {
     }
     let (key, version) = reads.swap_remove(index(dice, reads.len()));
     // Includes aborted, intermediate and future writes, and elements that the list has already.
-    let all = original.transactions.iter();
-    let written: Vec<u32> = all.flat_map(|one| writes(&one.ops, key)).collect();
+    let transactions = original.transactions.iter();
+    let written: Vec<u32> = transactions
+        .flat_map(|transaction| writes(&transaction.ops, key))
+        .collect();
     let value = if written.is_empty() || dice.chance(0.2) {
         dice.pick(&[0, 99])
     } else {

@@ -71,8 +71,8 @@ pub(super) const LEVELS: [(&str, Level); 14] = {
 };
 
 pub(super) fn level(name: &str) -> Level {
-    let found = LEVELS.iter().find(|(known, _)| *known == name);
-    found.expect("a known level").1
+    let entry = LEVELS.iter().find(|(known, _)| *known == name);
+    entry.expect("a known level").1
 }
 
 /// The sources disagree below snapshot isolation. A history that only `Lenient` allows may get either verdict.
@@ -91,7 +91,11 @@ enum Definition {
 }
 
 pub(super) fn expected(history: &History, level: Level) -> Expected {
-    if !history.transactions.iter().any(|one| one.timing.is_ok()) {
+    if !history
+        .transactions
+        .iter()
+        .any(|transaction| transaction.timing.is_ok())
+    {
         Expected::NothingToCheck
     } else if is_valid(history, level, Definition::Strict) {
         Expected::Valid
@@ -103,12 +107,14 @@ pub(super) fn expected(history: &History, level: Level) -> Expected {
 }
 
 fn is_valid(history: &History, level: Level, definition: Definition) -> bool {
-    let with = |outcome| -> Vec<&Transaction> {
-        let all = history.transactions.iter();
-        all.filter(|one| one.timing.outcome == outcome).collect()
+    let with_outcome = |outcome| -> Vec<&Transaction> {
+        let transactions = history.transactions.iter();
+        transactions
+            .filter(|transaction| transaction.timing.outcome == outcome)
+            .collect()
     };
-    subsets(&with(Outcome::Info)).any(|mut committed| {
-        committed.extend(with(Outcome::Ok));
+    subsets(&with_outcome(Outcome::Info)).any(|mut committed| {
+        committed.extend(with_outcome(Outcome::Ok));
         let execution = Execution {
             history,
             level,
@@ -163,7 +169,9 @@ impl Execution<'_> {
     fn version(&self, key: usize, visible: &[&Transaction]) -> Vec<u32> {
         let model = self.history.model;
         let mut version = model.initial().into_iter().collect();
-        let values = visible.iter().flat_map(|one| writes(&one.ops, key));
+        let values = visible
+            .iter()
+            .flat_map(|transaction| writes(&transaction.ops, key));
         values.for_each(|value| model.write(&mut version, value));
         version
     }
@@ -182,15 +190,15 @@ impl Execution<'_> {
 
     /// No G1: apart from the reader's own writes, the read returns a version that an earlier transaction installed.
     fn reads_committed(&self, read: &Read<'_>, earlier: &[&Transaction]) -> bool {
-        let is_own = |value: &u32| writes(read.before, read.key).any(|own| own == *value);
-        let own = read
+        let is_own = |value: &u32| writes(read.before, read.key).any(|written| written == *value);
+        let local_writes = read
             .version
             .iter()
             .rev()
             .take_while(|value| is_own(value))
             .count();
-        let foreign = &read.version[..read.version.len() - own];
-        own > 0 && self.history.model != Model::ListAppend
+        let foreign = &read.version[..read.version.len() - local_writes];
+        local_writes > 0 && self.history.model != Model::ListAppend
             || (0..=earlier.len()).any(|end| self.version(read.key, &earlier[..end]) == foreign)
     }
 
@@ -200,7 +208,9 @@ impl Execution<'_> {
             || self.history.reads().all(|read| {
                 let seen = read.version.iter().copied();
                 let seen = seen.filter(|value| self.is_committed(read.key, *value));
-                let order = prefix.iter().flat_map(|one| writes(&one.ops, read.key));
+                let order = prefix
+                    .iter()
+                    .flat_map(|transaction| writes(&transaction.ops, read.key));
                 seen.zip(order).all(|(seen, next)| seen == next) || self.is_exempt(read.key)
             })
     }
@@ -217,15 +227,18 @@ impl Execution<'_> {
     fn is_committed(&self, key: usize, value: u32) -> bool {
         self.committed
             .iter()
-            .any(|one| one.writes_value(key, value))
+            .any(|transaction| transaction.writes_value(key, value))
     }
 
     /// The conditions on a read that do not depend on the commit order.
     fn is_possible(&self, read: &Read<'_>) -> bool {
         let Read { key, version, .. } = *read;
-        let all = &self.history.transactions;
+        let transactions = &self.history.transactions;
         let is_written = |(index, value): (usize, &u32)| {
-            !version[..index].contains(value) && all.iter().any(|one| one.writes_value(key, *value))
+            !version[..index].contains(value)
+                && transactions
+                    .iter()
+                    .any(|transaction| transaction.writes_value(key, *value))
         };
         let exists = version == self.version(key, &[])
             || !version.is_empty() && version.iter().enumerate().all(is_written);
@@ -237,15 +250,17 @@ impl Execution<'_> {
     /// The read returns the earlier writes of its transaction, and no value that only a later one explains.
     fn follows_program_order(&self, read: &Read<'_>) -> bool {
         let (model, key) = (self.history.model, read.key);
-        let mut own = Vec::new();
-        writes(read.before, key).for_each(|value| model.write(&mut own, value));
+        let mut local_writes = Vec::new();
+        writes(read.before, key).for_each(|value| model.write(&mut local_writes, value));
         let count = |ops, value| writes(ops, key).filter(|written| *written == value).count();
         let is_future = |value: &u32| {
-            let all = self.history.transactions.iter();
-            let total: usize = all.map(|one| count(&one.ops, *value)).sum();
+            let transactions = self.history.transactions.iter();
+            let total: usize = transactions
+                .map(|transaction| count(&transaction.ops, *value))
+                .sum();
             model.initial() != Some(*value) && total == count(read.after, *value)
         };
-        read.version.ends_with(&own) && !read.version.iter().any(is_future)
+        read.version.ends_with(&local_writes) && !read.version.iter().any(is_future)
     }
 
     /// Uncommitted elements of a list come from `fail` transactions, each as one run of its first appends.

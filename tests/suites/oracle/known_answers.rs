@@ -12,8 +12,8 @@ fn history(operations: &str) -> String {
     let events = operations.split(';').flat_map(|operation| {
         let (end, rest) = operation.trim().split_once(' ').expect("a type");
         let (function, value) = rest.split_once(' ').expect("a function and a value");
-        let asked = if function == "read" { "nil" } else { value };
-        [("invoke", asked), (end, value)].map(|(kind, value)| {
+        let argument = if function == "read" { "nil" } else { value };
+        [("invoke", argument), (end, value)].map(|(kind, value)| {
             format!("{{:process 0, :type :{kind}, :f :{function}, :value {value}}}\n")
         })
     });

@@ -104,11 +104,12 @@ impl Database {
     /// The operations in EDN, with the results of reads from a snapshot.
     fn execute(self, operations: &[Operation], versions: &Versions, snapshot: u32) -> String {
         let printed = operations.iter().enumerate().map(|(index, (key, value))| {
-            let all = versions.get(key).map_or(&[][..], Vec::as_slice);
-            let visible = &all[..all.partition_point(|(commit, _)| *commit <= snapshot)];
-            let own = operations[..index].iter().filter(|(other, _)| other == key);
+            let key_versions = versions.get(key).map_or(&[][..], Vec::as_slice);
+            let visible =
+                &key_versions[..key_versions.partition_point(|(commit, _)| *commit <= snapshot)];
+            let earlier = operations[..index].iter().filter(|(other, _)| other == key);
             let seen = visible.iter().map(|(_, value)| *value);
-            let mut seen = seen.chain(own.filter_map(|(_, value)| *value));
+            let mut seen = seen.chain(earlier.filter_map(|(_, value)| *value));
             match (value, self.is_list) {
                 (Some(value), true) => format!("[:append {key} {value}]"),
                 (Some(value), false) => format!("[:w {key} {value}]"),

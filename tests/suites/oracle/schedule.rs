@@ -127,9 +127,9 @@ pub(super) fn any_order<T: Copy>(items: &[T], accepts: &impl Fn(&[T], &[T]) -> b
             || (placed..items.len()).any(|next| {
                 items.swap(placed, next);
                 let (prefix, rest) = items.split_at(placed + 1);
-                let found = accepts(prefix, rest) && extend(items, placed + 1, accepts);
+                let is_accepted = accepts(prefix, rest) && extend(items, placed + 1, accepts);
                 items.swap(placed, next);
-                found
+                is_accepted
             })
     }
     extend(&mut items.to_vec(), 0, accepts)

@@ -258,26 +258,26 @@ fn long_fork(dice: &mut Dice) -> Case {
 }
 
 #[test]
-fn counter_agrees() {
+fn counter_checker_agrees_with_the_oracle() {
     compare("counter", counter);
 }
 
 #[test]
-fn set_agrees() {
+fn set_checker_agrees_with_the_oracle() {
     compare("set", set);
 }
 
 #[test]
-fn queue_agrees() {
+fn queue_checker_agrees_with_the_oracle() {
     compare("queue", queue);
 }
 
 #[test]
-fn bank_agrees() {
+fn bank_checker_agrees_with_the_oracle() {
     compare("bank", bank);
 }
 
 #[test]
-fn long_fork_agrees() {
+fn long_fork_checker_agrees_with_the_oracle() {
     compare("long-fork", long_fork);
 }

@@ -21,10 +21,10 @@ fn two_tiers(call: &Value) -> Value {
 fn assert_light(scenario: &Value, p99: f64) {
     for seed in 1..=3 {
         let summary = summarise(scenario, seed);
-        let found = (metric(&summary, "availability"), metric(&summary, "p99"));
+        let measured = (metric(&summary, "availability"), metric(&summary, "p99"));
         assert!(
-            found.0 >= 0.999 && found.1 <= p99,
-            "{found:?}, seed {seed}: {scenario}"
+            measured.0 >= 0.999 && measured.1 <= p99,
+            "{measured:?}, seed {seed}: {scenario}"
         );
     }
 }
@@ -45,8 +45,8 @@ fn callers_do_not_move_in_lockstep() {
 
 #[test]
 fn connection_pools_do_not_crowd_on_the_first_servers() {
-    for least in [0, 2] {
-        let pool = json!({ "connections": { "size": 4, "least": least } });
+    for min_idle in [0, 2] {
+        let pool = json!({ "connections": { "size": 4, "least": min_idle } });
         assert_light(&two_tiers(&pool), 0.3);
     }
 }
@@ -83,7 +83,7 @@ fn a_process_registers_once_it_is_ready() {
         "faults": [{ "fault": "restart", "at": "2s", "target": "app/1", "boot": "3s" }]
     });
     assert_eq!(metric(&summarise(&scenario, 1), "availability"), 1.0);
-    // It does register in the end: it serves alone once the other process is gone.
+    // The process does register eventually: it serves alone once the other process is gone.
     let mut alone = scenario;
     alone["warm_up"] = json!("22s");
     alone["faults"] =

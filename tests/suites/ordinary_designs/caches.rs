@@ -60,48 +60,48 @@ fn invalidation_and_updates_keep_a_cache_fresh() {
             ("invalidate", true),
             ("update", false),
         ] {
-            let found = stale(&cached(
+            let stale_ratio = stale(&cached(
                 name,
                 on_write,
                 json!({ "kind": "cache", "coalesce": coalesce }),
             ));
-            assert!(found <= 0.03, "{name}, {on_write}: {found}");
+            assert!(stale_ratio <= 0.03, "{name}, {on_write}: {stale_ratio}");
         }
     }
 }
 
 #[test]
 fn a_ttl_alone_is_equally_stale_for_every_backend() {
-    let with = |name| {
+    let staleness = |name| {
         stale(&cached(
             name,
             "nothing",
             json!({ "kind": "cache", "ttl": "2s" }),
         ))
     };
-    let expected = with("store");
+    let expected = staleness("store");
     assert!(expected > 0.15, "{expected}");
     for name in BACKENDS {
-        let found = with(name);
+        let stale_ratio = staleness(name);
         assert!(
-            (found - expected).abs() < 0.02,
-            "{name}: {found}, a store: {expected}"
+            (stale_ratio - expected).abs() < 0.02,
+            "{name}: {stale_ratio}, a store: {expected}"
         );
     }
 }
 
 #[test]
 fn a_slow_load_from_a_database_may_overwrite_an_invalidation() {
-    let with = |isolation: &str| {
+    let staleness = |isolation: &str| {
         let mut scenario = cached("database", "invalidate", json!({ "kind": "cache" }));
         scenario["nodes"]["db"]["transactions"]["get"][1]["work"] = json!("300ms");
         scenario["nodes"]["db"]["isolation"] = json!(isolation);
         stale(&scenario)
     };
-    let found = with("read-committed");
-    assert!(found > 0.03, "{found}");
+    let stale_ratio = staleness("read-committed");
+    assert!(stale_ratio > 0.03, "{stale_ratio}");
     assert_eq!(
-        with("serializable"),
+        staleness("serializable"),
         0.0,
         "the write waits for the read lock"
     );

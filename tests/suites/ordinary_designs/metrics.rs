@@ -36,10 +36,10 @@ fn readers_that_wait_for_a_coalesced_load_hold_no_slot() {
         },
         "workload": { "users": { "loop": "open", "to": "app", "rate": "100/s", "mix": { "reads": "100%", "keys": 1 } } }
     });
-    let found = utilisation(&summarise(&scenario, 1), "cache");
+    let measured = utilisation(&summarise(&scenario, 1), "cache");
     assert!(
-        (found - 0.1).abs() < 0.01,
-        "100 lookups of 1 ms a second: {found}"
+        (measured - 0.1).abs() < 0.01,
+        "100 lookups of 1 ms a second: {measured}"
     );
 }
 
@@ -54,10 +54,10 @@ fn lock_waiters_hold_no_slot() {
         },
         "workload": { "jobs": { "loop": "open", "to": "worker", "rate": "40/s", "mix": { "keys": 2 } } }
     });
-    let found = utilisation(&summarise(&scenario, 1), "keeper");
+    let measured = utilisation(&summarise(&scenario, 1), "keeper");
     assert!(
-        (found - 0.053).abs() < 0.006,
-        "40 locks and 13 unlocks of 1 ms a second: {found}"
+        (measured - 0.053).abs() < 0.006,
+        "40 locks and 13 unlocks of 1 ms a second: {measured}"
     );
 }
 
@@ -72,6 +72,6 @@ fn utilisation_follows_a_concurrency_limit_that_changes() {
         "workload": { "users": { "loop": "open", "to": "app", "rate": "100/s", "arrivals": "constant" } },
         "faults": [{ "fault": "set", "at": "5s", "path": "nodes.app.concurrency", "value": 40 }]
     });
-    let found = utilisation(&summarise(&scenario, 1), "app");
-    assert!((found - 0.25).abs() < 0.01, "10 of 40 slots: {found}");
+    let measured = utilisation(&summarise(&scenario, 1), "app");
+    assert!((measured - 0.25).abs() < 0.01, "10 of 40 slots: {measured}");
 }

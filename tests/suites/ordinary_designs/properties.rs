@@ -16,16 +16,16 @@ const UNBOUNDED: [&str; 1] = ["error_budget"];
 
 /// Every ratio of a run with its name: metrics, utilisations, charts and curves.
 fn ratios(summary: &Summary) -> Vec<(String, f64)> {
-    let mut all = Vec::new();
+    let mut ratios = Vec::new();
     for metric in summary
         .metrics
         .iter()
         .filter(|metric| metric.unit == Unit::Share)
     {
-        all.extend(metric.value.map(|value| (metric.id.clone(), value)));
+        ratios.extend(metric.value.map(|value| (metric.id.clone(), value)));
     }
     for node in &summary.nodes {
-        all.extend(
+        ratios.extend(
             node.utilisation
                 .map(|value| (format!("utilisation of {}", node.node), value)),
         );
@@ -35,44 +35,44 @@ fn ratios(summary: &Summary) -> Vec<(String, f64)> {
         .iter()
         .filter(|chart| chart.unit == Unit::Share)
     {
-        // Not a number is a gap in the line.
+        // NaN marks a gap in a chart line.
         let values = chart
             .lines
             .iter()
             .flat_map(|line| &line.values)
             .filter(|value| !value.is_nan());
-        all.extend(values.map(|value| (format!("chart {}", chart.id), *value)));
+        ratios.extend(values.map(|value| (format!("chart {}", chart.id), *value)));
     }
     for curve in summary
         .curves
         .iter()
         .filter(|curve| curve.unit == Unit::Share)
     {
-        all.extend(
+        ratios.extend(
             curve
                 .points
                 .iter()
                 .map(|(_, value)| (format!("curve {}", curve.id), *value)),
         );
     }
-    all.retain(|(name, _)| !UNBOUNDED.contains(&name.as_str()));
-    all
+    ratios.retain(|(name, _)| !UNBOUNDED.contains(&name.as_str()));
+    ratios
 }
 
 /// Fails with the findings of a check on each of the first designs.
 fn for_designs(sample: Sample, few: u32, check: impl Fn(u64) -> Option<String> + Sync) {
     let numbers = sample.of(0..u64::from(seeds(few))).into_par_iter();
-    let found: Vec<_> = numbers
+    let problems: Vec<_> = numbers
         .filter_map(|number| Some(format!("design {number}: {}", check(number)?)))
         .collect();
-    assert!(found.is_empty(), "{}", found.join("\n"));
+    assert!(problems.is_empty(), "{}", problems.join("\n"));
 }
 
 fn ratios_stay_between_zero_and_one(sample: Sample) {
     for_designs(sample, 60, |number| {
-        let all = ratios(&summarise(architecture(number).value(), 1));
-        assert!(!all.is_empty());
-        let outside = all
+        let ratios = ratios(&summarise(architecture(number).value(), 1));
+        assert!(!ratios.is_empty());
+        let outside = ratios
             .into_iter()
             .find(|(_, value)| !(0.0..=1.0).contains(value));
         outside.map(|(name, value)| format!("{name} is {value}"))
@@ -84,9 +84,9 @@ fn a_lightly_loaded_design_without_faults_serves_everything(sample: Sample) {
     for_designs(sample, 40, |number| {
         let scenario = LightDesign::new(number).scenario();
         let summary = summarise(&scenario, 1);
-        let found = (metric(&summary, "availability"), metric(&summary, "p99"));
-        (found.0 < 1.0 || found.1 > 0.3)
-            .then(|| format!("availability and p99 are {found:?}: {scenario}"))
+        let measured = (metric(&summary, "availability"), metric(&summary, "p99"));
+        (measured.0 < 1.0 || measured.1 > 0.3)
+            .then(|| format!("availability and p99 are {measured:?}: {scenario}"))
     });
 }
 property_test!(a_lightly_loaded_design_without_faults_serves_everything);
@@ -107,12 +107,12 @@ fn estimates(scenario: &Value) -> [(f64, f64); 2] {
 }
 
 /// Describes a difference of more than five standard errors and more than 2 %.
-fn difference(one: &Value, other: &Value) -> Option<String> {
-    let mut pairs = estimates(one).into_iter().zip(estimates(other));
-    let found = pairs.find(|((one, of_one), (other, of_other))| {
-        (one - other).abs() > (5.0 * (of_one + of_other).sqrt()).max(0.02 * one)
+fn difference(left: &Value, right: &Value) -> Option<String> {
+    let mut pairs = estimates(left).into_iter().zip(estimates(right));
+    let mismatch = pairs.find(|((left, left_variance), (right, right_variance))| {
+        (left - right).abs() > (5.0 * (left_variance + right_variance).sqrt()).max(0.02 * left)
     });
-    found.map(|(first, second)| format!("{} against {}: {one}\n{other}", first.0, second.0))
+    mismatch.map(|(first, second)| format!("{} against {}: {left}\n{right}", first.0, second.0))
 }
 
 fn renaming_nodes_changes_nothing_beyond_chance(sample: Sample) {
@@ -142,11 +142,11 @@ fn lose_zone(scenario: &mut Value) {
 fn reordering_zones_changes_nothing_beyond_chance(sample: Sample) {
     for_designs(sample, 24, |number| {
         let design = LightDesign::new(number);
-        let [mut one, mut other] = [design.scenario(), design.with_rotated_zones().scenario()];
-        let without_faults = difference(&one, &other);
-        lose_zone(&mut one);
-        lose_zone(&mut other);
-        without_faults.or_else(|| difference(&one, &other))
+        let [mut left, mut right] = [design.scenario(), design.with_rotated_zones().scenario()];
+        let without_faults = difference(&left, &right);
+        lose_zone(&mut left);
+        lose_zone(&mut right);
+        without_faults.or_else(|| difference(&left, &right))
     });
 }
 property_test!(reordering_zones_changes_nothing_beyond_chance);

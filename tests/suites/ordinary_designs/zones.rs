@@ -59,8 +59,8 @@ fn three_zones_survive_the_loss_or_the_partition_of_any_one() {
             let others: Vec<_> = others.map(|other| format!("zone:{other}")).collect();
             let cut = |to: Value| json!({ "fault": "cut", "at": "2s", "from": [lost], "to": to });
             for fault in [crash(&lost), cut(Value::Null), cut(json!(others))] {
-                let found = availability(scenario.clone(), std::slice::from_ref(&fault));
-                assert_eq!(found, 1.0, "{fault}: {}", scenario["nodes"]["backend"]);
+                let measured = availability(scenario.clone(), std::slice::from_ref(&fault));
+                assert_eq!(measured, 1.0, "{fault}: {}", scenario["nodes"]["backend"]);
             }
         }
     }
@@ -80,8 +80,8 @@ fn three_regions_survive_the_loss_of_any_one() {
 
 #[test]
 fn the_monitor_is_lost_with_a_majority_of_its_zones() {
-    let both = [crash("zone:eu/a"), crash("zone:eu/b")];
-    assert_eq!(availability(store(&ZONES, false), &both), 0.0);
+    let two_zones = [crash("zone:eu/a"), crash("zone:eu/b")];
+    assert_eq!(availability(store(&ZONES, false), &two_zones), 0.0);
     let two_regions = store(&["us/a", "us/b", "eu/c"], false);
     assert_eq!(availability(two_regions, &[crash("region:us")]), 0.0);
 }
@@ -93,7 +93,7 @@ fn a_monitor_that_is_placed_in_a_zone_is_lost_with_it() {
 }
 
 /// The request types of a template that still fail once callers have noticed the loss of a zone.
-fn surprises(mut template: Value, zone: &Value, scope: &str) -> Vec<String> {
+fn failing_request_types(mut template: Value, zone: &Value, scope: &str) -> Vec<String> {
     let target = format!("zone:{}", zone.as_str().expect("a zone"));
     template["faults"] =
         json!([{ "fault": "crash", "at": "2s", "target": target, "scope": scope }]);
@@ -104,8 +104,13 @@ fn surprises(mut template: Value, zone: &Value, scope: &str) -> Vec<String> {
         .expect("request types")
         .keys();
     let surprising = types.filter_map(|name| {
-        let found = metric(&summary, &format!("availability of {name}"));
-        (found < 0.99).then(|| format!("{}, {target}, {scope}: {name} {found}", template["title"]))
+        let availability = metric(&summary, &format!("availability of {name}"));
+        (availability < 0.99).then(|| {
+            format!(
+                "{}, {target}, {scope}: {name} {availability}",
+                template["title"]
+            )
+        })
     });
     surprising.collect()
 }
@@ -124,9 +129,9 @@ fn every_template_survives_the_loss_of_each_zone() {
         }
     }
     assert_eq!(cases.len(), guide.paths.len() * 6);
-    let found: Vec<_> = cases
+    let failures: Vec<_> = cases
         .into_par_iter()
-        .flat_map_iter(|(template, zone, scope)| surprises(template, &zone, scope))
+        .flat_map_iter(|(template, zone, scope)| failing_request_types(template, &zone, scope))
         .collect();
-    assert!(found.is_empty(), "{found:#?}");
+    assert!(failures.is_empty(), "{failures:#?}");
 }

@@ -39,15 +39,15 @@ struct Site<'a> {
 
 /// The labs, their tries and the behaviour cases without their controls, the cheapest first.
 fn scenarios() -> Vec<Document> {
-    let mut all = Vec::new();
+    let mut documents = Vec::new();
     for lab in presets::all().iter().map(presets::Preset::document) {
         let tries = lab.scenario().expect("a lab").story.tries.0.clone();
-        all.extend(
+        documents.extend(
             tries
                 .iter()
-                .filter_map(|own| scenario::changed(&lab, &own.set).ok()),
+                .filter_map(|step| scenario::changed(&lab, &step.set).ok()),
         );
-        all.push(lab);
+        documents.push(lab);
     }
     let folder =
         fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/behaviour")).expect("the folder exists");
@@ -55,10 +55,10 @@ fn scenarios() -> Vec<Document> {
         let text = fs::read_to_string(file.expect("a file").path()).expect("text");
         for mut case in serde_json::from_str::<Vec<Value>>(&text).expect("a list of cases") {
             case["scenario"]["v"] = json!(1);
-            all.extend(Document::from_value(case["scenario"].take()));
+            documents.extend(Document::from_value(case["scenario"].take()));
         }
     }
-    let costed = all.into_iter().filter_map(|mut document| {
+    let costed = documents.into_iter().filter_map(|mut document| {
         for key in ["controls", "claims", "story"] {
             document.set(key, Value::Null).ok()?;
         }
@@ -103,17 +103,17 @@ fn key_of(full: &Document, path: &str) -> String {
 
 /// The sites of each key. Those that set the key come first, because they were probably written to test it.
 fn sites(scenarios: &[Document]) -> BTreeMap<String, Vec<Site<'_>>> {
-    let mut all = BTreeMap::<_, Vec<Site<'_>>>::new();
+    let mut by_key = BTreeMap::<_, Vec<Site<'_>>>::new();
     for document in scenarios {
         let (scenario, mut params) = (document.scenario().expect("it was planned"), Vec::new());
         scenario.list("", &mut params);
         let full = labs::document(scenario.write());
         for (path, param) in params {
-            let is_simulated = SECTIONS.iter().any(|own| path.starts_with(own))
+            let is_simulated = SECTIONS.iter().any(|section| path.starts_with(section))
                 && !path.split('.').any(|key| NAMES.contains(&key));
             let value = full.get(&path).cloned().unwrap_or_default();
             if is_simulated && !param.tag && !other_values(&param, &value).is_empty() {
-                all.entry(key_of(&full, &path)).or_default().push(Site {
+                by_key.entry(key_of(&full, &path)).or_default().push(Site {
                     document,
                     path,
                     param,
@@ -122,20 +122,20 @@ fn sites(scenarios: &[Document]) -> BTreeMap<String, Vec<Site<'_>>> {
             }
         }
     }
-    for sites in all.values_mut() {
+    for sites in by_key.values_mut() {
         sites.sort_by_cached_key(|site| site.value == site.param.default);
-        sites.dedup_by(|one, other| {
-            one.document.get("title") == other.document.get("title")
-                && one.document.get("nodes") == other.document.get("nodes")
+        sites.dedup_by(|left, right| {
+            left.document.get("title") == right.document.get("title")
+                && left.document.get("nodes") == right.document.get("nodes")
         });
         sites.truncate(CANDIDATES);
     }
-    all
+    by_key
 }
 
 /// Values that differ much from the current one. Names and whole groups with required keys have none.
 fn other_values(param: &Param, now: &Value) -> Vec<Value> {
-    let mut all = match param.kind {
+    let mut values = match param.kind {
         Kind::Flag => vec![json!(true), json!(false)],
         Kind::Choice(words) => words.iter().rev().take(3).map(|word| json!(word)).collect(),
         Kind::Several(words) => vec![json!(words[..1]), json!(words)],
@@ -152,12 +152,12 @@ fn other_values(param: &Param, now: &Value) -> Vec<Value> {
                 .filter(|size| *size > 0.0)
                 .unwrap_or(0.5);
             [size / 20.0, size * 4.0]
-                .map(|own| kind.value(own.clamp(param.min, param.max)))
+                .map(|number| kind.value(number.clamp(param.min, param.max)))
                 .into()
         }
     };
-    all.retain(|value| value != now);
-    all
+    values.retain(|value| value != now);
+    values
 }
 
 /// The results of a run, and whether a notice says that the setting at `path`, or its group, has no effect.
@@ -166,9 +166,9 @@ fn outcome(document: &Document, path: &str) -> Option<(Vec<(String, String)>, bo
         .ok()
         .filter(|plan| plan.expected.events <= 4.0 * MAX_EVENTS)?;
     let mut notices = plan.notices.iter();
-    let is_reported = notices.any(|own| {
-        format!("{path}.").starts_with(&format!("{}.", own.path))
-            && own.problem.contains("no effect")
+    let is_reported = notices.any(|notice| {
+        format!("{path}.").starts_with(&format!("{}.", notice.path))
+            && notice.problem.contains("no effect")
     });
     Some((
         labs::figures(&experiment::summarise(document, 1).ok()?),
@@ -209,17 +209,17 @@ fn search(key: &str, sites: &[Site<'_>]) -> Option<Vec<String>> {
         .collect();
     for (site, (_, is_reported)) in &witnesses {
         findings.extend(is_reported.then(|| format!("{key} despite its notice")));
-        let (owner, own) = site.path.rsplit_once('.')?;
+        let (owner, field) = site.path.rsplit_once('.')?;
         for other in site
             .document
             .get(owner)
             .and_then(Value::as_object)
             .into_iter()
-            .flat_map(|all| all.keys())
+            .flat_map(|object| object.keys())
         {
             let mut without = site.document.clone();
             without.set(&format!("{owner}.{other}"), Value::Null).ok()?;
-            let is_new = other != own
+            let is_new = other != field
                 && !NAMES.contains(&other.as_str())
                 && is_silent.get(other) != Some(&false)
                 && without.scenario() != site.document.scenario();
@@ -255,7 +255,7 @@ fn a_key_that_can_no_longer_matter_has_a_notice() {
         .collect();
     let idle: Vec<_> = results
         .iter()
-        .filter(|(_, own)| own.is_none())
+        .filter(|(_, findings)| findings.is_none())
         .map(|(key, _)| key)
         .collect();
     println!(
@@ -268,10 +268,15 @@ fn a_key_that_can_no_longer_matter_has_a_notice() {
         let (key, other) = finding.split_once(" without ").unwrap_or((finding, ""));
         let lines = include_str!("reviewed.txt").lines();
         let mut rows = lines.filter_map(|line| line.split_once(": ")?.0.split_once(" without "));
-        rows.any(|(own, others)| own == key && others.split(' ').any(|own| own == other))
+        rows.any(|(reviewed_key, others)| {
+            reviewed_key == key && others.split(' ').any(|neighbour| neighbour == other)
+        })
     };
-    let findings = results.into_iter().filter_map(|(_, own)| own).flatten();
-    let findings: Vec<_> = findings.filter(|own| !is_reviewed(own)).collect();
+    let findings = results
+        .into_iter()
+        .filter_map(|(_, findings)| findings)
+        .flatten();
+    let findings: Vec<_> = findings.filter(|finding| !is_reviewed(finding)).collect();
     assert!(
         findings.is_empty(),
         "declare a need, or add a line to reviewed.txt:\n{}",

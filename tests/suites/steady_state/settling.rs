@@ -105,18 +105,18 @@ fn case(design: &Design, parameter: &ControlState, seed: u32) -> Option<Case> {
 
 /// The live parameters of a design's focus. Those that all calls have are tested on the designs that set them.
 fn live_parameters(design: &Design) -> Vec<ControlState> {
-    let mut all = parameters(&design.document, &design.document, &design.focus);
+    let mut states = parameters(&design.document, &design.document, &design.focus);
     let is_tested = |path: &str| {
         let policy: Vec<_> = path.split('.').take(3).collect();
         policy[0] != "calls"
             || policy[2] == "balance"
             || design.document.get(&policy.join(".")).is_some()
     };
-    all.retain(|parameter| parameter.live && is_tested(&parameter.name));
-    all
+    states.retain(|parameter| parameter.live && is_tested(&parameter.name));
+    states
 }
 
-fn a_set_settles(sample: Sample) {
+fn a_live_change_converges_to_the_steady_state_of_its_new_value(sample: Sample) {
     let designs = designs::all(sample);
     let pairs = designs.iter().flat_map(|design| {
         live_parameters(design)
@@ -130,4 +130,4 @@ fn a_set_settles(sample: Sample) {
     let cases = sample.of(rounds).into_par_iter();
     check(cases.filter_map(|((design, parameter), seed)| case(design, parameter, seed)));
 }
-property_test!(a_set_settles);
+property_test!(a_live_change_converges_to_the_steady_state_of_its_new_value);

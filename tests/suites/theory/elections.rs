@@ -49,30 +49,33 @@ fn median(low: u32, high: u32) -> f64 {
 }
 
 /// Checks that the median falls from one pair of timeouts to the next.
-fn falls(timeouts: &[(u32, u32)]) {
+fn assert_median_falls(timeouts: &[(u32, u32)]) {
     let medians: Vec<_> = timeouts
         .iter()
         .map(|(low, high)| median(*low, *high))
         .collect();
     println!("{timeouts:?}: {medians:?}");
-    assert!(medians.is_sorted_by(|one, next| one > next), "{medians:?}");
+    assert!(
+        medians.is_sorted_by(|median, next| median > next),
+        "{medians:?}"
+    );
 }
 
-/// Beyond that only the tail becomes shorter, because a wider range also means a longer wait.
+/// Beyond these ranges only the tail improves, because a wider range also means a longer wait.
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn the_more_timeouts_differ_the_sooner_there_is_a_leader() {
-    falls(&[(150, 150), (150, 151), (150, 155), (150, 200)]);
+fn more_timeout_randomness_speeds_up_elections() {
+    assert_median_falls(&[(150, 150), (150, 151), (150, 155), (150, 200)]);
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn the_shorter_timeouts_are_the_sooner_there_is_a_leader() {
-    falls(&[(100, 200), (50, 100), (25, 50), (12, 24)]);
+fn shorter_timeouts_speed_up_elections() {
+    assert_median_falls(&[(100, 200), (50, 100), (25, 50), (12, 24)]);
 }
 
 #[test]
-fn the_leader_dies_with_four_logs_of_different_length_behind_it() {
+fn followers_have_distinct_log_lengths_when_the_leader_crashes() {
     for (low, high) in [(150, 155), (12, 24)] {
         for run in [1, RUNS / 2, RUNS] {
             let run = labs::run(&election(low, high, run), run);
@@ -90,7 +93,10 @@ fn the_leader_dies_with_four_logs_of_different_length_behind_it() {
             let lengths = [0, 1, 2, 3, 4].map(length);
             let [leader, rest @ ..] = lengths;
             assert_eq!(leader, rest[0]);
-            assert!(rest.is_sorted_by(|one, next| one > next), "{lengths:?}");
+            assert!(
+                rest.is_sorted_by(|length, next| length > next),
+                "{lengths:?}"
+            );
             let mark = frame.processes[0].mark.as_ref();
             assert!(mark.is_some_and(|mark| mark.letter == "L"));
         }

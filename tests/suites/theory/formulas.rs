@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use netsplit_core::validation::{TOPICS, Topic};
 
 /// Relative precision of the figures: they have six digits, or four where they are published so.
-const DIGITS: f64 = 1e-5;
+const RELATIVE_PRECISION: f64 = 1e-5;
 
 /// Expected values of a topic, by reference and figure.
 fn expected(id: &str) -> BTreeMap<(String, String), f64> {
@@ -24,12 +24,12 @@ fn expected(id: &str) -> BTreeMap<(String, String), f64> {
 
 /// Checks figures of a topic: reference, figure, and value of the formula.
 fn check(id: &str, figures: &[(&str, &str, f64)]) {
-    let all = expected(id);
+    let table = expected(id);
     for (reference, figure, formula) in figures {
-        let expected = all.get(&((*reference).to_owned(), (*figure).to_owned()));
+        let expected = table.get(&((*reference).to_owned(), (*figure).to_owned()));
         let expected = expected.unwrap_or_else(|| panic!("{reference}: {figure} is not there"));
         assert!(
-            (expected - formula).abs() <= DIGITS * formula,
+            (expected - formula).abs() <= RELATIVE_PRECISION * formula,
             "{reference}: {figure} is {expected}, the formula gives {formula}"
         );
     }
@@ -39,7 +39,7 @@ const MEAN: &str = "mean time in system / service time";
 const WAIT: &str = "requests in the queue";
 
 #[test]
-fn one_slot() {
+fn mm1_references_match_their_formulas() {
     for load in [0.5, 0.8, 0.9] {
         let mean = 1.0 / (1.0 - load);
         let quantile = |p: f64| mean * libm::log(1.0 / (1.0 - p));
@@ -61,7 +61,7 @@ fn one_slot() {
 
 /// The Pollaczek-Khinchine formula: the wait depends on the second moment of the service time.
 #[test]
-fn one_slot_with_any_work() {
+fn mg1_references_match_pollaczek_khinchine() {
     let wait = |load: f64, square: f64| load * square / (2.0 * (1.0 - load));
     let uneven = "M/G/1 at 0.6, service time 5 ms, or 55 ms for one request in ten";
     let figures = [
@@ -89,9 +89,9 @@ fn erlang_c(slots: u32, load: f64) -> f64 {
 }
 
 #[test]
-fn the_formulas_of_erlang_give_his_published_figures() {
-    let near = |found: f64, published: f64| {
-        assert!((found - published).abs() < 5e-7, "{found} {published}");
+fn erlang_formulas_match_published_values() {
+    let near = |actual: f64, published: f64| {
+        assert!((actual - published).abs() < 5e-7, "{actual} {published}");
     };
     near(erlang_c(2, 1.6), 0.711_111);
     near(erlang_c(4, 3.2), 0.596_432);
@@ -103,7 +103,7 @@ fn the_formulas_of_erlang_give_his_published_figures() {
 }
 
 /// Probability that a request takes longer than three times the mean service time.
-fn slow(slots: u32, load: f64) -> f64 {
+fn tail_probability(slots: u32, load: f64) -> f64 {
     let free = f64::from(slots) - 1.0 - load;
     let alone = libm::exp(-3.0);
     let waiting = if free == 0.0 {
@@ -115,7 +115,7 @@ fn slow(slots: u32, load: f64) -> f64 {
 }
 
 #[test]
-fn several_slots() {
+fn mmc_references_match_erlang_c() {
     for (slots, load) in [(2, 1.6), (4, 3.2), (10, 9.0), (20, 18.0)] {
         let free = f64::from(slots) - load;
         let waits = erlang_c(slots, load);
@@ -124,7 +124,7 @@ fn several_slots() {
             (MEAN, 1.0 + waits / free),
             (
                 "requests slower than three service times",
-                slow(slots, load),
+                tail_probability(slots, load),
             ),
             (WAIT, waits * load / free),
             ("utilisation", load / f64::from(slots)),
@@ -137,7 +137,7 @@ fn several_slots() {
 }
 
 #[test]
-fn queues_that_turn_customers_away() {
+fn finite_queue_references_match_their_formulas() {
     let load: f64 = 0.9;
     let powers =
         |from: u32| (from..11).map(|power| (0..power).fold(1.0, |product, _| product * load));
@@ -152,8 +152,8 @@ fn queues_that_turn_customers_away() {
     }
 }
 
-/// Utilisation of the slot by users who think for 90 ms and are served in 10 ms.
-fn busy(users: u32) -> f64 {
+/// Server utilisation with users that think for 90 ms and are served in 10 ms.
+fn closed_loop_utilisation(users: u32) -> f64 {
     let ratio = 10.0 / 90.0;
     let ways =
         |inside: u32| (0..inside).fold(1.0, |ways, gone| ways * f64::from(users - gone) * ratio);
@@ -161,12 +161,12 @@ fn busy(users: u32) -> f64 {
 }
 
 #[test]
-fn users_who_wait_for_answers() {
-    for (users, who) in [(1, "1 user"), (5, "5 users"), (20, "20 users")] {
-        let rate = busy(users) / 0.01;
-        // Users either think or wait: by Little's law, users divided by rate is the cycle time, of which 90 ms are thought.
+fn closed_loop_references_match_their_formulas() {
+    for (users, label) in [(1, "1 user"), (5, "5 users"), (20, "20 users")] {
+        let rate = closed_loop_utilisation(users) / 0.01;
+        // By Little's law, users divided by rate is the cycle time, of which 90 ms is think time.
         let time = f64::from(users) / rate - 0.09;
-        let name = format!("{who} with a think time of 90 ms");
+        let name = format!("{label} with a think time of 90 ms");
         check(
             "queues",
             &[
@@ -182,16 +182,16 @@ fn power(base: f64, exponent: u32) -> f64 {
 }
 
 #[test]
-fn retries_rows_copies_and_fan_out() {
+fn retry_chain_replica_and_fan_out_references_match_their_formulas() {
     for (fails, attempts) in [(0.5, 3), (0.3, 2), (0.9, 10)] {
         let name = format!(
             "{attempts} attempts, each with a {} % failure rate",
             fails * 100.0
         );
         let all_fail = power(fails, attempts);
-        let made = (1.0 - all_fail) / (1.0 - fails);
+        let mean_attempts = (1.0 - all_fail) / (1.0 - fails);
         let figures = [
-            ("attempts per request", made),
+            ("attempts per request", mean_attempts),
             ("success rate", 1.0 - all_fail),
         ];
         check(
@@ -228,7 +228,7 @@ fn retries_rows_copies_and_fan_out() {
 
 /// With W = R = 1 a read misses the last write if it asks another replica and that write is still in flight.
 #[test]
-fn the_smallest_quorums() {
+fn minimal_quorum_staleness_matches_its_formula() {
     let (writes, delays) = (20.0, 1.0 / 0.02);
     let misses = "stale reads";
     for replicas in [2, 3, 5] {
@@ -245,9 +245,9 @@ fn the_smallest_quorums() {
     }
 }
 
-/// Two leaders take writes of one key and hear of the other's a lag later.
+/// Two leaders accept writes to one key, and replicate them to each other with a lag.
 #[test]
-fn two_leaders_of_one_key() {
+fn two_leader_conflicts_match_their_formula() {
     for lag in [0.01, 0.025, 0.03] {
         let meet = 10.0 * lag;
         let conflict = 1.0 - libm::exp(-2.0 * meet);

@@ -40,9 +40,9 @@ fn changes(run: &Run, process: u32) -> Vec<(f64, Status)> {
     let entries = run.recording.entries.iter();
     let of_process = entries.filter_map(|entry| match entry.what {
         What::Status {
-            process: of,
+            process: subject,
             status,
-        } if of == process => Some((entry.at.as_secs(), status)),
+        } if subject == process => Some((entry.at.as_secs(), status)),
         _ => None,
     });
     of_process.collect()
@@ -56,7 +56,7 @@ fn failures(run: &Run, process: u32) -> f64 {
         .count() as f64
 }
 
-fn share_up(run: &Run, process: u32) -> f64 {
+fn uptime_ratio(run: &Run, process: u32) -> f64 {
     let (mut up, mut since) = (0.0, 0.0);
     for (at, status) in changes(run, process) {
         up += if status == Status::Up {
@@ -71,7 +71,7 @@ fn share_up(run: &Run, process: u32) -> f64 {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn processes_fail_on_their_own_and_come_back() {
+fn independent_outages_match_mttf_and_mttr() {
     for scope in ["process", "host"] {
         let runs = runs(&failing(scope));
         check(
@@ -84,7 +84,9 @@ fn processes_fail_on_their_own_and_come_back() {
                 ("failures of the second", SECONDS, &|run| {
                     failures(run, APP[1])
                 }),
-                ("share up of the first", 0.9, &|run| share_up(run, APP[0])),
+                ("share up of the first", 0.9, &|run| {
+                    uptime_ratio(run, APP[0])
+                }),
                 ("both down", 0.01, &|run| 1.0 - metric(run, "availability")),
             ],
         );
@@ -92,7 +94,7 @@ fn processes_fail_on_their_own_and_come_back() {
 }
 
 #[test]
-fn after_the_end_all_are_up_and_each_seed_has_luck_of_its_own() {
+fn outages_stop_with_their_fault_and_vary_by_seed() {
     let mut document = failing("process");
     document.set("faults.0.lasts", json!("10s")).unwrap();
     document.set("duration", json!("30s")).unwrap();

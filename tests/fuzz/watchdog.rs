@@ -6,42 +6,42 @@ use std::thread;
 use std::time::Duration;
 
 /// A limit far beyond what any input may take on the slowest machine.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
-/// Messages to the watching thread: a text is begun, or done.
+/// The channel to the watchdog thread: `Some(input)` when a check starts, `None` when it ends.
 type Watch = Mutex<mpsc::Sender<Option<String>>>;
 
-/// Works on a text. If that takes too long, prints the text and ends the process: a hanging thread cannot be ended.
-pub(crate) fn told(text: &str, work: impl FnOnce()) {
+/// Runs `work` on an input. On a timeout, prints the input and exits the process, because a hung thread cannot be killed.
+pub(crate) fn watch(text: &str, work: impl FnOnce()) {
     thread_local! {
-        static WATCH: LazyLock<Watch> = LazyLock::new(keep_watch);
+        static WATCH: LazyLock<Watch> = LazyLock::new(spawn_watchdog);
     }
-    let tell = |what| {
+    let notify = |message| {
         WATCH.with(|watch| {
             let watch = watch.lock().expect("nothing panics while it tells");
-            watch.send(what).expect("the watch never ends");
+            watch.send(message).expect("the watch never ends");
         });
     };
-    tell(Some(text.to_owned()));
+    notify(Some(text.to_owned()));
     work();
-    tell(None);
+    notify(None);
 }
 
-fn keep_watch() -> Watch {
-    let (tell, told) = mpsc::channel::<Option<String>>();
+fn spawn_watchdog() -> Watch {
+    let (notify, receiver) = mpsc::channel::<Option<String>>();
     thread::spawn(move || {
-        let mut begun = told.recv();
+        let mut begun = receiver.recv();
         while let Ok(work) = begun {
-            begun = match (&work, told.recv_timeout(PATIENCE)) {
+            begun = match (&work, receiver.recv_timeout(TIMEOUT)) {
                 (_, Ok(next)) => Ok(next),
                 (None, Err(RecvTimeoutError::Timeout)) => Ok(None),
                 (Some(text), Err(RecvTimeoutError::Timeout)) => {
-                    eprintln!("this is not done after {PATIENCE:?}:\n{text}");
+                    eprintln!("this is not done after {TIMEOUT:?}:\n{text}");
                     std::process::exit(101);
                 }
                 (_, Err(RecvTimeoutError::Disconnected)) => Err(mpsc::RecvError),
             };
         }
     });
-    Mutex::new(tell)
+    Mutex::new(notify)
 }
