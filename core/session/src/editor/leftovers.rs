@@ -9,7 +9,7 @@ use serde_json::Value;
 use super::Design;
 
 /// The sections whose items may be dropped: the key, the number of path segments of an item, and the item's noun in messages.
-const LISTS: &[(&str, usize, &str)] = &[
+const DROPPABLE_SECTIONS: &[(&str, usize, &str)] = &[
     ("faults", 2, "fault"),
     ("controls", 2, "control"),
     ("objectives", 2, "SLO"),
@@ -21,7 +21,7 @@ const LISTS: &[(&str, usize, &str)] = &[
 
 impl Design {
     /// Validates the design, dropping the items that the edit has invalidated. An item that was invalid before is never dropped.
-    pub(super) fn tried(mut self) -> Result<Self, Issues> {
+    pub(super) fn validate_and_prune(mut self) -> Result<Self, Issues> {
         let earlier = OnceCell::new();
         loop {
             let document = self.document()?;
@@ -40,14 +40,14 @@ impl Design {
                     .iter()
                     .all(|old| section(&old.path) != section(path))
             };
-            // One at a time: the numbers of those behind it change.
+            // Drop one item at a time, because a removal shifts the later indices.
             let mut paths = issues
                 .0
                 .iter()
                 .map(|issue| issue.path.as_str())
                 .filter(is_new);
             match paths.find_map(|path| self.drop_policy(path).or_else(|| self.drop_at(path))) {
-                Some(told) => self.dropped.push(told),
+                Some(description) => self.dropped.push(description),
                 None => return Err(issues),
             }
         }
@@ -65,27 +65,29 @@ impl Design {
         Some(format!("call policy {policy} of {call}"))
     }
 
-    /// Drops the item that contains `path` if its section is in [`LISTS`], and returns its description.
+    /// Drops the item that contains `path` if its section is in [`DROPPABLE_SECTIONS`], and returns its description.
     fn drop_at(&mut self, path: &str) -> Option<String> {
-        let (_, length, word) = LISTS.iter().find(|(list, ..)| section(path) == *list)?;
+        let (_, length, word) = DROPPABLE_SECTIONS
+            .iter()
+            .find(|(list, ..)| section(path) == *list)?;
         let item = path.split('.').nth(length - 1)?;
-        let mut here = &mut self.value;
+        let mut parent = &mut self.value;
         for part in path.split('.').take(length - 1) {
-            here = here.get_mut(part)?;
+            parent = parent.get_mut(part)?;
         }
-        let (name, item) = match here {
+        let (name, item) = match parent {
             Value::Array(items) => {
-                let place = place(items, item)?;
-                (None, items.remove(place))
+                let index = place(items, item)?;
+                (None, items.remove(index))
             }
             Value::Object(map) => (Some(item), map.remove(item)?),
             _ => return None,
         };
-        let told = ["label", "name", "says", "want", "fault"].iter();
-        let mut told = told.filter_map(|key| item.get(key)?.as_str());
+        let name_keys = ["label", "name", "says", "want", "fault"].iter();
+        let mut descriptions = name_keys.filter_map(|key| item.get(key)?.as_str());
         Some(format!(
             "{word} {}",
-            name.or_else(|| told.next()).unwrap_or_default()
+            name.or_else(|| descriptions.next()).unwrap_or_default()
         ))
     }
 }

@@ -4,7 +4,7 @@
 //! Removing a node also removes the faults, controls and objectives that refer to it, and the result lists them.
 
 mod controls;
-mod intent;
+mod implied_settings;
 mod leftovers;
 pub(crate) mod naming;
 pub(crate) mod operations;
@@ -160,7 +160,9 @@ impl Design {
     }
 
     fn tidy(mut self) -> Self {
-        self.value.as_object_mut().map(|all| all.remove(POSITIONS));
+        self.value
+            .as_object_mut()
+            .map(|fields| fields.remove(POSITIONS));
         for (_, node) in self.value["nodes"].as_object_mut().into_iter().flatten() {
             node.as_object_mut().map(|node| node.remove("place"));
         }
@@ -171,14 +173,14 @@ impl Design {
     fn kind(&self, name: &str) -> Result<&str, Issues> {
         let kind = self.value["nodes"].get(name).map(|node| &node["kind"]);
         kind.and_then(Value::as_str).ok_or_else(|| {
-            refused(format!(
+            edit_error(format!(
                 "expected the name of an existing node in this scenario, found \"{}\"",
                 shorten(name)
             ))
         })
     }
 
-    /// All calls, each with its caller and its callee.
+    /// Every call, as `(caller, callee)`.
     fn routes(&self) -> Result<Vec<(String, String)>, Issues> {
         let scenario = self.document()?.scenario()?;
         let calls = scenario.nodes.iter().flat_map(|(name, node)| {
@@ -211,34 +213,34 @@ impl Design {
 
     fn add(&self, kind: &str, at: Option<&str>) -> Result<(Self, Option<String>), Issues> {
         let part = self.palette.part(kind)?.clone();
-        let name = self.free_name(kind);
+        let name = self.unused_name(kind);
         let with = |alone: bool| {
             let mut design = self.clone();
-            design.put(&part, &name, alone);
+            design.add_template(&part, &name, alone);
             design
         };
         let entry = part.entry.replace("$new", &name);
         let design = match (at, self.call_at(at)?) {
             (_, Some((from, to))) => first(&[
-                &|| with(false).between(&from, &name, &to),
+                &|| with(false).insert_between(&from, &name, &to),
                 &|| with(false).connect(&to, &name),
-                &|| with(false).in_front(&name, &to),
+                &|| with(false).insert_before(&name, &to),
                 &|| with(true).connect(&to, &entry),
             ]),
             // A saga or a broker could call the selected service, but would get no requests there.
             (Some(at), None) if matches!(kind, "orchestrator" | "broker") => first(&[
                 &|| with(true).connect(at, &entry),
-                &|| with(false).in_front(&name, at),
+                &|| with(false).insert_before(&name, at),
             ]),
             (Some(at), None) => first(&[
                 &|| with(false).connect(at, &name),
-                &|| with(false).in_front(&name, at),
+                &|| with(false).insert_before(&name, at),
                 &|| with(true).connect(at, &entry),
             ]),
             (None, None) => {
-                first(&[&|| with(false).tried(), &|| with(true).tried()]).map_err(|_| {
+                first(&[&|| with(false).validate_and_prune(), &|| with(true).validate_and_prune()]).map_err(|_| {
                     let title = &part.title;
-                    refused(format!(
+                    edit_error(format!(
                         "{title} needs another node to call; first select that node, or a call to insert it into"
                     ))
                 })
@@ -255,24 +257,29 @@ impl Design {
         if let Some((from, to)) = at.split_once("->") {
             return Ok(Some((from.to_owned(), to.to_owned())));
         }
-        let only = self.calls_one(at)?.then(|| self.callees(at)).transpose()?;
+        let only = self
+            .has_single_callee(at)?
+            .then(|| self.callees(at))
+            .transpose()?;
         let callee = only.and_then(|callees| callees.into_iter().next());
         Ok(callee.map(|callee| (at.to_owned(), callee)))
     }
 
     /// Adds a palette entry to the design. With `alone`, also adds the nodes that it depends on.
-    fn put(&mut self, part: &Part, name: &str, alone: bool) {
+    fn add_template(&mut self, part: &Part, name: &str, alone: bool) {
         let names = [("$new", name)];
-        let like = self.value["workload"]
+        let existing_workload = self.value["workload"]
             .as_object()
-            .and_then(|all| all.values().next().cloned());
+            .and_then(|workloads| workloads.values().next().cloned());
         wiring::merge(&mut self.value, &part.adds, &names);
         if let Some(with) = part.alone.as_ref().filter(|_| alone) {
             wiring::merge(&mut self.value, with, &names);
         }
-        // New users do as those do who are there.
-        if let (Some(like), Some(own)) = (like, self.value["workload"].get_mut(name)) {
-            *own = like;
+        // A new client copies the workload of an existing client.
+        if let (Some(existing_workload), Some(workload)) =
+            (existing_workload, self.value["workload"].get_mut(name))
+        {
+            *workload = existing_workload;
         }
         let number = name.trim_start_matches(|c: char| !c.is_ascii_digit());
         let label = format!("{} {number}", part.title);
@@ -280,11 +287,11 @@ impl Design {
     }
 
     /// Inserts the node `new` into the call from `from` to `to`.
-    fn between(&self, from: &str, new: &str, to: &str) -> Result<Self, Issues> {
+    fn insert_between(&self, from: &str, new: &str, to: &str) -> Result<Self, Issues> {
         let mut behind = self.clone();
         behind.wire(new, to)?;
         behind.redirect(from, to, new);
-        behind.tried().or_else(|refused| {
+        behind.validate_and_prune().or_else(|edit_error| {
             let mut anew = self.clone();
             anew.wire(new, to)?;
             anew.cut(from, to);
@@ -295,12 +302,12 @@ impl Design {
             {
                 anew.dropped.push(format!("call policies of {call}"));
             }
-            anew.connect(from, new).map_err(|_| refused)
+            anew.connect(from, new).map_err(|_| edit_error)
         })
     }
 
     /// Makes `new` call `to`. A pass-through node, such as a load balancer, also takes over the callers of `to`.
-    fn in_front(&self, new: &str, to: &str) -> Result<Self, Issues> {
+    fn insert_before(&self, new: &str, to: &str) -> Result<Self, Issues> {
         let mut design = self.clone();
         if self.palette.part(self.kind(new)?)?.passes {
             for caller in self.callers(to)? {
@@ -308,18 +315,18 @@ impl Design {
             }
         }
         if design.callees(new)?.iter().any(|callee| callee == to) {
-            return design.tried();
+            return design.validate_and_prune();
         }
         design.connect(new, to)
     }
 
     fn duplicate(&self, name: &str) -> Result<(Self, Option<String>), Issues> {
         self.kind(name)?;
-        let new = self.free_name(name.trim_end_matches(|c: char| c.is_ascii_digit()));
+        let new = self.unused_name(name.trim_end_matches(|c: char| c.is_ascii_digit()));
         let mut design = self.clone();
-        let copy = |all: &mut Value| {
-            if let Some(own) = all.get(name).cloned() {
-                all[&new] = own;
+        let copy = |section: &mut Value| {
+            if let Some(entry) = section.get(name).cloned() {
+                section[&new] = entry;
             }
         };
         copy(&mut design.value["nodes"]);
@@ -330,41 +337,41 @@ impl Design {
         node.as_object_mut().map(|node| node.remove("place"));
         design.copy_policies(name, &new);
         for caller in self.callers(name)? {
-            // Who calls one node only goes on calling that.
-            if !self.calls_one(&caller)? {
+            // A caller that supports only one callee keeps calling the original.
+            if !self.has_single_callee(&caller)? {
                 design = design.connect(&caller, &new)?;
             }
         }
-        Ok((design.tried()?, Some(new)))
+        Ok((design.validate_and_prune()?, Some(new)))
     }
 
     fn remove(&self, part: &str) -> Result<Self, Issues> {
         if let Some((from, to)) = part.split_once("->") {
-            if self.calls_one(from)? {
+            if self.has_single_callee(from)? {
                 let says = format!(
                     "{} must call exactly one node, so its call cannot be removed; connect it to another node instead",
                     self.label(from)
                 );
-                return Err(refused(says));
+                return Err(edit_error(says));
             }
             let mut design = self.clone();
             design.cut(from, to);
-            return design.tried();
+            return design.validate_and_prune();
         }
         let passes = self.palette.part(self.kind(part)?)?.passes;
         let behind = self.callees(part)?.into_iter().next();
         let mut design = self.clone();
         for caller in self.callers(part)? {
             match &behind {
-                Some(behind) if passes || self.calls_one(&caller)? => {
+                Some(behind) if passes || self.has_single_callee(&caller)? => {
                     design.redirect(&caller, part, behind);
                 }
-                _ if self.calls_one(&caller)? => {
+                _ if self.has_single_callee(&caller)? => {
                     let (caller, part) = (self.label(&caller), self.label(part));
                     let says = format!(
                         "{part} is the only node that {caller} calls, so it cannot be removed; first connect the caller to another node, or remove {caller}"
                     );
-                    return Err(refused(says));
+                    return Err(edit_error(says));
                 }
                 _ => design.cut(&caller, part),
             }
@@ -375,11 +382,11 @@ impl Design {
             }
         }
         design.drop_policies(part);
-        design.tried()
+        design.validate_and_prune()
     }
 
     /// An unused node name that is also not the prefix of another name.
-    fn free_name(&self, base: &str) -> String {
+    fn unused_name(&self, base: &str) -> String {
         let taken = |name: &str| {
             let nodes = self.value["nodes"]
                 .as_object()
@@ -388,7 +395,7 @@ impl Design {
             let within = format!("{name}-");
             nodes
                 .into_iter()
-                .any(|one| one == name || one.starts_with(&within))
+                .any(|taken| taken == name || taken.starts_with(&within))
         };
         let mut numbered = (2..).map(|number| format!("{base}{number}"));
         if taken(base) {
@@ -400,9 +407,9 @@ impl Design {
 }
 
 /// Returns the first alternative that gives a valid design, or else the errors of the first alternative.
-fn first(ways: &[&dyn Fn() -> Result<Design, Issues>]) -> Result<Design, Issues> {
+fn first(alternatives: &[&dyn Fn() -> Result<Design, Issues>]) -> Result<Design, Issues> {
     let mut why = None;
-    for way in ways {
+    for way in alternatives {
         match way() {
             Ok(design) => return Ok(design),
             Err(issues) => why = why.or(Some(issues)),
@@ -411,7 +418,7 @@ fn first(ways: &[&dyn Fn() -> Result<Design, Issues>]) -> Result<Design, Issues>
     Err(why.unwrap_or_default())
 }
 
-fn refused(says: impl Into<String>) -> Issues {
+fn edit_error(says: impl Into<String>) -> Issues {
     Issue::whole(says).into()
 }
 

@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use super::{Design, references};
 
-/// Appended to the path of a node's label, it names the setting that ends an edit of that label. Its value is the earlier label.
+/// The suffix of a label's path that marks the end of an edit of that label. The setting's value is the previous label.
 pub const NAMED: &str = ".done";
 
 /// The document with the node's new key, and that key; `None` if the node keeps its key.
@@ -34,8 +34,11 @@ pub(crate) fn follow_label(
         return None;
     }
     design.rename(node, &key).ok()?;
-    // Whatever else names the node, such as a claim, would be dropped.
-    let design = design.tried().ok().filter(|own| own.dropped.is_empty())?;
+    // Keep the old key if renaming would drop another reference to the node, such as a claim.
+    let design = design
+        .validate_and_prune()
+        .ok()
+        .filter(|renamed| renamed.dropped.is_empty())?;
     let mentions = |section| {
         design.value[section]
             .to_string()
@@ -57,10 +60,10 @@ impl Design {
         self.copy_policies(old, new);
         self.drop_policies(old);
         for section in ["nodes", "workload", POSITIONS] {
-            if let Some(Value::Object(all)) = self.value.get_mut(section)
-                && let Some(own) = all.remove(old)
+            if let Some(Value::Object(entries)) = self.value.get_mut(section)
+                && let Some(entry) = entries.remove(old)
             {
-                all.insert(new.to_owned(), own);
+                entries.insert(new.to_owned(), entry);
             }
         }
         references::rename(&mut self.value["nodes"][new], old, new);
@@ -70,7 +73,7 @@ impl Design {
                 for key in ["target", "targets", "from", "to", "path"] {
                     item.get_mut(key)
                         .into_iter()
-                        .for_each(|own| rename_in(own, old, new));
+                        .for_each(|field| rename_in(field, old, new));
                 }
             }
         }
@@ -81,7 +84,9 @@ impl Design {
 /// Renames a node in fault targets and parameter paths, where its name follows the first `.`, a `->` or `leader:`.
 fn rename_in(value: &mut Value, old: &str, new: &str) {
     match value {
-        Value::Array(items) => items.iter_mut().for_each(|own| rename_in(own, old, new)),
+        Value::Array(items) => items
+            .iter_mut()
+            .for_each(|element| rename_in(element, old, new)),
         Value::String(text) if !text.starts_with("zone:") && !text.starts_with("region:") => {
             let mut parts: Vec<_> = text.split('.').map(str::to_owned).collect();
             let index = usize::from(parts.len() > 1);

@@ -7,12 +7,12 @@ use serde_json::{Value, json};
 
 use super::{Design, references};
 
-/// One choice of the requests that make a call.
+/// An option for which requests make a call: reads, writes or both.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct OperationChoice {
     /// The name of the choice.
     pub label: String,
-    /// True if the design has it now.
+    /// True if the design currently uses this option.
     pub is_current: bool,
     /// The path of the caller's handlers, and their JSON with this choice.
     pub setting: (String, String),
@@ -22,7 +22,7 @@ pub struct OperationChoice {
 pub fn operation_choices(document: &Document, call: &str) -> Vec<OperationChoice> {
     let choices = |(from, to)| {
         Design::of(document)
-            .and_then(|own| own.operation_choices(from, to))
+            .and_then(|design| design.operation_choices(from, to))
             .ok()
     };
     call.split_once("->").and_then(choices).unwrap_or_default()
@@ -38,14 +38,14 @@ impl Design {
             .cloned()
             .or_else(defaults)
             .unwrap_or_default();
-        let own = |operation| {
+        let steps_for = |operation| {
             handlers
                 .get(operation)
                 .or(handlers.get("any"))
                 .cloned()
                 .unwrap_or_else(|| json!([]))
         };
-        let now = ["read", "write"].map(own);
+        let now = ["read", "write"].map(steps_for);
         let without = now.clone().map(|mut steps| {
             references::cut(&mut steps, to);
             steps
@@ -92,11 +92,11 @@ impl Design {
                 ),
             }
         };
-        let all = [
+        let options = [
             ("Reads and writes", [true, true]),
             ("Reads only", [true, false]),
             ("Writes only", [false, true]),
         ];
-        Ok(all.map(choice).into())
+        Ok(options.map(choice).into())
     }
 }

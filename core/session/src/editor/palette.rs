@@ -4,7 +4,7 @@ use netsplit_base::params::{self, Issues, declare, listed, shorten};
 use netsplit_model::scenario::read_json;
 use serde_json::Value;
 
-use super::refused;
+use super::edit_error;
 
 declare! {
     /// The node templates and connection rules of the editor.
@@ -73,7 +73,7 @@ impl Palette {
         let found = self.parts.iter().find(|part| part.kind == kind);
         found.ok_or_else(|| {
             let known = listed(self.parts.iter().map(|part| part.kind.as_str()));
-            refused(format!(
+            edit_error(format!(
                 "expected a node kind ({known}), found \"{}\"",
                 shorten(kind)
             ))

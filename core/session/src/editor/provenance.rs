@@ -72,7 +72,7 @@ impl Marks {
             .map(|index| self.take(&item(index)))
             .collect();
         for (index, value) in after.iter().enumerate() {
-            let Some(from) = before.iter().position(|one| one == value) else {
+            let Some(from) = before.iter().position(|old_value| old_value == value) else {
                 self.declare(item(index));
                 continue;
             };

@@ -3,7 +3,7 @@
 use serde_json::{Map, Value};
 
 /// Keys under which a scenario names nodes.
-const KEYS: &[&str] = &[
+const REFERENCE_KEYS: &[&str] = &[
     "action",
     "async",
     "at",
@@ -23,20 +23,20 @@ const KEYS: &[&str] = &[
 ];
 
 /// The keys that hold nested steps.
-const WITHIN: &[&str] = &["do", "load"];
+const NESTED_STEP_KEYS: &[&str] = &["do", "load"];
 
 /// The key of a database's transactions, whose statements name columns and not nodes.
-const STATEMENTS: &str = "transactions";
+const TRANSACTIONS_KEY: &str = "transactions";
 
 /// The `work` step that the palette nests under each key until there is a real step to wrap.
 const PLACEHOLDERS: [(&str, &str); 2] = [("load", "exp(20ms)"), ("do", "exp(5ms)")];
 
 /// True if the steps under `key` are empty or only the placeholder.
 fn is_placeholder(key: &str, steps: &Value) -> bool {
-    let work = PLACEHOLDERS.iter().find(|(own, _)| *own == key);
+    let work = PLACEHOLDERS.iter().find(|(known_key, _)| *known_key == key);
     match (work, steps.as_array().map(Vec::as_slice)) {
         (Some(_), Some([])) => true,
-        (Some((_, work)), Some([only])) => is(&only["work"], work),
+        (Some((_, work)), Some([only])) => is_name(&only["work"], work),
         _ => false,
     }
 }
@@ -46,8 +46,8 @@ pub(super) fn placeholder(steps: &mut [Value]) -> Option<&mut Value> {
     let last = steps
         .last_mut()
         .filter(|step| step.get("repeat").is_none())?;
-    let mut own = last.as_object_mut()?.iter_mut();
-    let (key, within) = own.find(|(key, _)| WITHIN.contains(&key.as_str()))?;
+    let mut fields = last.as_object_mut()?.iter_mut();
+    let (key, within) = fields.find(|(key, _)| NESTED_STEP_KEYS.contains(&key.as_str()))?;
     if is_placeholder(key, within) {
         return Some(within);
     }
@@ -56,10 +56,10 @@ pub(super) fn placeholder(steps: &mut [Value]) -> Option<&mut Value> {
 
 /// True if a key names nodes. A saga step's `compensate` does so beside `call`; otherwise it names a transaction.
 fn is_reference(key: &str, is_call: bool) -> bool {
-    KEYS.contains(&key) || is_call && key == "compensate"
+    REFERENCE_KEYS.contains(&key) || is_call && key == "compensate"
 }
 
-fn is(value: &Value, name: &str) -> bool {
+fn is_name(value: &Value, name: &str) -> bool {
     value.as_str() == Some(name)
 }
 
@@ -70,23 +70,27 @@ fn weights<'a>(key: &str, value: &'a mut Value) -> Option<&'a mut Map<String, Va
 
 /// Replaces every reference to the node `old` with `new`.
 pub(super) fn rename(value: &mut Value, old: &str, new: &str) {
-    let own = |value: &mut Value| {
-        if is(value, old) {
+    let rename_if_old = |value: &mut Value| {
+        if is_name(value, old) {
             *value = new.into();
         }
     };
     match value {
         Value::Object(map) => {
             let is_call = map.contains_key("call");
-            for (key, value) in map.iter_mut().filter(|(key, _)| *key != STATEMENTS) {
+            for (key, value) in map.iter_mut().filter(|(key, _)| *key != TRANSACTIONS_KEY) {
                 if is_reference(key, is_call) {
-                    own(value);
+                    rename_if_old(value);
                     if let Some(weights) = weights(key, value)
                         && let Some(weight) = weights.remove(old)
                     {
                         weights.insert(new.to_owned(), weight);
                     }
-                    value.as_array_mut().into_iter().flatten().for_each(own);
+                    value
+                        .as_array_mut()
+                        .into_iter()
+                        .flatten()
+                        .for_each(rename_if_old);
                 }
                 rename(value, old, new);
             }
@@ -107,24 +111,24 @@ pub(super) fn cut(value: &mut Value, name: &str) {
                     weights.remove(name);
                 }
                 if let (true, Value::Array(names)) = (named, &mut *value) {
-                    names.retain(|one| !is(one, name));
+                    names.retain(|listed| !is_name(listed, name));
                 }
-                !(named && is(value, name) || value.is_object() && names(value, name))
+                !(named && is_name(value, name) || value.is_object() && names(value, name))
             });
             if is_call && !map.contains_key("compensate") {
                 map.remove("compensate_endpoint");
             }
-            for (_, value) in map.iter_mut().filter(|(key, _)| *key != STATEMENTS) {
+            for (_, value) in map.iter_mut().filter(|(key, _)| *key != TRANSACTIONS_KEY) {
                 cut(value, name);
             }
         }
         Value::Array(items) => {
             let steps = std::mem::take(items).into_iter();
-            *items = steps.flat_map(|step| without(step, name)).collect();
+            *items = steps.flat_map(|step| unwrap_step(step, name)).collect();
             items.retain_mut(|item| {
-                let had_steps = !is_hollow(item);
+                let had_steps = !is_empty_step(item);
                 cut(item, name);
-                !(had_steps && is_hollow(item))
+                !(had_steps && is_empty_step(item))
             });
         }
         _ => {}
@@ -132,7 +136,7 @@ pub(super) fn cut(value: &mut Value, name: &str) {
 }
 
 /// True for an empty step list, and for a `parallel`, `async` or `repeat` step with nothing to run.
-fn is_hollow(item: &Value) -> bool {
+fn is_empty_step(item: &Value) -> bool {
     let is_empty = |value: &Value| value.as_array().is_some_and(Vec::is_empty);
     let repeats_nothing = item.get("repeat").is_some() && is_empty(&item["do"]);
     repeats_nothing
@@ -143,22 +147,22 @@ fn is_hollow(item: &Value) -> bool {
 
 /// True if one of the object's own fields refers to this node and no other.
 fn names(value: &Value, name: &str) -> bool {
-    let mut own = value.as_object().into_iter().flatten();
-    own.any(|(key, value)| {
+    let mut fields = value.as_object().into_iter().flatten();
+    fields.any(|(key, value)| {
         let alone = value
             .as_array()
-            .is_some_and(|all| all.len() == 1 && is(&all[0], name));
-        KEYS.contains(&key.as_str()) && (is(value, name) || alone)
+            .is_some_and(|listed| listed.len() == 1 && is_name(&listed[0], name));
+        REFERENCE_KEYS.contains(&key.as_str()) && (is_name(value, name) || alone)
     })
 }
 
 /// Replaces a step that refers to the node with its nested steps. Any other step is returned unchanged.
-fn without(step: Value, name: &str) -> Vec<Value> {
+fn unwrap_step(step: Value, name: &str) -> Vec<Value> {
     if !names(&step, name) {
         return vec![step];
     }
-    let mut own = step.as_object().into_iter().flatten();
-    let within = own.find(|(key, _)| WITHIN.contains(&key.as_str()));
+    let mut fields = step.as_object().into_iter().flatten();
+    let within = fields.find(|(key, _)| NESTED_STEP_KEYS.contains(&key.as_str()));
     let within = within.filter(|(key, steps)| !is_placeholder(key, steps));
     let within = within.and_then(|(_, steps)| steps.as_array().cloned());
     within.unwrap_or_default()

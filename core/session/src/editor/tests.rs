@@ -1,4 +1,4 @@
-//! Whatever is changed, the outcome runs, or a sentence says why not.
+//! Tests that every edit gives a runnable scenario or a clear error.
 
 use netsplit_analysis::experiment;
 use netsplit_model::presets;
@@ -24,7 +24,7 @@ fn connect(document: &Document, from: &str, to: &str) -> Result<Document, Issues
     super::edit(document, &Edit::Connect { from, to }).map(|edited| edited.document)
 }
 
-/// All calls of a document, in words.
+/// Every call of a document, as `caller->callee`.
 fn calls(document: &Document) -> Vec<String> {
     let routes = Design::of(document).unwrap().routes().unwrap().into_iter();
     distinct(routes.map(|(from, to)| format!("{from}->{to}")))
@@ -51,7 +51,7 @@ fn every_kind_can_be_added_to_a_service() {
 }
 
 #[test]
-fn a_whole_architecture_is_put_together() {
+fn edits_build_a_complete_architecture() {
     let api = add(&blank(), "service", Some("service"));
     let two = add(&api.document, "service", Some("service"));
     let cache = add(&two.document, "cache", Some("service2"));
@@ -75,7 +75,7 @@ fn a_whole_architecture_is_put_together() {
 }
 
 #[test]
-fn what_stands_for_others_can_be_put_in_and_taken_out() {
+fn pass_through_nodes_can_be_inserted_and_removed() {
     let data = add(&blank(), "store", Some("service")).document;
     for (kind, at) in [
         ("balancer", "service"),
@@ -91,7 +91,7 @@ fn what_stands_for_others_can_be_put_in_and_taken_out() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn each_part_of_each_lab_can_be_removed_or_says_why_not() {
+fn removing_any_lab_node_or_call_succeeds_or_reports_an_error() {
     for lab in presets::all() {
         let document = lab.document();
         let scenario = document.scenario().unwrap();
@@ -123,9 +123,9 @@ fn nodes_are_duplicated_with_their_callers() {
 }
 
 #[test]
-fn refusals_say_what_is_wrong() {
+fn invalid_edits_report_their_cause() {
     let data = add(&blank(), "store", Some("service")).document;
-    let refused = [
+    let edit_error = [
         (
             connect(&data, "store", "service").unwrap_err(),
             "Database cannot call other nodes",
@@ -151,17 +151,20 @@ fn refusals_say_what_is_wrong() {
             "Service is the only node that",
         ),
     ];
-    for (issues, part) in refused {
+    for (issues, part) in edit_error {
         assert!(issues.to_string().contains(part), "{issues}");
     }
 }
 
 #[test]
-fn what_is_gone_takes_along_what_was_said_about_it() {
+fn removing_a_node_drops_the_items_that_refer_to_it() {
     let document = presets::find("own-architecture").unwrap().document();
     let edited = edit(&document, &Edit::Remove("orders".into())).unwrap();
     assert!(
-        edited.dropped.iter().any(|told| told == "fault cut"),
+        edited
+            .dropped
+            .iter()
+            .any(|description| description == "fault cut"),
         "{:?}",
         edited.dropped
     );
@@ -189,20 +192,22 @@ fn any_parameter_can_be_a_control() {
 }
 
 #[test]
-fn a_node_stands_in_zones() {
+fn toggling_a_zone_spreads_or_moves_a_node() {
     let zone = |document: &Document, node: &str, zone: &str| {
         let (node, zone) = (node.to_owned(), zone.to_owned());
         edit(document, &Edit::Zone { node, zone }).map(|edited| edited.document)
     };
     let names = |document: &Document, node| {
         let zones = Zones::of(document, node).unwrap().all.into_iter();
-        let own = zones.filter(|(_, own)| *own).map(|(name, _)| name);
-        own.collect::<Vec<_>>().join(" ")
+        let occupied = zones
+            .filter(|(_, is_occupied)| *is_occupied)
+            .map(|(name, _)| name);
+        occupied.collect::<Vec<_>>().join(" ")
     };
     let mut document = add(&blank(), "store", Some("service")).document;
     document.set("nodes.service.replicas", json!(2)).unwrap();
     assert_eq!(Zones::of(&document, "service").unwrap().next, "home/b");
-    // Two processes have room in two zones, and the third takes the place of the second.
+    // Two instances span at most two zones, so a third zone replaces the second.
     document = zone(&document, "service", "home/b").unwrap();
     assert_eq!(names(&document, "service"), "home/a home/b");
     document = zone(&document, "service", "eu/a").unwrap();
@@ -226,15 +231,15 @@ fn every_kind_of_node_moves_to_another_zone() {
         let Edited { document, new, .. } = add(&blank(), kind, Some("service"));
         let node = new.unwrap();
         let zone = "eu/b".to_owned();
-        let there = edit(
+        let moved = edit(
             &document,
             &Edit::Zone {
                 node: node.clone(),
                 zone,
             },
         );
-        let there = there.unwrap_or_else(|issues| panic!("{kind}: {issues}"));
-        let zones = Zones::of(&there.document, &node).unwrap();
+        let moved = moved.unwrap_or_else(|issues| panic!("{kind}: {issues}"));
+        let zones = Zones::of(&moved.document, &node).unwrap();
         assert!(
             zones.all.contains(&("eu/b".to_owned(), true)),
             "{kind}: {zones:?}"
@@ -243,11 +248,11 @@ fn every_kind_of_node_moves_to_another_zone() {
 }
 
 #[test]
-fn a_tidy_design_has_no_places_and_the_same_calls() {
+fn tidying_clears_positions_and_keeps_calls() {
     let placed = presets::named("sharding").unwrap().document();
     let tidy = super::edit(&placed, &Edit::Tidy).unwrap().document;
     assert_eq!(
-        [&placed, &tidy].map(|one| one.text().contains("\"place\"")),
+        [&placed, &tidy].map(|version| version.text().contains("\"place\"")),
         [true, false]
     );
     assert_eq!(calls(&tidy), calls(&placed));
@@ -306,9 +311,12 @@ fn a_weighted_balancer_gains_and_loses_pools() {
         three.get("nodes.lb.to"),
         Some(&json!({ "a": 9, "b": 1, "service": 9 }))
     );
-    let one = remove(&remove(&three, "a"), "lb->b");
-    assert_eq!(one.get("nodes.lb.to"), Some(&json!({ "service": 9 })));
-    assert!(edit(&one, &Edit::Remove("lb->service".to_owned())).is_err());
+    let single_pool = remove(&remove(&three, "a"), "lb->b");
+    assert_eq!(
+        single_pool.get("nodes.lb.to"),
+        Some(&json!({ "service": 9 }))
+    );
+    assert!(edit(&single_pool, &Edit::Remove("lb->service".to_owned())).is_err());
 }
 
 #[test]
@@ -348,7 +356,10 @@ fn removing_a_node_removes_the_step_lists_that_only_called_it() {
 /// The design after choosing the requests that make a call.
 fn restricted(document: &Document, call: &str, label: &str) -> Document {
     let mut choices = operations::operation_choices(document, call).into_iter();
-    let (path, text) = choices.find(|own| own.label == label).unwrap().setting;
+    let (path, text) = choices
+        .find(|choice| choice.label == label)
+        .unwrap()
+        .setting;
     let mut document = document.clone();
     netsplit_model::scenario::apply(&mut document, &path, &text).unwrap();
     document
@@ -365,7 +376,7 @@ fn reads_and_writes_take_separate_paths() {
         summary
             .routes
             .iter()
-            .find(|own| own.route == call)
+            .find(|route| route.route == call)
             .unwrap()
             .attempts as f64
     };
@@ -390,7 +401,7 @@ fn reads_and_writes_take_separate_paths() {
 }
 
 #[test]
-fn a_key_follows_the_first_name_only() {
+fn only_the_first_label_renames_a_node_key() {
     let mut document = add(&blank(), "store", Some("service")).document;
     document.intervene(json!({ "fault": "crash", "at": "1s", "target": "service/1" }));
     document
@@ -416,7 +427,7 @@ fn a_key_follows_the_first_name_only() {
 }
 
 #[test]
-fn clients_outlive_their_region() {
+fn clients_keep_sending_during_a_region_outage() {
     let mut document = blank();
     assert_eq!(zones::fault_domains(&document), [""; 0]);
     for (path, value) in [

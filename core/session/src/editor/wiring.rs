@@ -4,14 +4,14 @@ use netsplit_base::params::{self, Field, Issues};
 use netsplit_model::scenario::Node;
 use serde_json::{Map, Value};
 
-use super::{Design, Wire, references, refused};
+use super::{Design, Wire, edit_error, references};
 
 /// The placeholders of a patch, each with its replacement.
 type Names<'a> = [(&'a str, &'a str)];
 
 impl Design {
     /// True if the node can have only one callee.
-    pub(super) fn calls_one(&self, name: &str) -> Result<bool, Issues> {
+    pub(super) fn has_single_callee(&self, name: &str) -> Result<bool, Issues> {
         let kind = self.kind(name)?;
         let mut wires = self.palette.wires.iter();
         let has_pools = self.weights(name).is_some_and(|weights| weights.len() > 1);
@@ -28,39 +28,39 @@ impl Design {
     pub(super) fn connect(&self, from: &str, to: &str) -> Result<Self, Issues> {
         if self.callees(from)?.iter().any(|callee| callee == to) {
             let (from, to) = (self.label(from), self.label(to));
-            return Err(refused(format!("{from} already calls {to}")));
+            return Err(edit_error(format!("{from} already calls {to}")));
         }
         let mut first = None;
         for anew in [false, true] {
-            for way in 0..self.ways(from, to)? {
+            for wire_index in 0..self.wire_count(from, to)? {
                 let mut design = self.clone();
-                design.wire_by(from, to, way);
+                design.apply_wire(from, to, wire_index);
                 if anew {
-                    design.call_anew(from, to)?;
+                    design.reroute_callers(from, to)?;
                 }
-                match design.tried() {
+                match design.validate_and_prune() {
                     Ok(design) => return Ok(design),
                     Err(issues) => first = first.or(Some(issues)),
                 }
             }
         }
         Err(first
-            .unwrap_or_else(|| refused(format!("{} cannot call other nodes", self.label(from)))))
+            .unwrap_or_else(|| edit_error(format!("{} cannot call other nodes", self.label(from)))))
     }
 
     /// Adds a call with the preferred connection rule, without validating the result.
     pub(super) fn wire(&mut self, from: &str, to: &str) -> Result<(), Issues> {
-        if self.ways(from, to)? == 0 {
-            return Err(refused(format!(
+        if self.wire_count(from, to)? == 0 {
+            return Err(edit_error(format!(
                 "{} cannot call other nodes",
                 self.label(from)
             )));
         }
-        self.wire_by(from, to, 0);
+        self.apply_wire(from, to, 0);
         Ok(())
     }
 
-    fn ways(&self, from: &str, to: &str) -> Result<usize, Issues> {
+    fn wire_count(&self, from: &str, to: &str) -> Result<usize, Issues> {
         Ok(self.wires(from, to)?.len())
     }
 
@@ -68,7 +68,11 @@ impl Design {
     fn wires(&self, from: &str, to: &str) -> Result<Vec<Wire>, Issues> {
         let wires = self.palette.wires(self.kind(from)?, self.kind(to)?);
         let resolved = wires.filter_map(|wire| {
-            let adds = with_lists(&wire.adds, &self.value, &[("$from", from), ("$to", to)])?;
+            let adds = resolve_list_placeholders(
+                &wire.adds,
+                &self.value,
+                &[("$from", from), ("$to", to)],
+            )?;
             Some(Wire {
                 adds,
                 ..wire.clone()
@@ -77,12 +81,12 @@ impl Design {
         Ok(resolved.collect())
     }
 
-    fn wire_by(&mut self, from: &str, to: &str, way: usize) {
+    fn apply_wire(&mut self, from: &str, to: &str, wire_index: usize) {
         // A new pool gets as much traffic as the largest one.
         let weights = self.weights(from).into_iter().flat_map(Map::values);
         let size = |weight: &Value| weight.as_f64().unwrap_or(0.0);
         let largest = weights
-            .max_by(|one, other| size(one).total_cmp(&size(other)))
+            .max_by(|weight, other_weight| size(weight).total_cmp(&size(other_weight)))
             .cloned();
         if let Some(weight) = largest {
             self.value["nodes"][from]["to"][to] = weight;
@@ -92,7 +96,7 @@ impl Design {
             .wires(from, to)
             .unwrap_or_default()
             .into_iter()
-            .nth(way)
+            .nth(wire_index)
         else {
             return;
         };
@@ -112,14 +116,14 @@ impl Design {
         merge(&mut self.value, &wire.adds, &[("$from", from), ("$to", to)]);
     }
 
-    /// Rewires the callers of `name` to reach `behind` only through it, as when cache-aside becomes read-through.
-    fn call_anew(&mut self, name: &str, behind: &str) -> Result<(), Issues> {
+    /// Rewires the callers of `name` to reach `backend` only through it, as when cache-aside becomes read-through.
+    fn reroute_callers(&mut self, name: &str, backend: &str) -> Result<(), Issues> {
         for caller in self.callers(name)? {
-            if !self.calls_one(&caller)? {
+            if !self.has_single_callee(&caller)? {
                 self.cut(&caller, name);
-                self.cut(&caller, behind);
-                let ways = self.ways(&caller, name)?;
-                self.wire_by(&caller, name, ways.saturating_sub(1));
+                self.cut(&caller, backend);
+                let wire_count = self.wire_count(&caller, name)?;
+                self.apply_wire(&caller, name, wire_count.saturating_sub(1));
             }
         }
         Ok(())
@@ -127,9 +131,9 @@ impl Design {
 
     /// Redirects a call from the callee `old` to `new`, and keeps its policies.
     pub(super) fn redirect(&mut self, from: &str, old: &str, new: &str) {
-        for all in ["nodes", "workload"] {
-            if let Some(own) = self.value[all].get_mut(from) {
-                references::rename(own, old, new);
+        for section in ["nodes", "workload"] {
+            if let Some(caller) = self.value[section].get_mut(from) {
+                references::rename(caller, old, new);
             }
         }
         self.move_policies(from, old, new);
@@ -151,40 +155,40 @@ impl Design {
         });
     }
 
-    fn policies(&mut self, stays: impl Fn(&str) -> bool) {
-        for all in self.by_route() {
-            all.retain(|route, _| stays(route));
+    fn policies(&mut self, should_keep: impl Fn(&str) -> bool) {
+        for section in self.route_sections() {
+            section.retain(|route, _| should_keep(route));
         }
     }
 
     fn move_policies(&mut self, from: &str, old: &str, new: &str) {
-        for all in self.by_route() {
-            if let Some(own) = all.remove(&format!("{from}->{old}")) {
-                all.insert(format!("{from}->{new}"), own);
+        for section in self.route_sections() {
+            if let Some(policies) = section.remove(&format!("{from}->{old}")) {
+                section.insert(format!("{from}->{new}"), policies);
             }
         }
     }
 
     /// Copies the policies of the calls from and to `old` to the matching calls of `new`.
     pub(super) fn copy_policies(&mut self, old: &str, new: &str) {
-        for all in self.by_route() {
-            let own = all.iter().filter_map(|(route, own)| {
+        for section in self.route_sections() {
+            let copies = section.iter().filter_map(|(route, policies)| {
                 let (from, to) = route.split_once("->")?;
                 match (from == old, to == old) {
-                    (true, _) => Some((format!("{new}->{to}"), own.clone())),
-                    (_, true) => Some((format!("{from}->{new}"), own.clone())),
+                    (true, _) => Some((format!("{new}->{to}"), policies.clone())),
+                    (_, true) => Some((format!("{from}->{new}"), policies.clone())),
                     _ => None,
                 }
             });
-            let own: Vec<_> = own.collect();
-            all.extend(own);
+            let copies: Vec<_> = copies.collect();
+            section.extend(copies);
         }
     }
 
     /// The sections that are keyed by `caller->callee`.
-    fn by_route(&mut self) -> impl Iterator<Item = &mut Map<String, Value>> {
-        let all = self.value.as_object_mut().into_iter().flatten();
-        all.filter_map(|(name, part)| match name.as_str() {
+    fn route_sections(&mut self) -> impl Iterator<Item = &mut Map<String, Value>> {
+        let sections = self.value.as_object_mut().into_iter().flatten();
+        sections.filter_map(|(name, part)| match name.as_str() {
             "calls" => part.as_object_mut(),
             "network" => part.get_mut("links")?.as_object_mut(),
             _ => None,
@@ -193,7 +197,7 @@ impl Design {
 }
 
 /// A patch with the first name of a list in place of `$topics of $to`; `None` if such a list is empty.
-fn with_lists(patch: &Value, design: &Value, names: &Names<'_>) -> Option<Value> {
+fn resolve_list_placeholders(patch: &Value, design: &Value, names: &Names<'_>) -> Option<Value> {
     match patch {
         Value::String(text) => {
             let reference = text
@@ -202,69 +206,77 @@ fn with_lists(patch: &Value, design: &Value, names: &Names<'_>) -> Option<Value>
             let Some((list, of)) = reference else {
                 return Some(patch.clone());
             };
-            let list = design["nodes"][filled(of, names)].get(list)?.as_object()?;
+            let list = design["nodes"][fill_placeholders(of, names)]
+                .get(list)?
+                .as_object()?;
             Some(Value::from(list.keys().next()?.as_str()))
         }
         Value::Array(items) => items
             .iter()
-            .map(|item| with_lists(item, design, names))
+            .map(|item| resolve_list_placeholders(item, design, names))
             .collect(),
         Value::Object(map) => {
-            let all = map.iter();
-            all.map(|(key, value)| Some((key.clone(), with_lists(value, design, names)?)))
+            let fields = map.iter();
+            fields
+                .map(|(key, value)| {
+                    Some((
+                        key.clone(),
+                        resolve_list_placeholders(value, design, names)?,
+                    ))
+                })
                 .collect()
         }
         _ => Some(patch.clone()),
     }
 }
 
-fn filled(text: &str, names: &Names<'_>) -> String {
-    let all = names.iter();
-    all.fold(text.to_owned(), |text, (stands, name)| {
+fn fill_placeholders(text: &str, names: &Names<'_>) -> String {
+    let replacements = names.iter();
+    replacements.fold(text.to_owned(), |text, (stands, name)| {
         text.replace(stands, name)
     })
 }
 
 /// Merges a patch into a value. Objects merge by key, where `*` matches every existing key; list items are added.
-pub(super) fn merge(here: &mut Value, patch: &Value, names: &Names<'_>) {
+pub(super) fn merge(target: &mut Value, patch: &Value, names: &Names<'_>) {
     match patch {
         Value::Object(patch) => {
-            if !here.is_object() {
-                *here = Value::Object(Map::new());
+            if !target.is_object() {
+                *target = Value::Object(Map::new());
             }
             for (key, patch) in patch {
                 if key == "*" {
-                    let all = here.as_object_mut().into_iter().flat_map(Map::values_mut);
-                    all.for_each(|own| merge(own, patch, names));
+                    let children = target.as_object_mut().into_iter().flat_map(Map::values_mut);
+                    children.for_each(|child| merge(child, patch, names));
                 } else {
-                    merge(&mut here[filled(key, names)], patch, names);
+                    merge(&mut target[fill_placeholders(key, names)], patch, names);
                 }
             }
         }
         Value::Array(patch) => {
-            if !here.is_array() {
-                *here = Value::Array(Vec::new());
+            if !target.is_array() {
+                *target = Value::Array(Vec::new());
             }
-            if let Value::Array(items) = here {
+            if let Value::Array(items) = target {
                 for item in patch {
-                    gain(items, item, names);
+                    add_item(items, item, names);
                 }
             }
         }
-        Value::String(text) => *here = filled(text, names).into(),
-        _ => *here = patch.clone(),
+        Value::String(text) => *target = fill_placeholders(text, names).into(),
+        _ => *target = patch.clone(),
     }
 }
 
 /// Appends an item to a list. An item under `first` is prepended instead, and an item with `rest` wraps the steps after the leading `work`.
-fn gain(items: &mut Vec<Value>, item: &Value, names: &Names<'_>) {
+fn add_item(items: &mut Vec<Value>, item: &Value, names: &Names<'_>) {
     let mut new = Value::Null;
     if let Some(item) = item.get("first") {
         merge(&mut new, item, names);
         return items.insert(0, new);
     }
     merge(&mut new, item, names);
-    // The first backend is what a cache or a lock was added for, so it takes the place of their placeholder.
+    // A cache or lock is added to wrap a backend, so the first backend call replaces its placeholder step.
     let is_backend = ["call", "read", "transaction"]
         .iter()
         .any(|key| new.get(key).is_some());

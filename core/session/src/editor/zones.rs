@@ -8,7 +8,7 @@ use netsplit_model::scenario::{Document, Node};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::{Design, refused};
+use super::{Design, edit_error};
 
 /// The availability zones that the editor offers for one node.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
@@ -23,16 +23,18 @@ impl Zones {
     /// The zone choices for `node`; `None` if the node does not exist or the document is invalid.
     pub fn of(document: &Document, node: &str) -> Option<Self> {
         let scenario = document.scenario().ok()?;
-        let own = zones(scenario.nodes.get(node)?);
-        let all: SortedSet<&String> = scenario.nodes.values().flat_map(zones).collect();
-        let region = own.first()?.split('/').next().unwrap_or_default();
+        let occupied = zones(scenario.nodes.get(node)?);
+        let design_zones: SortedSet<&String> = scenario.nodes.values().flat_map(zones).collect();
+        let region = occupied.first()?.split('/').next().unwrap_or_default();
         let mut letters = ('a'..='z').map(|letter| format!("{region}/{letter}"));
-        let next = letters.find(|name| !all.contains(name)).unwrap_or_default();
-        let all = all
+        let next = letters
+            .find(|name| !design_zones.contains(name))
+            .unwrap_or_default();
+        let choices = design_zones
             .into_iter()
-            .map(|zone| (zone.clone(), own.contains(zone)));
+            .map(|zone| (zone.clone(), occupied.contains(zone)));
         Some(Self {
-            all: all.collect(),
+            all: choices.collect(),
             next,
         })
     }
@@ -74,28 +76,28 @@ impl Design {
         self.kind(name)?;
         let scenario = self.document()?.scenario()?;
         let node = &scenario.nodes[name];
-        let mut own = zones(node).to_vec();
-        if own.iter().any(|one| one == zone) {
-            own.retain(|one| one != zone);
+        let mut occupied = zones(node).to_vec();
+        if occupied.iter().any(|existing| existing == zone) {
+            occupied.retain(|existing| existing != zone);
         } else {
-            own.truncate(initial_hosting(&scenario, name, node).processes() as usize - 1);
-            own.push(zone.to_owned());
+            occupied.truncate(initial_hosting(&scenario, name, node).processes() as usize - 1);
+            occupied.push(zone.to_owned());
         }
-        if own.is_empty() {
+        if occupied.is_empty() {
             let says = format!(
                 "{} needs at least one zone; add another zone before you remove this one",
                 self.label(name)
             );
-            return Err(refused(says));
+            return Err(edit_error(says));
         }
         let mut design = self.clone();
-        put(&mut design.value["nodes"][name], &node.write(), own);
-        design.tried()
+        write_zones(&mut design.value["nodes"][name], &node.write(), occupied);
+        design.validate_and_prune()
     }
 }
 
 /// Writes a node's zones to the key that its kind uses: `zones` of a nested section, `zones` or `zone`.
-fn put(node: &mut Value, whole: &Value, zones: Vec<String>) {
+fn write_zones(node: &mut Value, whole: &Value, zones: Vec<String>) {
     let mut parts = whole.as_object().into_iter().flatten();
     // The list is empty while the node's only zone is in `zone`.
     let listed = whole["zones"].as_array();

@@ -44,9 +44,9 @@ pub(super) struct View {
 /// The cached results that can serve a request.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Match {
-    /// Only those with the picture that the page shows.
+    /// Only results for the current cursor and figure.
     SameView,
-    /// Those with any picture: the numbers do not depend on it.
+    /// Results for any cursor and figure, which do not affect the metrics.
     AnyView,
 }
 

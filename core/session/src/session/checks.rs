@@ -27,28 +27,31 @@ pub struct Check<'a> {
 
 /// The SLOs, then the other verdicts. A self-check is listed only if it fails, or leaves an SLO inconclusive.
 pub fn checks(summary: &Summary) -> Vec<Check<'_>> {
-    let mut all = Vec::new();
+    let mut checks = Vec::new();
     for slo in &summary.objectives {
         let verdict = summary
             .verdicts
             .iter()
-            .find(|own| names_verdict(&slo.want, &own.id));
-        all.push(Check {
+            .find(|verdict| names_verdict(&slo.want, &verdict.id));
+        checks.push(Check {
             id: &slo.want,
             is_slo: true,
-            name: verdict.map_or_else(|| bound_name(&slo.want, summary), |own| own.name.clone()),
+            name: verdict.map_or_else(
+                || bound_name(&slo.want, summary),
+                |verdict| verdict.name.clone(),
+            ),
             holds: slo.holds,
             says: &slo.says,
-            evidence: verdict.and_then(|own| own.evidence.as_ref()),
+            evidence: verdict.and_then(|verdict| verdict.evidence.as_ref()),
             warnings: slo_warnings(summary, &slo.want).collect(),
         });
     }
     for verdict in &summary.verdicts {
-        if !all
+        if !checks
             .iter()
             .any(|slo| slo.is_slo && names_verdict(slo.id, &verdict.id))
         {
-            all.push(Check {
+            checks.push(Check {
                 id: &verdict.id,
                 is_slo: false,
                 name: verdict.name.clone(),
@@ -59,12 +62,12 @@ pub fn checks(summary: &Summary) -> Vec<Check<'_>> {
             });
         }
     }
-    all.retain(|check| {
+    checks.retain(|check| {
         !is_accounting(check.id)
             || check.holds == Holds::No
             || check.is_slo && check.holds == Holds::Undecided
     });
-    all
+    checks
 }
 
 impl Check<'_> {

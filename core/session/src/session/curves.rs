@@ -7,9 +7,9 @@ use netsplit_model::link::DEFAULT_SEED;
 use netsplit_model::scenario::{ControlState, Document, Editor};
 use serde::{Deserialize, Serialize};
 
-use super::calm::{default_controls, default_metrics, opening_controls};
 use super::checks::{Check, checks};
 use super::scale::Scale;
+use super::simple_view::{default_controls, default_metrics, opening_controls};
 use super::{Design, Intention};
 
 /// The results of the run at one position.
@@ -24,7 +24,7 @@ pub struct Point {
 }
 
 impl Point {
-    /// Reduces the results of a run.
+    /// Extracts the metrics and check outcomes of a run.
     pub fn of(summary: &Summary) -> Self {
         let checks = checks(summary);
         let failed = checks.iter().filter(|check| check.holds == Holds::No);
@@ -45,7 +45,7 @@ impl Point {
     pub fn metric(&self, id: &str) -> Option<&Option<f64>> {
         self.metrics
             .iter()
-            .find(|(own, _)| own == id)
+            .find(|(metric_id, _)| metric_id == id)
             .map(|(_, value)| value)
     }
 }
@@ -64,12 +64,12 @@ impl Curve {
     pub fn at(&self, text: &str) -> Option<&Point> {
         self.points
             .iter()
-            .find(|(own, _)| own == text)
+            .find(|(value, _)| value == text)
             .map(|(_, point)| point)
     }
 }
 
-/// The kind and the positions of a slider in the calm view. They include its default and the values that steps ask for.
+/// The kind and the positions of a slider in the simple view. They include its default and the values that steps ask for.
 pub fn coarse_scale(design: &Design, control: &ControlState) -> Option<(Kind, Scale)> {
     let Editor::Slider {
         kind,
@@ -82,11 +82,11 @@ pub fn coarse_scale(design: &Design, control: &ControlState) -> Option<(Kind, Sc
     else {
         return None;
     };
-    let asked = design
+    let step_values = design
         .try_settings()
         .iter()
         .filter(|setting| setting.name == control.name);
-    let texts = asked
+    let texts = step_values
         .map(|setting| &setting.value)
         .chain([&control.original]);
     let anchors: Vec<_> = texts.filter_map(|text| kind.parse(text).ok()).collect();

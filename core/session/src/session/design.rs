@@ -12,7 +12,7 @@ use netsplit_model::scenario::{
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::intention::as_linked_step;
+use super::edit_command::as_linked_step;
 use super::steps::{self, TrySetting};
 use super::{Documents, Outline};
 
@@ -45,7 +45,7 @@ pub struct Design {
     pub(crate) opening_figure: String,
     pub(crate) fault_starts: Vec<f64>,
     pub(crate) first_moment: f64,
-    /// True if the story states that moment.
+    /// True if the story sets the initial playback time.
     pub(crate) has_opening_time: bool,
 }
 
@@ -106,8 +106,8 @@ impl Design {
 
     /// Looks up a UI control by its URL parameter name: first among the scenario's controls, then among all `global` settings.
     pub fn control(&self, name: &str) -> Option<&ControlState> {
-        let mut all = self.controls.iter().chain(&self.global);
-        all.find(|control| control.name == name)
+        let mut controls = self.controls.iter().chain(&self.global);
+        controls.find(|control| control.name == name)
     }
 
     /// The `(name, [x, y])` centre of each manually positioned node, in diagram pixels, sorted by name.
@@ -249,14 +249,14 @@ impl Opened {
     /// If the link's original scenario is invalid.
     pub fn of(link: &Link) -> Result<Self, Issues> {
         let design = |document: &Document| Design::of(document, document.text(), &link.original);
-        let own = (
+        let current = (
             design(as_linked_step(link).as_ref().unwrap_or(&link.document))?,
             link.seed,
         );
         let baseline = netsplit_model::internal::reference_run(link);
         let (first, second) = match &baseline {
-            Some((document, seed)) => ((design(document)?, *seed), Some(own)),
-            None => (own, None),
+            Some((document, seed)) => ((design(document)?, *seed), Some(current)),
+            None => (current, None),
         };
         let scenario = link.document.scenario();
         let problems = link.problems.iter().map(ToString::to_string);

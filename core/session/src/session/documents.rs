@@ -9,7 +9,7 @@ use netsplit_engine::plan::Plan;
 use netsplit_model::scenario::Document;
 
 /// The cache size: the original, baseline A, and the scenario before and after a change.
-const KEPT: usize = 4;
+const CAPACITY: usize = 4;
 
 /// A cache of recently parsed scenario documents, keyed by their text.
 #[derive(Default, Debug)]
@@ -31,7 +31,7 @@ impl Documents {
     pub fn read(&self, text: &str) -> Result<Arc<Document>, Issues> {
         let mut kept = self.0.borrow_mut();
         let latest = match kept.iter().position(|entry| entry.text == text) {
-            Some(place) => kept.remove(place),
+            Some(index) => kept.remove(index),
             None => Entry {
                 text: text.to_owned(),
                 document: Arc::new(Document::parse(text)?),
@@ -39,7 +39,7 @@ impl Documents {
             },
         };
         kept.insert(0, latest);
-        kept.truncate(KEPT);
+        kept.truncate(CAPACITY);
         Ok(Arc::clone(&kept[0].document))
     }
 
@@ -73,7 +73,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_document_in_use_stays_and_others_go() {
+    fn the_least_recently_used_document_is_evicted() {
         let documents = Documents::default();
         let read = |title| {
             documents

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use super::Documents;
 use super::job::RunKey;
 use super::moves::Update;
-use super::past::Recordings;
+use super::recordings::Recordings;
 use crate::finding::{Brief, Finder, Question};
 
 /// Identifies a finding.
@@ -17,18 +17,18 @@ pub struct FindingKey {
     pub before: Option<u32>,
     /// The index of the run's design in a race.
     pub variant: Option<u32>,
-    /// The choices to respect.
+    /// The constraints that the page puts on the finding.
     pub brief: Brief,
 }
 
 /// A request for a finding. It replaces the previous one, and a new run cancels it.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct FindingRequest {
-    /// It returns with the answer.
+    /// Identifies the request, and is returned with the response.
     pub key: FindingKey,
     /// The scenario text and seed of the run on screen.
     pub run: (String, u32),
-    /// Those of the run that it is compared with.
+    /// The scenario text and seed of the run to compare with.
     pub before: Option<(String, u32)>,
 }
 
@@ -57,7 +57,7 @@ impl Explainer {
     pub(super) fn work(
         &mut self,
         events: u32,
-        past: &Recordings,
+        recordings: &Recordings,
         documents: &Documents,
     ) -> Option<Update> {
         let wanted = self.wanted.take()?;
@@ -74,9 +74,11 @@ impl Explainer {
         }
         let recorded = |side: usize| {
             let (text, seed) = runs[side].clone();
-            past.reuse(&RunKey::new(seed, text, documents))?.advance(0)
+            recordings
+                .reuse(&RunKey::new(seed, text, documents))?
+                .advance(0)
         };
-        let replay = past.replay(wanted.key.run)?;
+        let replay = recordings.replay(wanted.key.run)?;
         if let Some(finding) =
             self.finder
                 .advance(self.question.as_ref()?, events, replay, &recorded)

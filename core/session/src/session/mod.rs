@@ -8,22 +8,22 @@
 //! from a new one. [`Session::work`] lists the order in which the session does its work.
 
 mod cache;
-pub(crate) mod calm;
 pub(crate) mod checks;
 pub(crate) mod curves;
 mod design;
 mod documents;
+mod edit_command;
 pub(crate) mod explainer;
-mod intention;
 mod job;
 pub(crate) mod moves;
 mod outline;
-mod past;
 mod prefetch;
 pub(crate) mod race;
+mod recordings;
 mod request;
 pub(crate) mod scale;
 mod settings;
+pub(crate) mod simple_view;
 mod slow_motion;
 mod steps;
 #[cfg(test)]
@@ -34,7 +34,7 @@ use std::sync::Arc;
 
 pub use design::{Design, Opened, Source, WantedLink};
 pub use documents::Documents;
-pub use intention::{Amended, Intention};
+pub use edit_command::{Amended, Intention};
 pub use outline::{Offer, Outline};
 pub use prefetch::Hint;
 pub use request::{EarlyFrame, Reading, Request, Response};
@@ -56,8 +56,8 @@ use cache::{Cache, Match, RunResult, View};
 use explainer::Explainer;
 use job::{Job, RunKey};
 use moves::Update;
-use past::{Past, Recordings};
 use prefetch::Prefetcher;
+use recordings::{FinishedRun, Recordings};
 
 #[doc(hidden)]
 pub use {Request as Ask, Response as Answer, netsplit_base::panel::LogLine};
@@ -91,7 +91,7 @@ pub struct Counters {
 }
 
 /// Builds a response from a run's number and its explanation.
-type Answering = fn(u32, Explanation) -> Response;
+type ResponseBuilder = fn(u32, Explanation) -> Response;
 
 fn latency_only(run: u32, explanation: Explanation) -> Response {
     let why = explanation.latency;
@@ -120,15 +120,15 @@ pub struct Session {
     /// The run in progress.
     running: Option<Running>,
     /// The run of a scenario that was just changed. It advances while the change travels to the page and the request comes back.
-    ahead: Option<Job>,
+    speculative_run: Option<Job>,
     /// The last run, if its result came from the cache and its recording is missing.
     restoring: Option<Restoring>,
     /// The rerun that traces requests for an explanation, with its run number and the function that builds the response.
-    inquiry: Option<(u32, Box<Inquiry>, Answering)>,
+    inquiry: Option<(u32, Box<Inquiry>, ResponseBuilder)>,
     explainer: Explainer,
     prefetcher: Prefetcher,
     cache: Cache,
-    past: Recordings,
+    recordings: Recordings,
     ready: VecDeque<Reply>,
     updates: VecDeque<Update>,
     /// The page's last known cursor and figure. The figure is sent ahead of each result, which saves a slider one round trip.
@@ -198,14 +198,14 @@ impl Session {
                 let key = RunKey::new(seed, scenario, &self.documents);
                 self.start(run, key, at, Match::SameView);
             }
-            Request::Frames { run, at } => self.look(run, |past| {
-                let replay = past.replay();
+            Request::Frames { run, at } => self.query_run(run, |kept| {
+                let replay = kept.replay();
                 let frame = |at: &f64| replay.frame(Instant::from_secs(*at));
                 let frames = at.iter().map(frame).collect();
                 Response::Frames { run, frames }
             }),
-            Request::Step { run, at, forward } => self.look(run, |past| {
-                let replay = past.replay();
+            Request::Step { run, at, forward } => self.query_run(run, |kept| {
+                let replay = kept.replay();
                 let moment = replay.step(Instant::from_secs(at), forward);
                 Response::Stepped {
                     run,
@@ -218,41 +218,41 @@ impl Session {
                 at,
                 lines,
                 sought,
-            } => self.look(run, |past| {
-                let replay = past.replay();
+            } => self.query_run(run, |kept| {
+                let replay = kept.replay();
                 let lines = replay.log_of(Instant::from_secs(at), lines as usize, &sought);
                 Response::Log { run, lines }
             }),
             Request::Inspect { run, at, node } => {
-                self.look(run, |past| Response::Inspected {
+                self.query_run(run, |kept| Response::Inspected {
                     run,
                     node,
                     at,
-                    state_tables: past.replay().state_tables(Instant::from_secs(at), node),
+                    state_tables: kept.replay().state_tables(Instant::from_secs(at), node),
                 });
             }
             Request::Operations { run, wanted } => {
-                self.look(run, |Past { viewer, .. }| Response::Operations {
+                self.query_run(run, |FinishedRun { viewer, .. }| Response::Operations {
                     run,
                     operations: viewer.operations(&wanted),
                 });
             }
             Request::SpaceTime { run, wanted } => {
-                self.look(run, |Past { viewer, .. }| Response::SpaceTime {
+                self.query_run(run, |FinishedRun { viewer, .. }| Response::SpaceTime {
                     run,
                     diagram: viewer.space_time(&wanted),
                 });
             }
-            Request::Figure { run, at, id } => self.look(run, |past| past.figure(&id, at)),
+            Request::Figure { run, at, id } => self.query_run(run, |kept| kept.figure(&id, at)),
             Request::Read(reading) => {
                 self.prepare_next_run(&reading, reading.answer(&self.documents));
             }
-            Request::Why { run, wanted } => self.inquire(run, wanted, latency_only),
-            Request::Explain { run, wanted } => self.inquire(run, wanted, explained),
-            Request::Write { run, format } => self.look(run, |past| Response::Written {
+            Request::Why { run, wanted } => self.start_inquiry(run, wanted, latency_only),
+            Request::Explain { run, wanted } => self.start_inquiry(run, wanted, explained),
+            Request::Write { run, format } => self.query_run(run, |kept| Response::Written {
                 run,
                 format,
-                text: format.write(&past.whole()).map_err(|issue| issue.problem),
+                text: format.write(&kept.to_run()).map_err(|issue| issue.problem),
             }),
         }
     }
@@ -268,16 +268,16 @@ impl Session {
             let seed = other_seed.unwrap_or(*seed);
             let key = RunKey::new(seed, design.text().to_owned(), &self.documents);
             let is_cached = self.cache.get(&key, &self.view, Match::SameView).is_some();
-            self.ahead = if is_cached { None } else { self.job(key).ok() };
+            self.speculative_run = if is_cached { None } else { self.job(key).ok() };
         }
         self.ready.push_back(answer.into());
     }
 
     /// The job for a key, with all the work that has been done for it.
     fn job(&mut self, key: RunKey) -> Result<Job, Issues> {
-        let started = self.ahead.take_if(|job| job.key == key);
+        let started = self.speculative_run.take_if(|job| job.key == key);
         let started = started.or_else(|| self.prefetcher.take(&key));
-        if let Some(job) = self.past.reuse(&key).or(started) {
+        if let Some(job) = self.recordings.reuse(&key).or(started) {
             return Ok(job);
         }
         let plan = self.documents.plan(&key.scenario)?;
@@ -294,7 +294,7 @@ impl Session {
         self.explainer.cancel();
         // A node that is moved during a run does not restart it.
         if let Some(running) = self.running.take().filter(|running| running.job.key == key) {
-            self.ahead = Some(running.job);
+            self.speculative_run = Some(running.job);
         }
         self.view.at = Instant::from_secs(at);
         if let Some(result) = self.cache.get(&key, &self.view, wanted).cloned() {
@@ -325,21 +325,21 @@ impl Session {
                     .push_back(Response::Refused { run, issues }.into()),
             }
         }
-        self.ahead = None;
+        self.speculative_run = None;
     }
 
     /// Answers a request about a run, unless that run is no longer kept.
-    fn look(&mut self, run: u32, answer: impl FnOnce(&mut Past) -> Response) {
-        if let Some(past) = self.past.get(run) {
-            self.ready.push_back(answer(past).into());
+    fn query_run(&mut self, run: u32, answer: impl FnOnce(&mut FinishedRun) -> Response) {
+        if let Some(kept) = self.recordings.get(run) {
+            self.ready.push_back(answer(kept).into());
         }
     }
 
     /// Starts to rerun a kept run, to trace the selected requests.
-    fn inquire(&mut self, run: u32, wanted: WantedRequests, answering: Answering) {
-        self.inquiry = self.past.get(run).map(|past| {
-            let inquiry = Inquiry::new(&past.plan, &past.recording, past.key.seed, wanted);
-            (run, Box::new(inquiry), answering)
+    fn start_inquiry(&mut self, run: u32, wanted: WantedRequests, build_response: ResponseBuilder) {
+        self.inquiry = self.recordings.get(run).map(|kept| {
+            let inquiry = Inquiry::new(&kept.plan, &kept.recording, kept.key.seed, wanted);
+            (run, Box::new(inquiry), build_response)
         });
     }
 
@@ -357,8 +357,12 @@ impl Session {
         if let Some(reply) = self.next_reply() {
             return Some(reply);
         }
-        if let Some(ahead) = self.ahead.as_mut().filter(|job| !job.is_finished()) {
-            ahead.advance(events);
+        if let Some(speculative_run) = self
+            .speculative_run
+            .as_mut()
+            .filter(|job| !job.is_finished())
+        {
+            speculative_run.advance(events);
         } else if let Some(running) = self.running.take() {
             self.advance_run(running, events);
         } else if self.awaits_recording() {
@@ -368,8 +372,10 @@ impl Session {
         } else if !self.explainer.is_idle() && self.restoring.is_some() {
             self.restore(events);
         } else if !self.explainer.is_idle() {
-            self.updates
-                .extend(self.explainer.work(events, &self.past, &self.documents));
+            self.updates.extend(
+                self.explainer
+                    .work(events, &self.recordings, &self.documents),
+            );
         } else if !self.prefetcher.is_idle() {
             let (view, documents, cache) = (&self.view, &self.documents, &mut self.cache);
             let is_cached = self
@@ -417,12 +423,12 @@ impl Session {
         let figure = self.view.figure.clone();
         let view = View { at, figure };
         let result = RunResult::of(&job.plan, &recording, &view);
-        if past::is_reproducible(&recording) {
+        if recordings::is_reproducible(&recording) {
             self.cache.insert(job.key.clone(), result.clone());
         }
         self.ready.extend(held.map(Reply::from));
         self.ready.extend(result.replies(run, &view));
-        self.past.keep(run, job, recording);
+        self.recordings.keep(run, job, recording);
         self.restoring = None;
     }
 
@@ -437,7 +443,7 @@ impl Session {
             return;
         };
         if let Some(recording) = job.advance(events) {
-            self.past.keep(restoring.run, job, recording);
+            self.recordings.keep(restoring.run, job, recording);
             for request in restoring.requests {
                 self.handle(request);
             }
@@ -448,13 +454,15 @@ impl Session {
     }
 
     fn advance_inquiry(&mut self, events: u32) {
-        let Some((run, mut inquiry, answering)) = self.inquiry.take() else {
+        let Some((run, mut inquiry, build_response)) = self.inquiry.take() else {
             return;
         };
         if inquiry.advance(events) == Progress::Running {
-            self.inquiry = Some((run, inquiry, answering));
+            self.inquiry = Some((run, inquiry, build_response));
         } else {
-            self.look(run, |past| answering(run, inquiry.explain(&past.viewer)));
+            self.query_run(run, |kept| {
+                build_response(run, inquiry.explain(&kept.viewer))
+            });
         }
     }
 
@@ -484,7 +492,10 @@ impl Session {
     /// True if the UI is waiting for the pending work; false if that work is speculative or the session is idle.
     pub fn is_awaited(&self) -> bool {
         !self.ready.is_empty()
-            || self.ahead.as_ref().is_some_and(|job| !job.is_finished())
+            || self
+                .speculative_run
+                .as_ref()
+                .is_some_and(|job| !job.is_finished())
             || self.running.is_some()
             || self.awaits_recording()
             || self.inquiry.is_some()

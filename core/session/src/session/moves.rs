@@ -11,8 +11,8 @@ use super::job::RunKey;
 use super::{Amended, Design, Hint, Intention, Reading, Response, Session};
 use crate::finding::Finding;
 
-/// Milliseconds of work on a slider's run after which the page may move on: with a picture of that run, and without one.
-const PATIENCE: (f64, f64) = (500.0, 1000.0);
+/// Milliseconds that a slider's run may block the next move: with an early frame, and without.
+const MOVE_TIMEOUTS_MS: (f64, f64) = (500.0, 1000.0);
 
 /// An edit and its run in one request.
 ///
@@ -66,7 +66,7 @@ pub enum Update {
     Found(Box<(FindingKey, Finding)>),
 }
 
-/// The methods of a session that are no API.
+/// The session methods that are not part of the public API.
 pub trait PageSession {
     /// Applies an edit and starts its run.
     fn make_move(&mut self, request: &Move);
@@ -128,9 +128,9 @@ impl PageSession for Session {
         if let Some(running) = &mut self.running
             && elapsed
                 > if running.owes_early_frame {
-                    PATIENCE.1
+                    MOVE_TIMEOUTS_MS.1
                 } else {
-                    PATIENCE.0
+                    MOVE_TIMEOUTS_MS.0
                 }
         {
             self.ready.extend(running.held.take().map(Into::into));

@@ -97,17 +97,17 @@ impl Outline {
 }
 
 impl Offer {
-    fn of(one: &Try) -> Self {
+    fn of(step: &Try) -> Self {
         Self {
-            says: one.says.clone(),
-            answer: one.answer.clone(),
-            figure: one.figure.clone(),
-            acts: !one.set.is_empty()
-                || !one.shows.is_empty()
-                || one.at.is_some()
-                || one.figure.is_some(),
-            at: one.at.map(Span::as_secs),
-            shows: one.shows.clone(),
+            says: step.says.clone(),
+            answer: step.answer.clone(),
+            figure: step.figure.clone(),
+            acts: !step.set.is_empty()
+                || !step.shows.is_empty()
+                || step.at.is_some()
+                || step.figure.is_some(),
+            at: step.at.map(Span::as_secs),
+            shows: step.shows.clone(),
         }
     }
 }

@@ -1,6 +1,6 @@
 //! Speculative runs: while no request waits, the session fills its cache with the changes that the page expects next.
 //!
-//! The page hints at the positions around the slider that is hovered, focused or dragged, in the drag's direction first. The calm view
+//! The page hints at the positions around the slider that is hovered, focused or dragged, in the drag's direction first. The simple view
 //! then asks for the missing points of its curves, and gets each as an update. Prefetching advances in short slices, so any request takes priority, and a request for the position
 //! being prefetched continues that simulation.
 
@@ -105,7 +105,7 @@ impl Prefetcher {
         {
             self.follow(Hint::default());
         } else if job.events > EVENTS_PER_RUN {
-            // The rest of a curve may be lighter.
+            // Other positions of the curve may need fewer events.
         } else if let Some(recording) = job.advance(events) {
             let result = RunResult::of(&job.plan, &recording, view);
             updates.extend(self.point(&result.summary));

@@ -8,7 +8,7 @@ use super::checks::{Check, checks};
 /// The smallest gap between ratios that is worth showing: half a percentage point.
 const MIN_RATIO_GAP: f64 = 0.005;
 
-/// The same for other metrics, relative to the larger value.
+/// The smallest gap for other metrics, relative to the larger value.
 const MIN_RELATIVE_GAP: f64 = 0.1;
 
 /// The first metric in which the runs clearly differ, if any.

@@ -167,7 +167,7 @@ impl Reading {
                 original,
                 ..
             } => {
-                let amended = intention.carry_out(scenario, original, documents);
+                let amended = intention.execute(scenario, original, documents);
                 Response::Amended(amended.unwrap_or_else(Amended::Refused))
             }
             Self::Link { run, wanted } => Response::Linked {

@@ -23,7 +23,7 @@ pub struct Scale {
 impl Scale {
     /// A scale between two ends for values of this kind, in steps of that size if one is given.
     pub fn new(kind: Kind, (min, max): (f64, f64), logarithmic: bool, step: Option<f64>) -> Self {
-        let whole = matches!(kind, Kind::Count | Kind::Bytes);
+        let is_integer = matches!(kind, Kind::Count | Kind::Bytes);
         let logarithmic = logarithmic && min > 0.0 && step.is_none();
         let step = step.map(|step| step.max((max - min) / MAX_STEPS));
         let between = if let Some(step) = step.filter(|step| *step > 0.0) {
@@ -31,9 +31,9 @@ impl Scale {
             let value = |index: u32| round_decimal(min + step * f64::from(index));
             (1..=count).map(value).collect()
         } else if logarithmic {
-            ratios(min, max, whole)
+            ratios(min, max, is_integer)
         } else {
-            steps(min, max, whole)
+            steps(min, max, is_integer)
         };
         let inside = |value: &f64| *value > min * (1.0 + 1e-9) && *value < max * (1.0 - 1e-9);
         let mut values = vec![min];
@@ -57,7 +57,7 @@ impl Scale {
             .iter()
             .map(|value| f64::from(self.position(*value)))
             .collect();
-        // Equal steps of a linear scale stay equal, and its own are round already.
+        // Keep the steps of a linear scale equal. Its values are already round.
         let strides = [1, 2, 4, 5, 10, 20, 40, 50].into_iter();
         let stride = strides
             .min_by_key(|stride| (last / stride).abs_diff(COARSE_STEPS))
@@ -156,9 +156,9 @@ fn roughness(value: f64, unit: Option<f64>) -> usize {
 }
 
 /// Multiples of a round step.
-fn steps(min: f64, max: f64, whole: bool) -> Vec<f64> {
+fn steps(min: f64, max: f64, is_integer: bool) -> Vec<f64> {
     let step = round_step((max - min) / EQUAL_STEPS);
-    let step = if whole { step.max(1.0) } else { step };
+    let step = if is_integer { step.max(1.0) } else { step };
     let first = (min / step).floor() as i64;
     let last = (max / step).ceil() as i64;
     (first..=last)
@@ -167,7 +167,7 @@ fn steps(min: f64, max: f64, whole: bool) -> Vec<f64> {
 }
 
 /// Round numbers of each decade: tenths from 1 to 2, fifths to 5, halves to 10.
-fn ratios(min: f64, max: f64, whole: bool) -> Vec<f64> {
+fn ratios(min: f64, max: f64, is_integer: bool) -> Vec<f64> {
     let first = libm::log10(min).floor() as i32;
     let last = libm::log10(max).ceil() as i32;
     let mantissas = (10..20)
@@ -178,7 +178,7 @@ fn ratios(min: f64, max: f64, whole: bool) -> Vec<f64> {
         .map(|(decade, mantissa)| {
             round_decimal(f64::from(mantissa) * libm::exp10(f64::from(decade - 1)))
         })
-        .filter(|value| !whole || value.fract() == 0.0)
+        .filter(|value| !is_integer || value.fract() == 0.0)
         .collect()
 }
 
@@ -194,8 +194,8 @@ fn round_step(size: f64) -> f64 {
 /// Rounds to twelve significant digits to remove floating-point error.
 fn round_decimal(value: f64) -> f64 {
     // Powers of ten are exact up to this one, so the quotient is the float nearest to the decimal number.
-    const EXACT: f64 = 22.0;
-    let decimals = (11.0 - libm::log10(value.abs()).floor()).clamp(0.0, EXACT);
+    const MAX_EXACT_EXPONENT: f64 = 22.0;
+    let decimals = (11.0 - libm::log10(value.abs()).floor()).clamp(0.0, MAX_EXACT_EXPONENT);
     let power = (0..decimals as u32).fold(1.0, |power, _| power * 10.0);
     (value * power).round() / power
 }
@@ -206,8 +206,11 @@ mod tests {
 
     #[test]
     fn rounding_removes_floating_point_error() {
-        let dusty = [0.1 * 3.0, 0.0, 1.1 * 1e-7 * 3.0, -0.7 * 0.1, 1.1 * 1e14];
-        assert_eq!(dusty.map(round_decimal), [0.3, 0.0, 3.3e-7, -0.07, 1.1e14]);
+        let inexact = [0.1 * 3.0, 0.0, 1.1 * 1e-7 * 3.0, -0.7 * 0.1, 1.1 * 1e14];
+        assert_eq!(
+            inexact.map(round_decimal),
+            [0.3, 0.0, 3.3e-7, -0.07, 1.1e14]
+        );
     }
 
     #[test]
@@ -264,13 +267,16 @@ mod tests {
             ((10.0, 600.0), false, 137.0),
             ((0.001, 3600.0), true, 0.25),
         ] {
-            let all =
+            let coarse_values =
                 values(&Scale::new(Kind::Time, range, is_logarithmic, None).coarse(&[anchor]));
             assert!(
-                (18..=32).contains(&all.len()) && all.contains(&anchor),
-                "{all:?}"
+                (18..=32).contains(&coarse_values.len()) && coarse_values.contains(&anchor),
+                "{coarse_values:?}"
             );
-            assert_eq!((all[0], all[all.len() - 1]), range);
+            assert_eq!(
+                (coarse_values[0], coarse_values[coarse_values.len() - 1]),
+                range
+            );
         }
     }
 

@@ -29,7 +29,7 @@ pub(super) fn set(document: &mut Document, name: &str, text: &str) -> Result<(),
 ///
 /// Only the planner can check an SLO, so an invalid one is refused here instead of in the next run.
 fn set_slo(document: &mut Document, index: &str, text: &str) -> Result<(), Issues> {
-    let (mut all, text) = (
+    let (mut slos, text) = (
         document.value()["objectives"]
             .as_array()
             .cloned()
@@ -37,14 +37,14 @@ fn set_slo(document: &mut Document, index: &str, text: &str) -> Result<(), Issue
         text.trim(),
     );
     match index.parse::<usize>() {
-        Ok(index) if text.is_empty() && index < all.len() => drop(all.remove(index)),
-        Err(_) if index == "new" => all.push(text.into()),
+        Ok(index) if text.is_empty() && index < slos.len() => drop(slos.remove(index)),
+        Err(_) if index == "new" => slos.push(text.into()),
         _ => {
             document.set(&format!("objectives.{index}.want"), text.into())?;
             return runnable(&document.text()).map(drop);
         }
     }
-    document.set("objectives", all.into())?;
+    document.set("objectives", slos.into())?;
     runnable(&document.text()).map(drop)
 }
 
@@ -77,8 +77,8 @@ fn paths<'a>(scenario: &'a Scenario, name: &'a str) -> Vec<&'a str> {
         return vec![name];
     };
     let options = control.options.iter().flat_map(|option| option.set.keys());
-    let all = control.path.iter().chain(&control.also).chain(options);
-    all.map(String::as_str).collect()
+    let written_paths = control.path.iter().chain(&control.also).chain(options);
+    written_paths.map(String::as_str).collect()
 }
 
 /// The other keys of the objects that were added on the way to these paths.

@@ -28,7 +28,7 @@ const MIN_PACE: f64 = 2e-5;
 
 /// A time range that plays at a fraction of the chosen speed.
 #[derive(Clone, Copy, PartialEq, Debug)]
-struct Zone {
+struct SlowRange {
     from: f64,
     to: f64,
     factor: f64,
@@ -38,9 +38,9 @@ struct Zone {
 /// The playback speed factor over a run, which slows down around annotated events. Where slow-motion ranges overlap, the slowest applies.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct SpeedProfile {
-    cues: Vec<Zone>,
+    cues: Vec<SlowRange>,
     /// Consecutive ranges across a witness, which override those of the cues.
-    pace: Vec<Zone>,
+    pace: Vec<SlowRange>,
 }
 
 impl SpeedProfile {
@@ -66,14 +66,14 @@ impl SpeedProfile {
             let event = events.iter().find(|event| event.0 == at && event.1 > 0.0);
             if let Some(&(_, length)) = event {
                 to = at;
-                zones.push(Zone {
+                zones.push(SlowRange {
                     from: (at - LEAD_IN * length).max(0.0),
                     to: at + length,
                     factor: length / EVENT_SECONDS / normal,
                     is_event: true,
                 });
             }
-            zones.push(Zone {
+            zones.push(SlowRange {
                 from: at - CUE_MARGINS.0 * normal,
                 to,
                 factor: CUE_FACTOR,
@@ -92,7 +92,7 @@ impl SpeedProfile {
         let zones = instants.windows(2).map(|pair| {
             let ((from, start), (to, end)) = (pair[0], pair[1]);
             let speed = (to - from) / (end - start).max(0.01);
-            Zone {
+            SlowRange {
                 from,
                 to,
                 factor: speed.max(MIN_PACE) / Self::default_speed(duration),
@@ -132,7 +132,7 @@ impl SpeedProfile {
     /// The inclusive `(start, end)`, in seconds, of the slow-motion range around the event playing at time `at`; `None` if there is no
     /// such event. If several overlap, returns the last.
     pub fn event(&self, at: f64) -> Option<(f64, f64)> {
-        let is_here = |zone: &&Zone| zone.is_event && zone.from <= at && at <= zone.to;
+        let is_here = |zone: &&SlowRange| zone.is_event && zone.from <= at && at <= zone.to;
         let zone = self.cues.iter().rfind(is_here)?;
         Some((zone.from, zone.to))
     }

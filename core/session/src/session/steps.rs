@@ -48,17 +48,17 @@ pub struct TrySetting {
 }
 
 pub(super) fn settings(tries: &[Try], document: &Document, original: &Document) -> Vec<TrySetting> {
-    let mut all: Vec<TrySetting> = Vec::new();
-    for (index, one) in tries.iter().enumerate() {
+    let mut assignments: Vec<TrySetting> = Vec::new();
+    for (index, step) in tries.iter().enumerate() {
         let previous = tries[..index].last();
         let lesson = Lesson::of(document, index);
-        for (name, value) in &one.set {
-            let parameter = match all.iter().find(|earlier| earlier.name == *name) {
+        for (name, value) in &step.set {
+            let parameter = match assignments.iter().find(|earlier| earlier.name == *name) {
                 Some(earlier) => earlier.parameter.clone(),
                 None => changed_parameter(name, document, original),
             };
             let is_control = lesson.control.as_ref() == Some(name);
-            all.push(TrySetting {
+            assignments.push(TrySetting {
                 index: index as u32,
                 name: name.clone(),
                 value: text(value),
@@ -69,7 +69,7 @@ pub(super) fn settings(tries: &[Try], document: &Document, original: &Document) 
             });
         }
     }
-    all
+    assignments
 }
 
 fn text(value: &serde_json::Value) -> String {

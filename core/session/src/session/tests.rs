@@ -2,7 +2,7 @@ mod caching;
 mod editing;
 mod moves;
 
-use super::past::{KEPT, MEMORY};
+use super::recordings::{MAX_RECORDING_BYTES, MAX_RECORDINGS};
 use super::*;
 
 fn answer(session: &mut Session) -> Response {
@@ -14,7 +14,7 @@ fn answer(session: &mut Session) -> Response {
 }
 
 #[test]
-fn the_frame_of_a_run_is_that_of_its_moment() {
+fn a_run_returns_the_frame_at_the_requested_time() {
     let mut session = Session::new();
     for at in [0.0, 12.5, 29.9, 1e9] {
         session.ask(Request::Run {
@@ -69,9 +69,9 @@ fn is_kept(session: &mut Session, run: u32) -> bool {
 }
 
 #[test]
-fn the_last_runs_are_looked_at_by_their_numbers() {
+fn recent_runs_can_be_queried_by_id() {
     let mut session = Session::new();
-    let last = KEPT as u32 + 2;
+    let last = MAX_RECORDINGS as u32 + 2;
     for run in 1..=last {
         ask(&mut session, run, "5/s");
     }
@@ -81,46 +81,46 @@ fn the_last_runs_are_looked_at_by_their_numbers() {
     assert_eq!(kept, (3..=last).collect::<Vec<_>>());
     ask(&mut session, 5, "5/s");
     assert_eq!(
-        session.past.0.len(),
-        KEPT,
+        session.recordings.0.len(),
+        MAX_RECORDINGS,
         "a run that is made again replaces itself"
     );
 }
 
-fn asked(run: u32) -> Request {
+fn breakdown_request(run: u32) -> Request {
     let wanted = WantedRequests::Slowest;
     Request::Why { run, wanted }
 }
 
 #[test]
-fn a_run_is_made_again_to_say_why_it_was_slow() {
+fn a_latency_breakdown_reruns_the_simulation() {
     let mut session = Session::new();
     ask(&mut session, 1, "500/s");
-    session.ask(asked(1));
+    session.ask(breakdown_request(1));
     let Response::Why { run: 1, why } = answer(&mut session) else {
         panic!("the run is kept");
     };
     assert!(why.slow.requests > 0 && why.slow.mean >= why.usual.mean);
-    session.ask(asked(1));
+    session.ask(breakdown_request(1));
     ask(&mut session, 2, "5/s");
     assert!(session.is_idle(), "a newer run takes its place");
-    session.ask(asked(7));
+    session.ask(breakdown_request(7));
     assert!(session.is_idle(), "there was no such run");
 }
 
 #[test]
 fn the_runs_that_are_kept_take_bounded_memory() {
     let mut session = Session::new();
-    for run in 1..=KEPT as u32 {
+    for run in 1..=MAX_RECORDINGS as u32 {
         ask(&mut session, run, "100000/s");
     }
-    let memory = |past: &Past| past.recording.memory();
-    let all: u64 = session.past.0.iter().map(memory).sum();
-    assert!(all <= MEMORY, "{all}");
+    let memory = |finished_run: &FinishedRun| finished_run.recording.memory();
+    let total_bytes: u64 = session.recordings.0.iter().map(memory).sum();
+    assert!(total_bytes <= MAX_RECORDING_BYTES, "{total_bytes}");
     assert!(
-        (1..KEPT).contains(&session.past.0.len()),
+        (1..MAX_RECORDINGS).contains(&session.recordings.0.len()),
         "{}",
-        session.past.0.len()
+        session.recordings.0.len()
     );
     assert!(is_kept(&mut session, 6));
 }
@@ -166,7 +166,7 @@ fn a_changed_scenario_is_run_before_the_page_asks() {
 }
 
 #[test]
-fn a_run_that_was_begun_early_changes_no_answer() {
+fn a_speculative_run_changes_no_response() {
     let (_, changed) = amended();
     let other = changed.replace("20/s", "30/s");
     for (scenario, seed) in [(&changed, 1), (&changed, 2), (&other, 1)] {
@@ -177,7 +177,7 @@ fn a_run_that_was_begun_early_changes_no_answer() {
 }
 
 #[test]
-fn a_session_answers_what_is_inside_a_node() {
+fn inspecting_a_node_returns_its_state_tables() {
     let scenario = netsplit_model::presets::named("raft-partition")
         .unwrap()
         .document()

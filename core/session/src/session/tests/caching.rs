@@ -28,11 +28,11 @@ fn hint(rates: &[&str]) -> Hint {
 
 /// The replies that the page waits for.
 fn replies(session: &mut Session) -> Vec<Reply> {
-    let mut all = Vec::new();
+    let mut received = Vec::new();
     while session.is_awaited() {
-        all.extend(session.work(1000));
+        received.extend(session.work(1000));
     }
-    all
+    received
 }
 
 /// Moves the slider and requests the run, as the page does.
@@ -57,7 +57,7 @@ fn slide(session: &mut Session, run: u32, rate: &str) {
 /// The result of a move and the replies to later requests, as text because charts hold NaN.
 fn transcript(session: &mut Session) -> String {
     slide(session, 1, "20/s");
-    let mut all = replies(session);
+    let mut received = replies(session);
     let (run, at, forward) = (1, 12.0, true);
     for request in [
         Request::Frames { run, at: vec![at] },
@@ -78,13 +78,13 @@ fn transcript(session: &mut Session) -> String {
             run,
             format: Format::Edn,
         },
-        asked(run),
+        breakdown_request(run),
     ] {
         session.ask(request);
     }
-    all.extend(replies(session));
-    assert_eq!(all.len(), 8);
-    format!("{all:?}")
+    received.extend(replies(session));
+    assert_eq!(received.len(), 8);
+    format!("{received:?}")
 }
 
 #[test]

@@ -33,7 +33,7 @@ fn with(path: &str, value: Value) -> Value {
 
 fn design(before: &Value, intention: &Intention) -> Result<Design, Issues> {
     let text = before.to_string();
-    let amended = intention.carry_out(&text, &text, &Documents::default())?;
+    let amended = intention.execute(&text, &text, &Documents::default())?;
     Ok(amended.next_run().unwrap().0.clone())
 }
 
@@ -108,11 +108,12 @@ fn positions_change_no_result_and_need_no_simulation() {
         settle(&mut session);
     }
     assert_eq!(session.counters().hits, 1);
-    let past = &session.past.0;
-    assert_eq!(past.len(), 3);
+    let recordings = &session.recordings.0;
+    assert_eq!(recordings.len(), 3);
     assert!(
-        past.iter()
-            .all(|run| Arc::ptr_eq(&run.recording, &past[0].recording))
+        recordings
+            .iter()
+            .all(|run| Arc::ptr_eq(&run.recording, &recordings[0].recording))
     );
 }
 

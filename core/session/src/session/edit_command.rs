@@ -67,19 +67,19 @@ pub enum Amended {
 
 impl Intention {
     /// Applies the command, given the texts of the current and the original scenario. `Open` reads neither.
-    pub(super) fn carry_out(
+    pub(super) fn execute(
         &self,
         scenario: &str,
         original: &str,
         documents: &Documents,
     ) -> Result<Amended, Issues> {
-        let (now, then) = (|| documents.read(scenario), || documents.read(original));
+        let (now, read_original) = (|| documents.read(scenario), || documents.read(original));
         let planned = |document: Document, plan| {
             let text = document.text();
             let document = documents.keep(&text, document, plan)?;
-            // A value may be fine by itself and still not fit the rest.
+            // A value can be valid alone and still conflict with other settings.
             document.scenario()?;
-            let original = then()?;
+            let original = read_original()?;
             original.check_solution(&document)?;
             Design::of(&document, text, &original)
         };
@@ -98,8 +98,9 @@ impl Intention {
             Self::Set(..) | Self::Change(_) | Self::Intervene(..) | Self::Remove(_) => {
                 design(self.apply_to(&*now()?)?).map(Amended::Changed)
             }
-            Self::Try(place) => {
-                let act = |document: &mut Document| try_out(document, &*then()?, *place);
+            Self::Try(index) => {
+                let act =
+                    |document: &mut Document| apply_step(document, &*read_original()?, *index);
                 design(amend(&*now()?, act)?).map(Amended::Changed)
             }
             Self::Write(text) => {
@@ -130,14 +131,14 @@ impl Intention {
                 settings::drop_defaults(before, document, &[name]);
                 Ok(())
             }
-            Self::Change(all) => {
-                change(document, all)?;
-                let names: Vec<_> = all.iter().map(|(name, _)| name.as_str()).collect();
+            Self::Change(assignments) => {
+                change(document, assignments)?;
+                let names: Vec<_> = assignments.iter().map(|(name, _)| name.as_str()).collect();
                 settings::drop_defaults(before, document, &names);
                 Ok(())
             }
-            Self::Intervene(fault, at) => intervene(document, fault, *at),
-            Self::Remove(place) => remove_fault(document, *place),
+            Self::Intervene(fault, at) => inject_fault(document, fault, *at),
+            Self::Remove(index) => remove_fault(document, *index),
             Self::Open(_) | Self::Edit(_) | Self::Write(_) | Self::Try(_) | Self::Compare(..) => {
                 Ok(())
             }
@@ -169,18 +170,18 @@ impl Amended {
 }
 
 /// Applies a try's settings to the original scenario, so that earlier edits cannot change its result. Nodes keep their positions.
-fn try_out(document: &mut Document, original: &Document, place: u32) -> Result<(), Issues> {
+fn apply_step(document: &mut Document, original: &Document, index: u32) -> Result<(), Issues> {
     let scenario = document.scenario()?;
-    let one = scenario.story.tries.0.get(place as usize);
-    let one = one.ok_or_else(|| gone("story.tries", place))?;
-    if !one.set.is_empty() {
+    let step = scenario.story.tries.0.get(index as usize);
+    let step = step.ok_or_else(|| missing_item_error("story.tries", index))?;
+    if !step.set.is_empty() {
         let positions = document.get(POSITIONS).and_then(Value::as_object).cloned();
-        *document = changed(original, &one.set)?;
+        *document = changed(original, &step.set)?;
         // The same settings, made by hand, give the same text.
         settings::drop_defaults(
             original,
             document,
-            &one.set.keys().map(String::as_str).collect::<Vec<_>>(),
+            &step.set.keys().map(String::as_str).collect::<Vec<_>>(),
         );
         if let Some(mut positions) = positions {
             positions.retain(|name, _| document.value()["nodes"].get(name).is_some());
@@ -190,17 +191,17 @@ fn try_out(document: &mut Document, original: &Document, place: u32) -> Result<(
     Ok(())
 }
 
-/// The scenario of a link in the words of its step, if both mean the same. The page compares scenarios by their text.
+/// The scenario text of the link's step, if it is equivalent to the link's scenario. The page compares scenarios by text.
 pub(super) fn as_linked_step(link: &Link) -> Option<Document> {
     let (index, _) = linked_step(link)?;
     let stepped = amend(&link.document, |document| {
-        try_out(document, &link.original, index)
+        apply_step(document, &link.original, index)
     })
     .ok()?;
     (stepped.scenario() == link.document.scenario()).then_some(stepped)
 }
 
-fn intervene(document: &mut Document, fault: &str, at: f64) -> Result<(), Issues> {
+fn inject_fault(document: &mut Document, fault: &str, at: f64) -> Result<(), Issues> {
     let mut fault = read_json(fault.as_bytes())?;
     if let Value::Object(fault) = &mut fault {
         fault.insert("at".to_owned(), Span::from_secs(at).to_string().into());
@@ -209,17 +210,19 @@ fn intervene(document: &mut Document, fault: &str, at: f64) -> Result<(), Issues
     Ok(())
 }
 
-fn remove_fault(document: &mut Document, place: u32) -> Result<(), Issues> {
+fn remove_fault(document: &mut Document, index: u32) -> Result<(), Issues> {
     let faults = document.get("faults").and_then(Value::as_array);
-    let faults = faults.filter(|faults| (place as usize) < faults.len());
-    let mut faults = faults.ok_or_else(|| gone("faults", place))?.clone();
-    faults.remove(place as usize);
+    let faults = faults.filter(|faults| (index as usize) < faults.len());
+    let mut faults = faults
+        .ok_or_else(|| missing_item_error("faults", index))?
+        .clone();
+    faults.remove(index as usize);
     Ok(document.set("faults", faults.into())?)
 }
 
-fn gone(list: &str, place: u32) -> Issue {
+fn missing_item_error(list: &str, index: u32) -> Issue {
     Issue {
-        path: format!("{list}.{place}"),
+        path: format!("{list}.{index}"),
         problem: "this item no longer exists".to_owned(),
     }
 }

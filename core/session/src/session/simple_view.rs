@@ -1,4 +1,4 @@
-//! What the calm view shows of a design, unless its link decides: the controls and the metrics.
+//! The default controls and metrics of the simple view. A link can override them.
 
 use netsplit_base::summary::{Metric, Summary};
 use netsplit_model::scenario::{ControlState, Editor, StandardSlider};
@@ -6,17 +6,17 @@ use netsplit_model::scenario::{ControlState, Editor, StandardSlider};
 use super::Design;
 
 /// The sliders for latency and failures fill the list of controls up to this length.
-const CONTROLS: usize = 3;
+const DEFAULT_CONTROL_COUNT: usize = 3;
 
-const METRICS: usize = 2;
+const DEFAULT_METRIC_COUNT: usize = 2;
 
 /// The scenario's `question`; empty if it has none.
 pub fn question(design: &Design) -> &str {
     &design.question
 }
 
-/// The id of the figure that the calm view opens with.
-pub fn calm_figure(design: &Design) -> &str {
+/// The id of the figure that the simple view opens with.
+pub fn simple_figure(design: &Design) -> &str {
     &design.opening_figure
 }
 
@@ -27,13 +27,13 @@ pub fn is_slider(control: &ControlState) -> bool {
 
 /// The scenario's controls, then the standard sliders that none of them replaces.
 pub fn all_controls(design: &Design) -> Vec<&ControlState> {
-    let mut all: Vec<_> = design.controls.iter().collect();
+    let mut controls: Vec<_> = design.controls.iter().collect();
     for control in &design.standard {
-        if all.iter().all(|one| one.name != control.name) {
-            all.push(control);
+        if controls.iter().all(|listed| listed.name != control.name) {
+            controls.push(control);
         }
     }
-    all
+    controls
 }
 
 /// Controls by name, each once. `global.latency` names the scenario's own slider where that replaces the standard one.
@@ -41,11 +41,14 @@ pub fn named_controls<'a>(design: &'a Design, names: &[String]) -> Vec<&'a Contr
     let mut found = Vec::new();
     for name in names {
         let slot = name.strip_prefix("global.");
-        let is_named = |one: &&ControlState| {
-            one.name == *name || one.standard.is_some_and(|own| Some(own.word()) == slot)
+        let is_named = |control: &&ControlState| {
+            control.name == *name
+                || control
+                    .standard
+                    .is_some_and(|slider| Some(slider.word()) == slot)
         };
         let control = all_controls(design).into_iter().find(is_named);
-        found.extend(control.filter(|one| !found.contains(one)));
+        found.extend(control.filter(|control| !found.contains(control)));
     }
     found
 }
@@ -63,26 +66,27 @@ pub fn opening_controls(design: &Design, count: usize) -> Vec<&ControlState> {
 /// Adds the sliders for latency and packet loss to fewer than three controls. The error rate stands in for one that is there already.
 pub fn default_controls<'a>(
     design: &'a Design,
-    mut own: Vec<&'a ControlState>,
+    mut controls: Vec<&'a ControlState>,
 ) -> Vec<&'a ControlState> {
-    if own.len() >= CONTROLS {
-        return own;
+    if controls.len() >= DEFAULT_CONTROL_COUNT {
+        return controls;
     }
     for slot in [
         StandardSlider::Latency,
         StandardSlider::Loss,
         StandardSlider::Errors,
     ] {
-        let has_room = slot != StandardSlider::Errors || own.len() < CONTROLS;
+        let has_room = slot != StandardSlider::Errors || controls.len() < DEFAULT_CONTROL_COUNT;
         let slider = design
             .standard
             .iter()
-            .find(|one| one.standard == Some(slot));
-        let slider =
-            slider.filter(|slider| has_room && own.iter().all(|one| one.name != slider.name));
-        own.extend(slider);
+            .find(|candidate| candidate.standard == Some(slot));
+        let slider = slider.filter(|slider| {
+            has_room && controls.iter().all(|control| control.name != slider.name)
+        });
+        controls.extend(slider);
     }
-    own
+    controls
 }
 
 /// Two metrics: those of `preferred` that the run has, then any with a value.
@@ -91,13 +95,16 @@ pub fn default_metrics<'a>(summary: &'a Summary, preferred: &[String]) -> Vec<&'
         .iter()
         .map(String::as_str)
         .chain(["availability", "p99"]);
-    let measured = summary.metrics.iter().filter(|one| one.value.is_some());
+    let measured = summary
+        .metrics
+        .iter()
+        .filter(|metric| metric.value.is_some());
     let mut shown: Vec<&Metric> = Vec::new();
     for metric in preferred
         .filter_map(|id| summary.metric(id))
         .chain(measured)
     {
-        if shown.len() < METRICS && shown.iter().all(|one| one.id != metric.id) {
+        if shown.len() < DEFAULT_METRIC_COUNT && shown.iter().all(|listed| listed.id != metric.id) {
             shown.push(metric);
         }
     }

@@ -24,7 +24,7 @@ impl Design {
             return Ok(self);
         }
         self.value = document.value().clone();
-        self.tried()
+        self.validate_and_prune()
     }
 
     /// Only writes start a transaction, so a client without a mix sends writes once it reaches an orchestrator.
@@ -41,7 +41,7 @@ impl Design {
         for client in callers.iter().filter(|name| !earlier.contains(name)) {
             self.value["workload"][client]["mix"]["reads"] = "0%".into();
         }
-        self.tried()
+        self.validate_and_prune()
     }
 
     /// The orchestrators, and the nodes that call them directly or through others.

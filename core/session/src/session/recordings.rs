@@ -16,13 +16,13 @@ use super::Response;
 use super::job::{Job, RunKey};
 
 /// The most recordings that a session keeps.
-pub(super) const KEPT: usize = 8;
+pub(super) const MAX_RECORDINGS: usize = 8;
 
 /// The memory limit of all kept recordings, in bytes. The latest recording is kept even if it exceeds the limit.
-pub(super) const MEMORY: u64 = 96_000_000;
+pub(super) const MAX_RECORDING_BYTES: u64 = 96_000_000;
 
 /// A run that has ended, with its replay and its viewer.
-pub(super) struct Past {
+pub(super) struct FinishedRun {
     run: u32,
     pub(super) key: RunKey,
     pub(super) plan: Arc<Plan>,
@@ -32,7 +32,7 @@ pub(super) struct Past {
     pub(super) viewer: Viewer,
 }
 
-impl Past {
+impl FinishedRun {
     pub(super) fn replay(&self) -> &Replay {
         let (plan, recording) = (&self.plan, &self.recording);
         self.replay
@@ -51,7 +51,7 @@ impl Past {
     }
 
     /// The complete run, with its summary recomputed.
-    pub(super) fn whole(&self) -> Run {
+    pub(super) fn to_run(&self) -> Run {
         let (plan, recording) = (Arc::clone(&self.plan), Arc::clone(&self.recording));
         let summary = experiment::judge(&plan, &recording);
         Run {
@@ -62,39 +62,46 @@ impl Past {
     }
 }
 
-/// False if the clock ended the run, so that another run of the same key may differ.
+/// False if the wall-clock limit truncated the run, so that repeating it may give another result.
 pub(super) fn is_reproducible(recording: &Recording) -> bool {
     recording.truncated != Some(Budget::Time)
 }
 
 /// The most recent runs, the last one at the back.
 #[derive(Default)]
-pub(super) struct Recordings(pub(super) VecDeque<Past>);
+pub(super) struct Recordings(pub(super) VecDeque<FinishedRun>);
 
 impl Recordings {
-    pub(super) fn get(&mut self, run: u32) -> Option<&mut Past> {
-        self.0.iter_mut().rfind(|past| past.run == run)
+    pub(super) fn get(&mut self, run: u32) -> Option<&mut FinishedRun> {
+        self.0
+            .iter_mut()
+            .rfind(|finished_run| finished_run.run == run)
     }
 
     pub(super) fn replay(&self, run: u32) -> Option<&Replay> {
         self.0
             .iter()
-            .rfind(|past| past.run == run)
-            .map(Past::replay)
+            .rfind(|finished_run| finished_run.run == run)
+            .map(FinishedRun::replay)
     }
 
     /// A finished job for a key whose recording is still kept.
     pub(super) fn reuse(&self, key: &RunKey) -> Option<Job> {
-        let matches = |past: &&Past| past.key == *key && is_reproducible(&past.recording);
-        let past = self.0.iter().rfind(matches)?;
-        let (plan, recording) = (Arc::clone(&past.plan), Arc::clone(&past.recording));
+        let matches = |finished_run: &&FinishedRun| {
+            finished_run.key == *key && is_reproducible(&finished_run.recording)
+        };
+        let finished_run = self.0.iter().rfind(matches)?;
+        let (plan, recording) = (
+            Arc::clone(&finished_run.plan),
+            Arc::clone(&finished_run.recording),
+        );
         Some(Job::finished(key.clone(), plan, recording))
     }
 
     /// Keeps a run, in place of an older one with the same number, and drops the oldest runs beyond the limits.
     pub(super) fn keep(&mut self, run: u32, job: Job, recording: Arc<Recording>) {
         self.0.retain(|other| other.run != run);
-        self.0.push_back(Past {
+        self.0.push_back(FinishedRun {
             run,
             key: job.key,
             plan: Arc::clone(&job.plan),
@@ -102,9 +109,9 @@ impl Recordings {
             replay: OnceCell::new(),
             viewer: Viewer::new(job.plan, recording),
         });
-        let memory = |past: &Past| past.recording.memory();
-        while self.0.len() > KEPT
-            || self.0.len() > 1 && self.0.iter().map(memory).sum::<u64>() > MEMORY
+        let memory = |finished_run: &FinishedRun| finished_run.recording.memory();
+        while self.0.len() > MAX_RECORDINGS
+            || self.0.len() > 1 && self.0.iter().map(memory).sum::<u64>() > MAX_RECORDING_BYTES
         {
             self.0.pop_front();
         }
