@@ -61,7 +61,7 @@
   /** Until the simulator has drawn, shows the lab's moving poster, unless the link changes the run or its picture. */
   const showPoster = () => {
     if (![...asked.keys()].every((name) => /^(lab|e|embed|theme|controls|tiles)$/.test(name))) return;
-    if (lab.startsWith("challenge-")) return;
+    if (root.dataset.noPoster?.split(" ").includes(lab)) return;
     const isHome = !location.search && !/\/labs\/[^/]+\/(index\.html)?$/.test(location.pathname);
     const still = matchMedia("(prefers-reduced-motion: reduce)").matches ? "#still" : "";
     const src = address(`./posters/${lab}${isHome ? ".home" : ""}${innerWidth <= 540 ? ".narrow" : ""}.svg${still}`);

@@ -12,10 +12,11 @@ pub(crate) fn labs() -> Result<Vec<Lab>, String> {
     let program = env::current_exe().map_err(|cause| cause.to_string())?;
     let built = fs::metadata(&program).and_then(|file| file.modified());
     let build = format!("{:?}", built.map_err(|cause| cause.to_string())?);
-    let all = &[presets::all(), presets::challenges()].concat();
-    let snapshots = cached(&program.with_extension("labs"), &build, all)?;
-    let labs = all.iter().zip(snapshots);
-    labs.map(|(preset, own)| Lab::new(preset, own)).collect()
+    let scenarios = &[presets::all(), presets::challenges()].concat();
+    let snapshots = cached(&program.with_extension("labs"), &build, scenarios)?;
+    let labs = scenarios.iter().zip(snapshots);
+    labs.map(|(preset, snapshot)| Lab::new(preset, snapshot))
+        .collect()
 }
 
 fn cached(file: &Path, build: &str, presets: &[Preset]) -> Result<Vec<Snapshot>, String> {
@@ -41,8 +42,9 @@ mod tests {
         let file = env::temp_dir().join(format!("netsplit-{}.labs", std::process::id()));
         let lab = presets::first();
         let pictures = |build, presets: &[Preset]| -> Vec<String> {
-            let all = cached(&file, build, presets).unwrap().into_iter();
-            all.map(|own| Lab::new(&lab, own).unwrap().picture(WIDE))
+            let snapshots = cached(&file, build, presets).unwrap().into_iter();
+            snapshots
+                .map(|snapshot| Lab::new(&lab, snapshot).unwrap().picture(WIDE))
                 .collect()
         };
         let simulated = pictures("one", &[lab]);

@@ -33,8 +33,9 @@ pub(crate) fn write(folder: &Path) -> Result<(), String> {
         let threads: Vec<_> = (0..thread::available_parallelism().map_or(1, usize::from))
             .map(|_| scope.spawn(work))
             .collect();
-        threads.into_iter().try_for_each(|own| {
-            own.join()
+        threads.into_iter().try_for_each(|worker| {
+            worker
+                .join()
                 .map_err(|_| "a run of a curve panicked".to_owned())?
         })
     })

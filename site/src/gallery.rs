@@ -3,10 +3,10 @@
 use netsplit_core::presets::{LEARNING_PATHS, LearningPath, family_title};
 
 use crate::lab::{Lab, WIDE};
-use crate::markup::{About, escaped, first_sentence, plain};
+use crate::markup::{PageInfo, escaped, first_sentence, plain};
 use crate::search::{self, Entry};
 
-const ABOUT: About<'_> = About {
+const PAGE_INFO: PageInfo<'_> = PageInfo {
     folder: "labs/",
     title: "Labs",
     says: "Each lab simulates one distributed system in your browser. Break it, drag a slider, and see why it fails.",
@@ -23,10 +23,12 @@ pub(crate) const FEATURED: [&str; 4] = [
 /// The page: the featured labs, the learning paths, then the labs by family.
 pub(crate) fn page(labs: &[Lab]) -> String {
     let paths = LEARNING_PATHS.iter();
-    let paths: String = paths.map(|one| path(one, labs)).collect();
-    let families = labs.chunk_by(|one, other| one.listed.family == other.listed.family);
+    let paths: String = paths
+        .map(|learning_path| path(learning_path, labs))
+        .collect();
+    let families = labs.chunk_by(|lab, next| lab.listed.family == next.listed.family);
     let sections: String = families.map(section).collect();
-    let search = search::form("../", ABOUT.folder, "Search the labs", "cards");
+    let search = search::form("../", PAGE_INFO.folder, "Search the labs", "cards");
     let featured = FEATURED.iter();
     let featured = featured.filter_map(|id| labs.iter().find(|lab| lab.listed.id == *id));
     let featured: String = featured.map(feature).collect();
@@ -41,7 +43,7 @@ pub(crate) fn page(labs: &[Lab]) -> String {
     <script type="module" src="../progress.js"></script>
 "#
     );
-    plain(&ABOUT, &body)
+    plain(&PAGE_INFO, &body)
 }
 
 /// The search index of the labs.

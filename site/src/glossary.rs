@@ -1,19 +1,19 @@
-//! Words of the field, explained: a page to be read, and the file that the page of the labs takes them from.
+//! The glossary: a static page, and the JSON file for the tooltips in labs.
 
 use serde::Deserialize;
 
-use crate::markup::{About, escaped, plain};
+use crate::markup::{PageInfo, escaped, plain};
 
-/// The glossary, as the page of the labs fetches it.
+/// The glossary as JSON.
 pub(crate) const TEXT: &str = include_str!("../glossary.json");
 
-const ABOUT: About<'_> = About {
+const PAGE_INFO: PageInfo<'_> = PageInfo {
     folder: "glossary/",
     title: "Glossary",
     says: "Short definitions of distributed systems terms, each with a lab that demonstrates it.",
 };
 
-/// A word of the field.
+/// A glossary entry.
 #[derive(Deserialize)]
 struct Term {
     word: String,
@@ -21,14 +21,17 @@ struct Term {
     lab: String,
 }
 
-/// The page.
+/// Renders the glossary page.
 ///
 /// # Errors
-/// A sentence, if the glossary cannot be read.
+/// If the glossary cannot be read.
 pub(crate) fn page() -> Result<String, String> {
     let terms: Vec<Term> = serde_json::from_str(TEXT).map_err(|cause| cause.to_string())?;
     let entries: String = terms.iter().map(entry).collect();
-    Ok(plain(&ABOUT, &format!("    <dl>\n{entries}    </dl>\n")))
+    Ok(plain(
+        &PAGE_INFO,
+        &format!("    <dl>\n{entries}    </dl>\n"),
+    ))
 }
 
 fn entry(term: &Term) -> String {
@@ -47,10 +50,10 @@ mod tests {
     use netsplit_core::presets;
 
     #[test]
-    fn every_word_has_its_place_and_a_lab() {
+    fn glossary_terms_are_sorted_and_link_to_labs() {
         let terms: Vec<Term> = serde_json::from_str(TEXT).unwrap();
         let names: Vec<_> = terms.iter().map(|term| term.word.to_lowercase()).collect();
-        assert!(names.is_sorted_by(|one, next| one < next), "{names:?}");
+        assert!(names.is_sorted_by(|name, next| name < next), "{names:?}");
         for term in &terms {
             let mut labs = presets::all().iter();
             assert!(

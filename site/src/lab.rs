@@ -1,4 +1,4 @@
-//! A lab, run natively: what it says, and its figure at the moment at which the page opens it.
+//! Runs a lab at build time, to render its text and its opening figure.
 
 use std::sync::Arc;
 
@@ -24,14 +24,13 @@ pub(crate) const WIDE: (f64, f64) = (680.0, 300.0);
 /// The size of `labs/<id>.narrow.svg`.
 pub(crate) const NARROW: (f64, f64) = (340.0, 280.0);
 
-/// A lab, ready to be told and drawn.
+/// A simulated lab, ready to be rendered.
 pub(crate) struct Lab {
-    /// Its entry in lists.
+    /// The lab's entry in the gallery index.
     pub(crate) listed: Listed,
-    /// Its scenario as JSON.
+    /// The scenario as JSON.
     pub(crate) text: &'static str,
     pub(crate) question: String,
-    /// Its scenario.
     pub(crate) scenario: Arc<Scenario>,
     topology: Topology,
     positions: Vec<(String, [f64; 2])>,
@@ -48,14 +47,14 @@ impl Snapshot {
     /// Runs a preset.
     ///
     /// # Errors
-    /// A sentence, if the preset is refused.
+    /// If the preset is refused.
     pub(crate) fn of(preset: &Preset) -> Result<Self, String> {
         let document = preset.document();
-        let said = |issues| format!("{}: {issues}", preset.id);
-        let scenario = document.scenario().map_err(said)?;
-        let run = experiment::run(&document, DEFAULT_SEED).map_err(said)?;
+        let describe_error = |issues| format!("{}: {issues}", preset.id);
+        let scenario = document.scenario().map_err(describe_error)?;
+        let run = experiment::run(&document, DEFAULT_SEED).map_err(describe_error)?;
         let clip = Finding::of(&document, &run, &Brief::default())
-            .map_err(said)?
+            .map_err(describe_error)?
             .clip;
         let at = Instant::from_secs(clip.still);
         let frame = Replay::first_frame(&run.plan, &run.recording, at);
@@ -111,7 +110,7 @@ impl Lab {
         })
     }
 
-    /// Its diagram, for wide places or for narrow ones.
+    /// The architecture diagram, laid out horizontally or vertically.
     pub(crate) fn scene(&self, direction: Direction) -> Scene {
         let layout = Layout::with_positions(&self.topology, direction, &self.positions);
         diagram::draw(&self.topology, &layout, &self.frame, &Marks::default())
@@ -155,7 +154,7 @@ mod tests {
     use super::*;
 
     /// Widths of the diagram's card on screens of 1440, 1024 and 390 pixels.
-    const CARDS: [(Direction, f64); 3] = [
+    const CARD_WIDTHS: [(Direction, f64); 3] = [
         (Direction::Across, 856.0),
         (Direction::Across, 706.0),
         (Direction::Down, 364.0),
@@ -186,7 +185,7 @@ mod tests {
         let mut shrunk = Vec::new();
         for preset in netsplit_core::presets::all() {
             let plan = experiment::plan(&preset.document()).unwrap();
-            for (direction, card) in CARDS {
+            for (direction, card) in CARD_WIDTHS {
                 let Layout { width, .. } = Layout::within(&plan.shape.topology, direction, card);
                 if width > card + 1.0 {
                     shrunk.push(format!("{}: {width:.0} in {card}", preset.id));

@@ -1,11 +1,11 @@
-//! Writes what is known of the site before anybody visits it, into the folder of the site that Trunk has built.
+//! Generates the site's static pages and data, in the folder that Trunk has built.
 //!
 //! ```text
-//! index.html            the first lab, told and drawn before the program is there
+//! index.html            the first lab, pre-rendered for display before the WebAssembly loads
 //! labs/index.json       the list of labs, for the gallery of the page
-//! labs/index.html       the same, to be read without the program
-//! reference/            all that a scenario may say: a page, and the schema for editors of JSON
-//! glossary/             words of the field: a page, and the file that the page of the labs takes them from
+//! labs/index.html       the gallery as a static page
+//! reference/            the scenario reference and its JSON Schema
+//! glossary/             the glossary page, and its terms as JSON
 //! labs/<id>.json        the scenario of a lab or a challenge, which the page fetches
 //! labs/<id>.e<n>.json   an earlier revision of it, for links from engine n or older
 //! labs/<id>.svg         its figure, for embeds and the gallery; also <id>.narrow.svg
@@ -95,9 +95,9 @@ fn write_manual(folder: &Path) -> Result<(), String> {
 
 fn write_labs(folder: &Path, template: &Path, site: &SiteUrl) -> Result<(), String> {
     let pages = cache::labs()?;
-    let labs = &pages[..presets::all().len()];
+    let (labs, challenges) = pages.split_at(presets::all().len());
     let index = folder.join("index.html");
-    let template = read(template)?;
+    let template = page::mark_without_poster(&read(template)?, challenges);
     save(&index, page::first(&template, &labs[0], site)?)?;
     posters::write(&folder.join("posters"), labs)?;
     let bundle = folder.join("labs.json");
@@ -132,8 +132,8 @@ fn write_labs(folder: &Path, template: &Path, site: &SiteUrl) -> Result<(), Stri
         revisions.push((file, text));
     }
     let texts: Vec<_> = labs.iter().map(|lab| (&lab.listed.id, lab.text)).collect();
-    let all = serde_json::json!({ "labs": texts, "revisions": revisions });
-    save(&bundle, all.to_string())
+    let catalog = serde_json::json!({ "labs": texts, "revisions": revisions });
+    save(&bundle, catalog.to_string())
 }
 
 fn json(value: &impl serde::Serialize) -> Result<String, String> {
@@ -145,8 +145,8 @@ fn read(file: &Path) -> Result<String, String> {
 }
 
 fn save(file: &Path, content: impl AsRef<[u8]>) -> Result<(), String> {
-    let said = |cause| format!("{}: {cause}", file.display());
+    let describe_error = |cause| format!("{}: {cause}", file.display());
     let folder = file.parent().unwrap_or(file);
-    fs::create_dir_all(folder).map_err(said)?;
-    fs::write(file, content).map_err(said)
+    fs::create_dir_all(folder).map_err(describe_error)?;
+    fs::write(file, content).map_err(describe_error)
 }

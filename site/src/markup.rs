@@ -1,12 +1,11 @@
-//! Text in markup, and pages that are read without the program.
+//! HTML escaping, and the shared layout of static pages.
 
-/// Subject of a page.
-pub(crate) struct About<'a> {
+/// The location and metadata of a static page.
+pub(crate) struct PageInfo<'a> {
     /// Its folder, relative to the site root, with a trailing slash.
     pub(crate) folder: &'a str,
-    /// Its title.
     pub(crate) title: &'a str,
-    /// The subject in a sentence or two.
+    /// The page's description, in a sentence or two.
     pub(crate) says: &'a str,
 }
 
@@ -43,7 +42,7 @@ pub(crate) fn navigation(folder: &str) -> String {
 }
 
 /// A static page that opens with its title and summary.
-pub(crate) fn plain(about: &About<'_>, body: &str) -> String {
+pub(crate) fn plain(about: &PageInfo<'_>, body: &str) -> String {
     let (title, says) = (escaped(about.title), escaped(about.says));
     let main = format!(
         "  <main>\n    <h1>{title}</h1>\n    <p class=\"lead\">{says}</p>\n{body}  </main>\n"
@@ -52,7 +51,7 @@ pub(crate) fn plain(about: &About<'_>, body: &str) -> String {
 }
 
 /// A static page: metadata, the navigation bar, then `body`.
-pub(crate) fn document(about: &About<'_>, body: &str) -> String {
+pub(crate) fn document(about: &PageInfo<'_>, body: &str) -> String {
     let (title, says) = (escaped(about.title), escaped(about.says));
     let (root, navigation) = (root(about.folder), navigation(about.folder));
     format!(
@@ -87,7 +86,7 @@ pub(crate) fn first_sentence(text: &str) -> &str {
     ends.min().map_or(text, |end| &text[..=end])
 }
 
-/// Text that no browser takes for markup, neither between tags nor in an attribute.
+/// Escapes text for HTML content and attribute values.
 pub(crate) fn escaped(text: &str) -> String {
     text.replace('&', "&amp;")
         .replace('<', "&lt;")
@@ -95,7 +94,7 @@ pub(crate) fn escaped(text: &str) -> String {
         .replace('"', "&quot;")
 }
 
-/// A list of sentences; nothing for none.
+/// An HTML list, or an empty string if there are no items.
 pub(crate) fn list<'a>(tag: &str, items: impl Iterator<Item = &'a str>) -> String {
     let items: Vec<String> = items.map(escaped).collect();
     if items.is_empty() {

@@ -1,6 +1,6 @@
-//! Pages that tell and draw a lab before the program is there, and without it.
+//! Pre-rendered lab pages, shown until the WebAssembly loads or if it cannot.
 //!
-//! Each is `index.html` as Trunk has built it, with what stands between `<!-- lab:NAME -->` and `<!-- /lab -->` replaced.
+//! Each is Trunk's `index.html`, with the text between `<!-- lab:NAME -->` and `<!-- /lab -->` replaced.
 
 use netsplit_core::scenario::{SourceColumn, SourceRow, SourceTable, Story};
 use netsplit_core::session::{WELCOME, introduction_pages};
@@ -12,31 +12,42 @@ use crate::markup::{escaped, list, navigation};
 use crate::preview::SiteUrl;
 
 /// The size of the figure on a wide screen.
-const PAGE: (f64, f64) = (1340.0, 440.0);
+const WIDE_FIGURE_SIZE: (f64, f64) = (1340.0, 440.0);
 
-/// The page of the site, which opens the first lab.
+/// The home page, which opens the first lab.
 ///
 /// # Errors
-/// A sentence, if the template lacks one of the places.
+/// If the template lacks a placeholder.
 pub(crate) fn first(template: &str, lab: &Lab, site: &SiteUrl) -> Result<String, String> {
-    filled(template, lab, None, &site.tags(lab))
+    fill_template(template, lab, None, &site.tags(lab))
 }
 
 /// The page of a lab, two folders below that of the site.
 ///
 /// # Errors
-/// The same.
+/// If the template lacks a placeholder.
 pub(crate) fn of(template: &str, lab: &Lab, site: &SiteUrl) -> Result<String, String> {
-    filled(template, lab, Some(head(lab)), &site.tags(lab))
+    fill_template(template, lab, Some(head(lab)), &site.tags(lab))
 }
 
 /// A hand-written page in `folder`, with the navigation bar. It keeps the placeholder, so that it can be filled again.
 pub(crate) fn with_navigation(page: &str, folder: &str) -> Result<String, String> {
     let bar = format!("<!-- lab:navigation -->{}<!-- /lab -->", navigation(folder));
-    replaced(page, "navigation", Some(&bar)).map_err(|problem| format!("{folder}{problem}"))
+    replace_placeholder(page, "navigation", Some(&bar))
+        .map_err(|problem| format!("{folder}{problem}"))
 }
 
-fn filled(
+/// Lists the labs that have no poster on the root element, so that `boot.js` requests none for them.
+pub(crate) fn mark_without_poster(template: &str, labs: &[Lab]) -> String {
+    let ids: Vec<_> = labs.iter().map(|lab| lab.listed.id.as_str()).collect();
+    let attributes = format!(
+        "data-state=\"loading\" data-no-poster=\"{}\"",
+        ids.join(" ")
+    );
+    template.replacen("data-state=\"loading\"", &attributes, 1)
+}
+
+fn fill_template(
     template: &str,
     lab: &Lab,
     head: Option<String>,
@@ -61,19 +72,20 @@ fn filled(
         ("diagram", Some(diagram(lab))),
     ];
     for (name, text) in parts {
-        page = replaced(&page, name, text.as_deref())?;
+        page = replace_placeholder(&page, name, text.as_deref())?;
     }
     Ok(page)
 }
 
-/// The page with another text at a place, or with its own.
-fn replaced(page: &str, name: &str, text: Option<&str>) -> Result<String, String> {
+/// Replaces a placeholder with `text`, or with its default content if `text` is `None`.
+fn replace_placeholder(page: &str, name: &str, text: Option<&str>) -> Result<String, String> {
     const END: &str = "<!-- /lab -->";
     let start = format!("<!-- lab:{name} -->");
-    let lacks = || format!("index.html: expected the placeholder {start} ... {END}, found none");
-    let (before, rest) = page.split_once(&start).ok_or_else(lacks)?;
-    let (own, after) = rest.split_once(END).ok_or_else(lacks)?;
-    let text = text.unwrap_or(own);
+    let missing_placeholder =
+        || format!("index.html: expected the placeholder {start} ... {END}, found none");
+    let (before, rest) = page.split_once(&start).ok_or_else(missing_placeholder)?;
+    let (default_text, after) = rest.split_once(END).ok_or_else(missing_placeholder)?;
+    let text = text.unwrap_or(default_text);
     Ok(format!("{before}{text}{after}"))
 }
 
@@ -90,7 +102,7 @@ fn head(lab: &Lab) -> String {
     )
 }
 
-/// The title and the question, as the calm view has them.
+/// The title and the question, as the simple view has them.
 fn intro(lab: &Lab, is_home: bool) -> String {
     let (title, text) = match lab.question.as_str() {
         "" => (
@@ -118,9 +130,9 @@ fn notes(story: &Story) -> String {
     let cues = story.cues.iter();
     let cues: Vec<String> = cues.map(|cue| format!("{} {}", cue.at, cue.says)).collect();
     let about = [
-        wrapped("<p class=\"claim\">", &escaped(&story.claim), "</p>"),
-        wrapped("<p>", &escaped(&story.watch), "</p>"),
-        wrapped(
+        wrap_unless_empty("<p class=\"claim\">", &escaped(&story.claim), "</p>"),
+        wrap_unless_empty("<p>", &escaped(&story.watch), "</p>"),
+        wrap_unless_empty(
             "<p class=\"source\">Source: ",
             &escaped(&story.source),
             "</p>",
@@ -129,12 +141,15 @@ fn notes(story: &Story) -> String {
     let sections = [
         (
             "All steps",
-            list("ol", story.tries.0.iter().map(|one| one.says.as_str())),
+            list("ol", story.tries.0.iter().map(|step| step.says.as_str())),
         ),
         ("About this lab", about.concat()),
         (
             "Published and simulated results",
-            story.table.as_ref().map_or_else(String::new, compared),
+            story
+                .table
+                .as_ref()
+                .map_or_else(String::new, comparison_table),
         ),
         ("Key moments", list("ul", cues.iter().map(String::as_str))),
         (
@@ -143,7 +158,7 @@ fn notes(story: &Story) -> String {
         ),
     ];
     let section = |(title, content): (&str, String)| {
-        wrapped(
+        wrap_unless_empty(
             &format!("<details><summary>{title}</summary>"),
             &content,
             "</details>",
@@ -152,8 +167,8 @@ fn notes(story: &Story) -> String {
     sections.map(section).concat()
 }
 
-/// The table of the source, with measured values below its words.
-fn compared(table: &SourceTable) -> String {
+/// The table that compares published claims with simulated values.
+fn comparison_table(table: &SourceTable) -> String {
     let title = |column: &SourceColumn| format!("<th scope=\"col\">{}</th>", escaped(&column.name));
     let cell = |(says, measured): (&String, &String)| {
         format!("<td>{}<b>{}</b></td>", escaped(says), escaped(measured))
@@ -168,8 +183,8 @@ fn compared(table: &SourceTable) -> String {
     format!("<table class=\"compared\"><tr><td></td>{titles}</tr>{rows}</table>")
 }
 
-/// Text between tags; nothing for none.
-fn wrapped(before: &str, text: &str, after: &str) -> String {
+/// Wraps text in tags. Empty text stays empty.
+fn wrap_unless_empty(before: &str, text: &str, after: &str) -> String {
     if text.is_empty() {
         String::new()
     } else {
@@ -177,7 +192,7 @@ fn wrapped(before: &str, text: &str, after: &str) -> String {
     }
 }
 
-/// The figure or diagram twice: the style sheet shows the one that has room.
+/// The figure or diagram in a wide and a narrow layout. The style sheet shows the layout that fits.
 fn diagram(lab: &Lab) -> String {
     let drawn = |direction: Direction, size, class: &str| {
         let scene = lab.figure(size).unwrap_or_else(|| lab.scene(direction));
@@ -187,7 +202,8 @@ fn diagram(lab: &Lab) -> String {
             svg::to_text(&scene)
         )
     };
-    drawn(Direction::Across, PAGE, "at-wide") + &drawn(Direction::Down, NARROW, "at-narrow")
+    drawn(Direction::Across, WIDE_FIGURE_SIZE, "at-wide")
+        + &drawn(Direction::Down, NARROW, "at-narrow")
 }
 
 #[cfg(test)]
@@ -201,7 +217,7 @@ mod tests {
 
     #[test]
     #[ignore = "slow: cargo xtask test"]
-    fn every_lab_is_told_and_drawn() {
+    fn every_lab_page_has_its_story_and_figure() {
         for preset in presets::all() {
             let lab = Lab::of(preset).unwrap();
             let page = of(TEMPLATE, &lab, &SiteUrl::default()).unwrap();
@@ -220,7 +236,7 @@ mod tests {
             assert!(page.contains(&format!("data-lab=\"{}\"", preset.id)));
             assert!(page.contains("at-wide") && page.contains("at-narrow"));
             let scene = lab
-                .figure(PAGE)
+                .figure(WIDE_FIGURE_SIZE)
                 .unwrap_or_else(|| lab.scene(Direction::Across));
             assert!(page.contains(&svg::to_text(&scene)), "{}", preset.id);
             assert!(page.contains(&format!("content=\"labs/{}.png\"", preset.id)));
@@ -236,7 +252,7 @@ mod tests {
     }
 
     #[test]
-    fn a_template_without_a_place_is_refused() {
+    fn a_missing_placeholder_is_an_error() {
         let lab = Lab::of(&presets::first()).unwrap();
         let without = TEMPLATE.replace("lab:notes", "lab:other");
         assert!(

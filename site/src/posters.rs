@@ -19,7 +19,7 @@ pub(crate) fn write(folder: &Path, labs: &[Lab]) -> Result<(), String> {
     };
     for (index, (preset, lab)) in presets::all().iter().zip(labs).enumerate() {
         let files = if is_release || index == 0 {
-            moving(preset, false)?
+            animated_poster(preset, false)?
         } else {
             [
                 (".svg", lab.picture(WIDE)),
@@ -29,11 +29,14 @@ pub(crate) fn write(folder: &Path, labs: &[Lab]) -> Result<(), String> {
         save(preset.id, files)?;
     }
     let first = presets::first();
-    save(&format!("{}.home", first.id), moving(&first, true)?)
+    save(
+        &format!("{}.home", first.id),
+        animated_poster(&first, true)?,
+    )
 }
 
 /// The home page opens its lab without the first fault.
-fn moving(preset: &Preset, is_home: bool) -> Result<[(&'static str, String); 2], String> {
+fn animated_poster(preset: &Preset, is_home: bool) -> Result<[(&'static str, String); 2], String> {
     let failed =
         |problem: &dyn std::fmt::Display| format!("the poster of {}: {problem}", preset.id);
     let block =

@@ -1,31 +1,31 @@
-//! All that a scenario may say, as a page. It is made from the schema, so it cannot say anything else.
+//! The scenario reference page, generated from the JSON Schema.
 
 use std::collections::BTreeSet;
 
 use netsplit_core::scenario;
 use serde_json::Value;
 
-use crate::markup::{About, escaped, plain};
+use crate::markup::{PageInfo, escaped, plain};
 
-const ABOUT: About<'_> = About {
+const PAGE_INFO: PageInfo<'_> = PageInfo {
     folder: "reference/",
     title: "Scenario reference",
     says: "A scenario is a JSON file that describes nodes, the calls between them, the load, faults and SLOs. This page lists every key.",
 };
 
-/// How the file begins, and where its schema is.
+/// The opening paragraph, which explains how to use the schema in an editor.
 const INTRODUCTION: &str = r#"    <p>For completion and validation in your editor, set <code>$schema</code> at the top of the file to the URL of the
       <a href="scenario.schema.json">JSON Schema</a>. Every <a href="../labs/">lab</a> is a scenario file; use <b>Share</b> to download the open one.</p>
 "#;
 
-/// The page.
+/// Renders the reference page.
 pub(crate) fn page() -> String {
     let schema = scenario::annotated_schema();
     let parts = properties(&schema).filter(|(name, _)| !name.starts_with('$'));
     let sections: String = parts.map(|(name, part)| section(name, part)).collect();
     let step = section("step", &schema["$defs"]["step"]);
     let body = with_unique_anchors(&format!("{INTRODUCTION}{sections}{step}"));
-    plain(&ABOUT, &body)
+    plain(&PAGE_INFO, &body)
 }
 
 /// Several forms of a step share a key, such as `call`. The first keeps the anchor.
@@ -39,7 +39,7 @@ fn with_unique_anchors(html: &str) -> String {
 }
 
 fn section(name: &str, part: &Value) -> String {
-    let body = format!("<p>{}</p>{}", said(part), inside(part, name));
+    let body = format!("<p>{}</p>{}", help_html(part), nested_entries(part, name));
     let (title, others) = spellings(name, part);
     format!("    <h2 id=\"{name}\">{title}{others}</h2>\n    {body}\n")
 }
@@ -48,8 +48,8 @@ fn properties(schema: &Value) -> impl Iterator<Item = (&String, &Value)> {
     schema["properties"].as_object().into_iter().flatten()
 }
 
-/// The description of a part, and the values that it takes.
-fn said(part: &Value) -> String {
+/// A schema's description and allowed values.
+fn help_html(part: &Value) -> String {
     let says = description(part);
     let default = match &part["default"] {
         Value::Null | Value::Array(_) | Value::Object(_) => String::new(),
@@ -60,18 +60,18 @@ fn said(part: &Value) -> String {
     format!("{says} <small>{}{default}</small>", form(part))
 }
 
-/// The description of a part, with its code marked as such.
+/// A schema's description as HTML, with code spans marked up.
 fn description(part: &Value) -> String {
     let says = escaped(part["description"].as_str().unwrap_or_default());
     let pieces = says.split('`').enumerate();
-    let marked = |(place, piece): (usize, &str)| match place % 2 {
+    let marked = |(index, piece): (usize, &str)| match index % 2 {
         0 => piece.to_owned(),
         _ => format!("<code>{piece}</code>"),
     };
     pieces.map(marked).collect()
 }
 
-/// The sort of value that a part is, in words.
+/// A schema's type, in words.
 fn form(part: &Value) -> String {
     if let Some(other) = optional(part) {
         return format!("{} (optional)", form(other));
@@ -97,21 +97,26 @@ fn form(part: &Value) -> String {
     word.to_owned()
 }
 
-/// The schema of a part that may be left out.
+/// The inner schema of an optional value.
 fn optional(part: &Value) -> Option<&Value> {
     let alternatives = part["anyOf"].as_array()?;
-    let is_optional = alternatives.iter().any(|one| one["type"] == "null");
+    let is_optional = alternatives
+        .iter()
+        .any(|alternative| alternative["type"] == "null");
     alternatives.first().filter(|_| is_optional)
 }
 
-/// Fields and choices of a part, whatever stands around them.
-fn inside(part: &Value, path: &str) -> String {
+/// The fields and variants of a schema, looking through lists, maps and optional values.
+fn nested_entries(part: &Value, path: &str) -> String {
     if let Some(alternatives) = part["anyOf"].as_array() {
-        return alternatives.iter().map(|one| inside(one, path)).collect();
+        return alternatives
+            .iter()
+            .map(|alternative| nested_entries(alternative, path))
+            .collect();
     }
     let around = [&part["items"], &part["additionalProperties"]];
     if let Some(held) = around.into_iter().find(|held| held.is_object()) {
-        return inside(held, path);
+        return nested_entries(held, path);
     }
     if let Some(choices) = part["oneOf"].as_array() {
         return choices.iter().map(|choice| one_of(choice, path)).collect();
@@ -128,37 +133,37 @@ fn inside(part: &Value, path: &str) -> String {
 }
 
 fn entry(name: &str, field: &Value, path: &str) -> String {
-    let inside = inside(field, path);
-    let more = if inside.is_empty() {
-        inside
+    let nested_entries = nested_entries(field, path);
+    let more = if nested_entries.is_empty() {
+        nested_entries
     } else {
-        format!("<details><summary>Details</summary>{inside}</details>")
+        format!("<details><summary>Details</summary>{nested_entries}</details>")
     };
     let (name, others) = spellings(name, field);
     format!(
         "<dt id=\"{path}\"><code>{name}</code>{others}</dt><dd>{}{more}</dd>",
-        said(field)
+        help_html(field)
     )
 }
 
 /// The preferred spelling of a key or option, and the others as markup.
 fn spellings<'a>(canonical: &'a str, part: &'a Value) -> (&'a str, String) {
-    let mut all = part["spellings"]
+    let mut aliases = part["spellings"]
         .as_array()
         .into_iter()
         .flatten()
         .filter_map(Value::as_str);
-    let Some(preferred) = all.next() else {
+    let Some(preferred) = aliases.next() else {
         return (canonical, String::new());
     };
-    let others = all.collect::<Vec<_>>().join("</code>, <code>");
+    let others = aliases.collect::<Vec<_>>().join("</code>, <code>");
     (
         preferred,
         format!(" <small>(or <code>{others}</code>)</small>"),
     )
 }
 
-/// One of several words, or of several objects that a field tells apart.
+/// One variant of a `oneOf`: a keyword or a tagged object.
 fn one_of(choice: &Value, path: &str) -> String {
     let says = description(choice);
     if let Some(word) = choice["const"].as_str() {
@@ -171,17 +176,17 @@ fn one_of(choice: &Value, path: &str) -> String {
         Some((format!("\"{name}\": \"{preferred}\""), word, others))
     });
     let Some((title, word, others)) = tag else {
-        return entry_alone(choice, path, &says);
+        return untagged_variant_entry(choice, path, &says);
     };
     let path = format!("{path}.{word}");
-    let (title, inside) = (escaped(&title), inside(choice, &path));
+    let (title, nested_entries) = (escaped(&title), nested_entries(choice, &path));
     format!(
-        "<details id=\"{path}\"><summary><code>{title}</code>{others} {says}</summary>{inside}</details>"
+        "<details id=\"{path}\"><summary><code>{title}</code>{others} {says}</summary>{nested_entries}</details>"
     )
 }
 
-/// An object that its only required field tells from others.
-fn entry_alone(choice: &Value, path: &str, says: &str) -> String {
+/// A variant that is identified by its only required field.
+fn untagged_variant_entry(choice: &Value, path: &str, says: &str) -> String {
     let name = choice["required"][0].as_str().unwrap_or_default();
     let path = format!("{path}.{name}");
     let held = &choice["properties"][name];
@@ -191,8 +196,8 @@ fn entry_alone(choice: &Value, path: &str, says: &str) -> String {
     } else {
         says.to_owned()
     };
-    let inside = inside(if is_all { held } else { choice }, &path);
-    format!("<div class=\"choice\" id=\"{path}\"><code>{name}</code> {says}{inside}</div>")
+    let nested_entries = nested_entries(if is_all { held } else { choice }, &path);
+    format!("<div class=\"choice\" id=\"{path}\"><code>{name}</code> {says}{nested_entries}</div>")
 }
 
 #[cfg(test)]
@@ -200,7 +205,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_part_has_its_place_and_is_said_once() {
+    fn schema_keys_have_unique_anchors_and_descriptions() {
         let page = page();
         for id in [
             "nodes",

@@ -193,7 +193,7 @@ export class World {
     this.prefetches = true;
     /** True if the pages animate even without `--full`. */
     this.moves = false;
-    /** False if pages should open as they do for a newcomer, in the calm view. */
+    /** False if pages should open as they do for a newcomer, in the simple view. */
     this.explores = true;
     /** A route turns off Firefox's HTTP cache. If this is true, requests to other hosts fail the test, but no route blocks them. */
     this.needsHttpCache = false;

@@ -20,7 +20,7 @@ const PREFETCHING = /^(memory|prefetch|system):/;
 const COLD = FULL || process.env.FIREFOX ? /^/ : /^(journeys|loading|memory|offline|visit):/;
 
 /** The suites of a plain `cargo xtask test`. They run the page as shipped, with prefetching and motion. */
-const JOURNEYS = /^(calm|controls|journeys|open|playground|time):/;
+const JOURNEYS = /^(simple|controls|journeys|open|playground|time):/;
 
 const { NETSPLIT_TIER: tier = "all" } = process.env;
 const inTier = (name) => ({ all: true, journeys: JOURNEYS.test(name), rest: !JOURNEYS.test(name), serve: name.startsWith("serve:") })[tier];
@@ -56,7 +56,7 @@ async function attempt({ name, test }, browser, site, warm) {
   const world = new World(browser, site);
   world.moves = JOURNEYS.test(name);
   world.prefetches = FULL || JOURNEYS.test(name) || PREFETCHING.test(name);
-  world.explores = !/^(calm|journeys):/.test(name);
+  world.explores = !/^(simple|journeys):/.test(name);
   if (!COLD.test(name)) world.warm = warm;
   const start = performance.now();
   try {

@@ -6,7 +6,7 @@
 export const PARTS = ["title", "timeline", "verdict", "sentence"];
 
 /**
- * The widths are those at which static/calm.css changes the layout.
+ * The widths are those at which static/simple.css changes the layout.
  * @param {Layout} layout
  * @param {number} width
  */

@@ -5,7 +5,7 @@
 //! | folder | contents |
 //! |---|---|
 //! | `app` | the root component, the worker requests and keyboard shortcuts |
-//! | `workspace`, `share`, `embed`, `calm`, `studies`, `lesson`, `evidence`, `controls`, `playback` | the features |
+//! | `workspace`, `share`, `embed`, `simple`, `studies`, `lesson`, `evidence`, `controls`, `playback` | the features |
 //! | [`store`] | the state of each feature, the actions and their router |
 //! | [`workers`] | the worker client, and the workers that parse, edit and run scenarios |
 //! | `ui` | generic components and hooks |
@@ -17,13 +17,13 @@
 
 mod app;
 pub mod browser;
-mod calm;
 mod controls;
 mod embed;
 mod evidence;
 mod lesson;
 mod playback;
 mod share;
+mod simple;
 pub mod store;
 mod studies;
 mod ui;
@@ -37,11 +37,11 @@ use js_sys::futures::spawn_local;
 pub fn open_page(worker: Option<web_sys::Worker>, import: Option<js_sys::Function>) {
     report_panics();
     browser::scripts::set_loader(import);
-    let place = browser::document().get_element_by_id("app");
-    let place = place.unwrap_or_else(browser::root);
+    let mount_point = browser::document().get_element_by_id("app");
+    let mount_point = mount_point.unwrap_or_else(browser::root);
     let show = move |opening| {
         let props = app::AppProps { opening };
-        yew::Renderer::<app::App>::with_root_and_props(place.clone(), props).render();
+        yew::Renderer::<app::App>::with_root_and_props(mount_point.clone(), props).render();
     };
     spawn_local(lesson::loading::open_first(worker, show.into()));
 }

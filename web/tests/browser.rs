@@ -10,18 +10,18 @@ use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
 
 wasm_bindgen_test_configure!(run_in_browser);
 
-/// The link that the address of the page is.
-fn here() -> Link {
+/// Parses the page's current URL.
+fn current_link() -> Link {
     let (query, fragment) = address::parts();
     Link::open(&query, &fragment)
 }
 
 #[wasm_bindgen_test]
-fn an_address_that_was_written_is_read_again() {
+fn a_link_round_trips_through_the_address_bar() {
     let mut link = Link::open("lab=start&seed=7&rate=300/s&t=4.5s", "");
     let before = browser::window().location().search().unwrap_or_default();
     address::replace(&link.address());
-    let again = here();
+    let again = current_link();
     address::replace(&format!("?{}", before.trim_start_matches('?')));
     link.problems.clone_from(&again.problems);
     assert_eq!(again, link);
@@ -45,7 +45,7 @@ async fn the_page_shows_the_title_of_its_lab() {
     let title = title
         .and_then(|title| title.text_content())
         .unwrap_or_default();
-    let lab = here().document;
+    let lab = current_link().document;
     assert_eq!(
         Some(title.as_str()),
         lab.get("title").and_then(|title| title.as_str())

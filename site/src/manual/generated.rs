@@ -29,7 +29,7 @@ fn catalogue() -> String {
     let mut out = "# Lab catalogue\n\nA lab is a built-in scenario that demonstrates one pattern. \
                    Open a lab in the browser with `?lab=ID`, or run it with `netsplit run ID`.\n"
         .to_owned();
-    for labs in presets::all().chunk_by(|one, next| one.family == next.family) {
+    for labs in presets::all().chunk_by(|lab, next| lab.family == next.family) {
         let family = labs[0].family;
         let title = family_title(family);
         writeln!(

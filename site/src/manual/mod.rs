@@ -10,7 +10,7 @@ mod render;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use crate::markup::{About, document, escaped, first_sentence};
+use crate::markup::{PageInfo, document, escaped, first_sentence};
 use crate::search::{self, Entry};
 use links::Target;
 use render::Page;
@@ -33,14 +33,14 @@ impl Manual {
     /// Reads and renders `docs/*.md`. Fails with a line for each broken link.
     pub(crate) fn read(repository: &Path) -> Result<Self, String> {
         let folder = repository.join("docs");
-        let said = |cause| format!("{}: {cause}", folder.display());
+        let describe_error = |cause| format!("{}: {cause}", folder.display());
         let mut sources = Vec::new();
-        for file in fs::read_dir(&folder).map_err(said)? {
-            let file = file.map_err(said)?;
+        for file in fs::read_dir(&folder).map_err(describe_error)? {
+            let file = file.map_err(describe_error)?;
             if let Some(name) = file.file_name().to_string_lossy().strip_suffix(".md") {
                 sources.push((
                     name.to_owned(),
-                    fs::read_to_string(file.path()).map_err(said)?,
+                    fs::read_to_string(file.path()).map_err(describe_error)?,
                 ));
             }
         }
@@ -114,8 +114,8 @@ impl Manual {
         let mut entries = Vec::new();
         for page in self.pages.iter().filter(|page| page.name != FRONT) {
             let mut summary = self.summary(&page.name);
-            for (place, section) in page.sections.iter().enumerate() {
-                let title = match place {
+            for (index, section) in page.sections.iter().enumerate() {
+                let title = match index {
                     0 => section.title.clone(),
                     _ => format!("{} ({})", section.title, page.title()),
                 };
@@ -150,7 +150,7 @@ impl Manual {
             page.html
         );
         let opening = page.sections.first().map_or("", |first| first.text.trim());
-        let about = About {
+        let about = PageInfo {
             folder: &format!("docs/{}", folder(&page.name)),
             title: page.title(),
             says: first_sentence(opening),

@@ -151,8 +151,8 @@ fn sections(events: &[Event<'_>]) -> Vec<Section> {
         .iter()
         .map(|section| slug(&section.title))
         .collect();
-    for (place, (section, slug)) in sections.iter_mut().zip(&slugs).enumerate() {
-        section.anchor = match slugs[..place].iter().filter(|other| *other == slug).count() {
+    for (index, (section, slug)) in sections.iter_mut().zip(&slugs).enumerate() {
+        section.anchor = match slugs[..index].iter().filter(|other| *other == slug).count() {
             0 => slug.clone(),
             earlier => format!("{slug}-{earlier}"),
         };

@@ -26,7 +26,7 @@ async function illegible(root) {
   for (let frame = 0; frame < 10; frame += 1) await new Promise(requestAnimationFrame);
   const hasText = (element) => element.checkVisibility() && [...element.childNodes].some((node) => node.data?.trim());
   const size = (element) => parseFloat(getComputedStyle(element).fontSize) * (element.getScreenCTM?.().a ?? 1);
-  const tiny = [...root.querySelectorAll(".calm *")].filter((element) => hasText(element) && size(element) < 10.99);
+  const tiny = [...root.querySelectorAll(".simple *")].filter((element) => hasText(element) && size(element) < 10.99);
   const isCut = (svg) => svg.getBoundingClientRect().height > svg.parentElement.clientHeight + 1;
   const pane = root.querySelector(".c-pane > *");
   return [

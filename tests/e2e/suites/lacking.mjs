@@ -13,7 +13,7 @@ async function without(world, takeAway) {
 
 async function changesItsTheme(page) {
   assert.equal(await state(page), "ready");
-  if (await page.locator(".calm").count()) await button(page, "Explore").click();
+  if (await page.locator(".simple").count()) await button(page, "Explore").click();
   await button(page, BUTTON.theme).click();
   await page.locator("html[data-theme]").waitFor();
 }

@@ -68,10 +68,10 @@ fn route_report(report: Report, player: &RefCell<Option<Player>>, dispatch: &Dis
 /// work in parallel.
 #[hook]
 fn use_runs(state: &Handle, client: &SessionClient) {
-    let asked = use_mut_ref(|| 0);
+    let last_requested = use_mut_ref(|| 0);
     // The first step is entered before anything runs, because it may change the settings and the time.
     let is_opening = state.runs.summary().is_none() && state.edits.is_busy();
-    if !is_opening && asked.replace(state.runs.newest()) != state.runs.newest() {
+    if !is_opening && last_requested.replace(state.runs.newest()) != state.runs.newest() {
         let (design, seed) = match state.comparison.pending() {
             Some(reference) => (&reference.design, reference.seed),
             None => (state.design(), state.seed()),
@@ -110,7 +110,7 @@ pub(crate) fn use_keys(state: &Handle, client: &SessionClient) {
     use_listener("keydown", move |event: &KeyboardEvent| {
         let command = KeyPress::read(event).and_then(|press| press.command());
         if let Some(command) =
-            command.filter(|one| !latest.borrow().view.is_embed() || one.works_in_embeds())
+            command.filter(|command| !latest.borrow().view.is_embed() || command.works_in_embeds())
         {
             event.prevent_default();
             execute(command, &latest.borrow(), &client);
@@ -162,7 +162,11 @@ pub(crate) fn use_root(state: &Handle, drawn: bool) {
         "error"
     } else if state.stage().drawn_run() == 0
         || !drawn
-        || state.race.variants().iter().any(|one| one.result.is_none())
+        || state
+            .race
+            .variants()
+            .iter()
+            .any(|variant| variant.result.is_none())
     {
         "loading"
     } else if state.stage().drawn_run() == state.runs.newest() && !state.is_pending() {
@@ -198,8 +202,8 @@ pub(crate) fn opened(opening: InitialLink) -> State {
     let environment = Environment {
         preferences: Preferences {
             theme: Theme::stored(),
-            calm: !header::prefers_explore(),
-            stills: browser::matches_media("(prefers-reduced-motion: reduce)"),
+            simple: !header::prefers_explore(),
+            prefers_reduced_motion: browser::matches_media("(prefers-reduced-motion: reduce)"),
         },
         entry,
         race: Race::read(&browser::host::text("designs").unwrap_or_default()),

@@ -17,8 +17,8 @@ pub(crate) struct HeaderProps {
     /// Whether anything differs from the original; `None` for the user's own design, which a reset would erase.
     pub changed: Option<bool>,
     pub theme: Theme,
-    /// Whether the calm view is shown; `None` where only Explore applies.
-    pub is_calm: Option<bool>,
+    /// Whether the simple view is shown; `None` where only Explore applies.
+    pub is_simple: Option<bool>,
     /// The autosave indicator.
     pub status: Html,
     pub dispatch: Dispatch,
@@ -41,15 +41,15 @@ pub(crate) fn prefers_explore() -> bool {
 }
 
 /// The button that leads to the other view, and remembers the choice.
-fn view_switch(is_calm: bool, dispatch: &Dispatch) -> Html {
+fn view_switch(is_simple: bool, dispatch: &Dispatch) -> Html {
     let dispatch = dispatch.clone();
     let onclick = move |_: MouseEvent| {
         if let Some(storage) = browser::storage() {
-            let _ = storage.set_item(VIEW_KEY, if is_calm { "explore" } else { "calm" });
+            let _ = storage.set_item(VIEW_KEY, if is_simple { "explore" } else { "simple" });
         }
-        dispatch.dispatch(Action::Explore(is_calm));
+        dispatch.dispatch(Action::Explore(is_simple));
     };
-    let (label, title) = if is_calm {
+    let (label, title) = if is_simple {
         ("Explore", "All controls, metrics and charts")
     } else {
         ("Simple view", "One figure and three controls")
@@ -103,7 +103,7 @@ pub(crate) fn Header(props: &HeaderProps) -> Html {
             }
             <span class="seed optional">{ "seed " }<b>{ props.seed }</b></span>
             { icon_button(Icon::Dice, "New seed", false, send(|| Action::Seed(browser::new_seed()))) }
-            { props.is_calm.map(|is_calm| view_switch(is_calm, &props.dispatch)).unwrap_or_default() }
+            { props.is_simple.map(|is_simple| view_switch(is_simple, &props.dispatch)).unwrap_or_default() }
             <button type="button" class="primary" aria-haspopup="dialog" onclick={send(|| Action::ShowDialog(Some(Dialog::Share)))}>
                 { Icon::Share.draw() }<span>{ "Share" }</span>
             </button>

@@ -14,12 +14,12 @@ use std::rc::Rc;
 use netsplit_formats::run_export::Format;
 use yew::prelude::*;
 
-use crate::calm;
-use crate::calm::controls::{use_default_curves, use_path_controls};
 use crate::controls::{panel, prefetch};
 use crate::embed::{self, use_embed};
 use crate::evidence::change;
-use crate::evidence::notices::{STALE, before_a_run, notices, preview_notice, refused};
+use crate::evidence::notices::{
+    STALE_RESULTS_NOTICE, first_run_placeholder, notices, preview_notice, refused,
+};
 use crate::evidence::panel::Panel;
 use crate::evidence::pending;
 use crate::evidence::tiles::Tiles;
@@ -37,13 +37,15 @@ use crate::playback::{requests, stage};
 use crate::share::address_bar::use_address;
 use crate::share::dialog::Share;
 use crate::share::drop::use_drop;
+use crate::simple;
+use crate::simple::controls::{use_default_curves, use_path_controls};
 use crate::store::{Dialog, Handle};
 use crate::studies::StudyCard;
 use crate::ui::first_paint::{PaintStage, use_paint_stage};
 use crate::ui::quantize_cursor;
 use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
-use crate::ui::visibility::use_sight;
+use crate::ui::visibility::use_is_on_screen;
 use crate::workers::session::SessionClient;
 use crate::workspace::guidance::Guidance;
 use crate::workspace::import::System;
@@ -60,22 +62,22 @@ pub(crate) struct AppProps {
 #[component]
 pub(crate) fn App(props: &AppProps) -> Html {
     let state = use_reducer(|| effects::opened(props.opening.clone()));
-    let (client, is_embed, is_calm) = (
+    let (client, is_embed, is_simple) = (
         props.opening.client.clone(),
         state.view.is_embed(),
-        state.view.is_calm(),
+        state.view.is_simple(),
     );
     let (node_ref, (_, height)) = use_size();
     let paint_stage = use_paint_stage(state.runs.summary().is_some());
     let is_drawn = paint_stage == PaintStage::Complete;
-    let is_in_sight = use_sight(&node_ref) && is_drawn;
+    let is_in_sight = use_is_on_screen(&node_ref) && is_drawn;
     effects::use_session(&state, &client, is_in_sight);
     use_address(&state);
     designs::use_resume(&state, !is_embed);
     effects::use_keys(&state, &client);
     effects::use_root(&state, is_drawn);
     use_drop(&state, !is_embed);
-    let glossary = use_glossary(is_drawn && !is_calm);
+    let glossary = use_glossary(is_drawn && !is_simple);
     use_embed(&state, height);
     prefetch::use_hint(&state, &client, is_in_sight && !state.race.is_active());
     use_default_curves(&state);
@@ -92,15 +94,15 @@ pub(crate) fn App(props: &AppProps) -> Html {
     };
     let on_step = use_step(&state, client);
     let sheet = sheets::use_sheet(&state);
-    use_reveal(&state, is_drawn && !is_calm);
+    use_reveal(&state, is_drawn && !is_simple);
     if is_embed {
-        return html! { <div class={classes!("app", "embed", outdated)} ref={node_ref}>{ label }{ calm::draw(&state, embed::lead(&state), paint_stage) }</div> };
+        return html! { <div class={classes!("app", "embed", outdated)} ref={node_ref}>{ label }{ simple::draw(&state, embed::lead(&state), paint_stage) }</div> };
     }
-    if is_calm {
+    if is_simple {
         return html! {
-            <div class={classes!("app", "page", "is-calm", outdated)} ref={node_ref}>
-                <>{ head(&state) }{ label }</>
-                <>{ calm::draw(&state, calm::step(&state), paint_stage) }</>
+            <div class={classes!("app", "page", "is-simple", outdated)} ref={node_ref}>
+                <>{ page_header(&state) }{ label }</>
+                <>{ simple::draw(&state, simple::step(&state), paint_stage) }</>
                 { dialog(&state, on_write) }
             </div>
         };
@@ -110,11 +112,11 @@ pub(crate) fn App(props: &AppProps) -> Html {
     let is_covered = !is_editing && (sheet.is_some() || is_selected);
     html! {
         <div class={classes!("app", "page", outdated, is_editing.then_some("editing"), is_covered.then_some("covered"), is_selected.then_some("inspecting"), sheets::class(&sheet))} ref={node_ref}>
-            <>{ head(&state) }{ label }</>
+            <>{ page_header(&state) }{ label }</>
             <>
             { banner::draw(&state) }
             { lesson(&state, &glossary) }
-            { middle(&state, paint_stage) }
+            { main_column(&state, paint_stage) }
             { panel::draw(&state, paint_stage) }
             if let Some(summary) = state.runs.summary().filter(|_| paint_stage >= PaintStage::Timeline) {
                 <Timeline summary={summary.clone()} outline={state.outline().clone()} cursor={state.playback.cursor()} event={state.playback.event().cloned()}
@@ -141,18 +143,18 @@ fn lesson(state: &Handle, glossary: &Shared<Vec<Term>>) -> Html {
     challenge::draw(state).unwrap_or_else(story)
 }
 
-fn head(state: &Handle) -> Html {
+fn page_header(state: &Handle) -> Html {
     html! {
         <Header title={state.outline().title.clone()} seed={state.seed()} steps={(state.settings.can_undo(), state.settings.can_redo())}
-            changed={(state.settings.is_challenge() || !state.is_own_design()).then(|| state.settings.is_changed())} theme={state.view.theme()} is_calm={(!state.settings.is_challenge() && !state.workspace.is_open()).then_some(state.view.is_calm())} status={designs::autosave(state)} dispatch={state.dispatcher()} />
+            changed={(state.settings.is_challenge() || !state.is_user_design()).then(|| state.settings.is_changed())} theme={state.view.theme()} is_simple={(!state.settings.is_challenge() && !state.workspace.is_open()).then_some(state.view.is_simple())} status={designs::autosave(state)} dispatch={state.dispatcher()} />
     }
 }
 
-fn middle(state: &Handle, paint_stage: PaintStage) -> Html {
+fn main_column(state: &Handle, paint_stage: PaintStage) -> Html {
     let Some(summary) = state.runs.summary().cloned() else {
         return html! {
             <main class="main">
-                if state.workspace.is_open() { { workspace::draw(state, Html::default()) } } else { { before_a_run(state) } }
+                if state.workspace.is_open() { { workspace::draw(state, Html::default()) } } else { { first_run_placeholder(state) } }
             </main>
         };
     };
@@ -188,7 +190,7 @@ fn middle(state: &Handle, paint_stage: PaintStage) -> Html {
             if state.workspace.is_open() {
                 { workspace::draw(state, results) }
             } else {
-                { refused(state, STALE) }
+                { refused(state, STALE_RESULTS_NOTICE) }
                 { results }
                 if paint_stage >= PaintStage::Diagram { { stage::draw(state) } }
             }

@@ -11,7 +11,7 @@ pub(crate) enum Sheet {
     /// The list of steps and the lab's notes.
     Story,
     Controls,
-    /// The run over time.
+    /// The time series charts.
     Charts,
 }
 
@@ -51,14 +51,17 @@ pub(crate) fn use_sheet(state: &Handle) -> Open {
         .proof
         .as_ref()
         .filter(|proof| proof.evidence.is_some());
-    let asked = evidence
+    let requested_view = evidence
         .map(|proof| proof.badge.clone())
         .or(state.panel.chart().map(str::to_owned));
-    use_effect_with((state.panel.tab(), asked), move |(tab, asked)| {
-        if *tab != Tab::Charts || asked.is_some() {
-            open.set(Some(Sheet::Charts));
-        }
-    });
+    use_effect_with(
+        (state.panel.tab(), requested_view),
+        move |(tab, requested_view)| {
+            if *tab != Tab::Charts || requested_view.is_some() {
+                open.set(Some(Sheet::Charts));
+            }
+        },
+    );
     let open = sheet.setter();
     use_effect_with(state.lesson.reveal(), move |reveal| match reveal {
         // A step may ask again for the tab that is already chosen.

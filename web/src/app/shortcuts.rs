@@ -249,7 +249,7 @@ mod tests {
     }
 
     #[test]
-    fn keys_do_what_the_help_says() {
+    fn shortcuts_map_to_their_documented_commands() {
         assert_eq!(press(" ", false, false), Some(Command::Play));
         assert_eq!(
             press("ArrowLeft", false, false),
@@ -275,7 +275,7 @@ mod tests {
     }
 
     #[test]
-    fn the_browser_keeps_its_own_keys() {
+    fn browser_shortcuts_are_not_intercepted() {
         for key in ["s", "c", "g", "1", "ArrowLeft", "Home"] {
             assert_eq!(press(key, false, true), None, "Ctrl + {key}");
         }

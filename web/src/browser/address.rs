@@ -21,8 +21,8 @@ pub fn parts() -> (String, String) {
     let location = window().location();
     let query = part(&location, Location::search);
     let fragment = part(&location, Location::hash);
-    let own = browser::root().get_attribute("data-lab");
-    match own.filter(|_| fragment.is_empty() && Link::lab_of(&query, &fragment).is_none()) {
+    let page_lab = browser::root().get_attribute("data-lab");
+    match page_lab.filter(|_| fragment.is_empty() && Link::lab_of(&query, &fragment).is_none()) {
         Some(id) => (
             format!("lab={id}&{}", query.trim_start_matches('?')),
             fragment,
@@ -91,18 +91,18 @@ pub fn current() -> String {
 
 /// The current URL with one query parameter set.
 pub fn current_with(name: &str, value: &str) -> String {
-    let here = current();
-    let (before, fragment) = here.split_once('#').unwrap_or((&here, ""));
+    let url = current();
+    let (before, fragment) = url.split_once('#').unwrap_or((&url, ""));
     let (path, query) = before.split_once('?').unwrap_or((before, ""));
-    let own = format!("{name}=");
+    let prefix = format!("{name}=");
     let others = query
         .split('&')
-        .filter(|one| !one.is_empty() && !one.starts_with(&own));
+        .filter(|parameter| !parameter.is_empty() && !parameter.starts_with(&prefix));
     let settings: Vec<&str> = others.collect();
     let sign = if fragment.is_empty() { "" } else { "#" };
     let between = if settings.is_empty() { "" } else { "&" };
     format!(
-        "{path}?{}{between}{own}{value}{sign}{fragment}",
+        "{path}?{}{between}{prefix}{value}{sign}{fragment}",
         settings.join("&")
     )
 }
@@ -131,7 +131,7 @@ pub fn entry_state() -> JsValue {
         .unwrap_or_default()
 }
 
-/// Removes that data.
+/// Clears the data of the current history entry.
 pub fn clear_entry_state() {
     let _ = window()
         .history()

@@ -67,7 +67,7 @@ pub(crate) fn network_failure(feature: &str) -> String {
 /// True if the site's first page names another tools binary than this page does. `None` if that is unknown.
 async fn is_redeployed() -> Option<bool> {
     let tools = super::find("script[data-tools]")?.get_attribute("data-tools")?;
-    // The query passes HTTP caches.
+    // The query string bypasses HTTP caches.
     let page = read(&format!(
         "{}index.html?{}",
         address::base(),

@@ -85,8 +85,8 @@ pub fn new_seed() -> u32 {
 /// Copies text to the clipboard, then calls `done` with true on success.
 pub fn copy(text: &str, done: impl FnOnce(bool) + 'static) {
     let navigator = window().navigator();
-    let there = Reflect::get(&navigator, &"clipboard".into());
-    if there.is_ok_and(|clipboard| clipboard.is_undefined()) {
+    let clipboard_api = Reflect::get(&navigator, &"clipboard".into());
+    if clipboard_api.is_ok_and(|clipboard| clipboard.is_undefined()) {
         // The Clipboard API requires a secure context.
         return done(false);
     }

@@ -18,7 +18,7 @@ pub enum Theme {
 const KEY: &str = "netsplit.theme";
 
 impl Theme {
-    /// Its name in links and attributes.
+    /// The theme's name in links and attributes.
     pub fn name(self) -> &'static str {
         match self {
             Self::Auto => "auto",
@@ -27,7 +27,7 @@ impl Theme {
         }
     }
 
-    /// The theme of that name.
+    /// Parses a theme name.
     pub fn named(name: &str) -> Option<Self> {
         [Self::Auto, Self::Light, Self::Dark]
             .into_iter()

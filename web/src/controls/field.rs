@@ -16,7 +16,7 @@ const MAX_BUTTONS: usize = 4;
 const MAX_BUTTON_CHARS: usize = 26;
 
 /// Slider steps per Page Up or Page Down.
-const PAGE: i64 = 10;
+const STEPS_PER_PAGE_KEY: i64 = 10;
 
 #[derive(Clone, Properties, PartialEq)]
 pub(crate) struct ControlProps {
@@ -29,7 +29,7 @@ pub(crate) struct ControlProps {
     /// The value that the step asks for.
     #[prop_or_default]
     pub target: Option<String>,
-    /// The positions of a slider in the calm view, and its curve.
+    /// The positions of a slider in the simple view, and its curve.
     #[prop_or_default]
     pub curve: Option<(Scale, Html)>,
     pub dispatch: Dispatch,
@@ -83,8 +83,8 @@ impl ControlProps {
     fn id(&self, part: &str) -> String {
         let safe = |c: char| if c.is_ascii_alphanumeric() { c } else { '-' };
         let name: String = self.control.name.chars().map(safe).collect();
-        let place = if self.in_step { "step" } else { "c" };
-        format!("{place}-{part}-{name}")
+        let prefix = if self.in_step { "step" } else { "c" };
+        format!("{prefix}-{part}-{name}")
     }
 }
 
@@ -110,7 +110,7 @@ pub(crate) fn Control(props: &ControlProps) -> Html {
     let control = &props.control;
     let (changed, original) = (control.is_changed(), control.label_of(&control.original));
     let field = match &control.editor {
-        Editor::Slider { .. } | Editor::Text => html! { <Number ..props.clone() /> },
+        Editor::Slider { .. } | Editor::Text => html! { <ValueField ..props.clone() /> },
         Editor::Flag => flag(props),
         Editor::Choice { .. } | Editor::Several { .. } | Editor::Part => Html::default(),
     };
@@ -157,7 +157,7 @@ pub(crate) fn Control(props: &ControlProps) -> Html {
 
 /// A text field. Rejected input stays in the field.
 #[component]
-fn Number(props: &ControlProps) -> Html {
+fn ValueField(props: &ControlProps) -> Html {
     let draft = use_state(|| None::<String>);
     let control = &props.control;
     let text = props
@@ -198,13 +198,12 @@ fn Number(props: &ControlProps) -> Html {
 
 #[derive(Properties, PartialEq)]
 struct SliderProps {
-    /// Positions that it can take.
+    /// The slider's positions.
     scale: Scale,
-    /// Kind of its values.
+    /// The type of the slider's values.
     kind: Kind,
     /// The current value; `None` if unset.
     magnitude: Option<f64>,
-    /// The control it belongs to.
     control: ControlProps,
 }
 
@@ -220,10 +219,11 @@ fn Slider(props: &SliderProps) -> Html {
     // An unset value means no limit, so the thumb goes to the end.
     let position = magnitude.map_or(last, |magnitude| scale.position(magnitude));
     // Keep the thumb at the dragged position until the worker responds.
-    let put = use_mut_ref(|| None::<u32>);
-    let waits =
-        |put: &u32| control.entry.is_some() && kind.print(scale.value(*put)) == control.text();
-    let position = put.borrow().filter(waits).unwrap_or(position);
+    let dragged_position = use_mut_ref(|| None::<u32>);
+    let waits = |dragged_position: &u32| {
+        control.entry.is_some() && kind.print(scale.value(*dragged_position)) == control.text()
+    };
+    let position = dragged_position.borrow().filter(waits).unwrap_or(position);
     let enter = {
         let (scale, kind, control) = (scale.clone(), *kind, control.clone());
         move |to: u32| {
@@ -239,7 +239,7 @@ fn Slider(props: &SliderProps) -> Html {
     let slide = {
         let (scale, kind, control, enter) = (scale.clone(), *kind, control.clone(), enter.clone());
         move |position: u32, dragging| {
-            put.replace(Some(position));
+            dragged_position.replace(Some(position));
             control.set(kind.print(scale.value(position)), dragging);
             enter(position);
         }
@@ -320,8 +320,8 @@ fn step_of(key: &str) -> Option<i64> {
     match key {
         "ArrowRight" | "ArrowUp" => Some(1),
         "ArrowLeft" | "ArrowDown" => Some(-1),
-        "PageUp" => Some(PAGE),
-        "PageDown" => Some(-PAGE),
+        "PageUp" => Some(STEPS_PER_PAGE_KEY),
+        "PageDown" => Some(-STEPS_PER_PAGE_KEY),
         _ => None,
     }
 }
@@ -377,7 +377,8 @@ fn multi_select(props: &ControlProps, options: &[String]) -> Html {
     let button = |option: &String| {
         let is_on = chosen.contains(&option.as_str());
         let others = options.iter().map(String::as_str);
-        let others = others.filter(|one| (*one == option) != chosen.contains(one));
+        let others =
+            others.filter(|candidate| (*candidate == option) != chosen.contains(candidate));
         let text = others.collect::<Vec<_>>().join(", ");
         html! {
             <button key={option.clone()} type="button" aria-pressed={is_on.to_string()} onclick={props.setter(text)}>{ props.control.label_of(option) }</button>

@@ -81,7 +81,7 @@ pub(crate) fn hint(state: &State, is_visible: bool, limit: usize) -> Hint {
         && state.runs.summary().is_some()
         && state.playback.takes_early_frame(&state.view);
     if hint.wants_early_frame && !state.runs.is_heavy() {
-        let mut changes = if state.view.is_calm() {
+        let mut changes = if state.view.is_simple() {
             curve_changes(state)
         } else {
             likely_changes(state, limit.min(EXPLORE_POSITIONS))
@@ -96,7 +96,7 @@ pub(crate) fn hint(state: &State, is_visible: bool, limit: usize) -> Hint {
     hint
 }
 
-/// The runs that the calm view wants once the reader has acted: the next positions of the active slider, the step's target, the
+/// The runs that the simple view wants once the reader has acted: the next positions of the active slider, the step's target, the
 /// missing points of all curves from coarse to fine, and the rest of the active slider.
 fn curve_changes(state: &State) -> Vec<Intention> {
     let controls = state.shown_controls();
@@ -183,10 +183,14 @@ mod tests {
     fn every_other_position_comes_once() {
         for position in 0..=7 {
             for last_move in -7..=7 {
-                let mut all: Vec<_> = neighbours(position, 7, last_move).collect();
-                all.push(position);
-                all.sort_unstable();
-                assert_eq!(all, [0, 1, 2, 3, 4, 5, 6, 7], "{position}, {last_move}");
+                let mut positions: Vec<_> = neighbours(position, 7, last_move).collect();
+                positions.push(position);
+                positions.sort_unstable();
+                assert_eq!(
+                    positions,
+                    [0, 1, 2, 3, 4, 5, 6, 7],
+                    "{position}, {last_move}"
+                );
             }
         }
     }

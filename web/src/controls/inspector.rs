@@ -83,7 +83,7 @@ pub(crate) fn Inspector(props: &InspectorProps) -> Html {
             if !props.editing { { for sliders.clone() } }
             <Parameters key={name.to_owned()} paths={props.selection.paths()} design={props.design.clone()} original={props.original.clone()}
                 entries={props.entries.clone()} editing={props.editing && !is_challenge} {presets} calls={calls_of(props)} dispatch={props.dispatch.clone()}>
-                { interventions(props, &possible, &duration) }
+                { fault_injection_buttons(props, &possible, &duration) }
                 if props.editing { { for sliders } }
                 if rows.is_empty() {
                     <p class="nothing">{ "The selected node or call does not exist in the current scenario." }</p>
@@ -114,8 +114,9 @@ fn calls_of(props: &InspectorProps) -> Vec<(String, String)> {
             .filter(|route| !route.is_between_peers())
     };
     let inbound = calls().filter(|route| is_selected(route.to));
-    let all = inbound.chain(calls().filter(|route| is_selected(route.from)));
-    all.map(|route| (route.name.clone(), route.label.clone()))
+    let connected = inbound.chain(calls().filter(|route| is_selected(route.from)));
+    connected
+        .map(|route| (route.name.clone(), route.label.clone()))
         .collect()
 }
 
@@ -284,7 +285,7 @@ fn call_rows(props: &InspectorProps) -> (Option<String>, Vec<Row>) {
 }
 
 /// The buttons that inject a fault into the selected part at the cursor.
-fn interventions(
+fn fault_injection_buttons(
     props: &InspectorProps,
     possible: &Answer<Vec<FaultOption>>,
     duration: &UseStateHandle<usize>,

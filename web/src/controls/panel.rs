@@ -14,9 +14,13 @@ use crate::ui::lock;
 
 pub(crate) fn draw(state: &Handle, paint_stage: PaintStage) -> Html {
     let design = state.design();
-    let is_standard =
-        |control: &ControlState| design.standard.iter().any(|one| one.name == control.name);
-    let own: Vec<_> = design
+    let is_standard = |control: &ControlState| {
+        design
+            .standard
+            .iter()
+            .any(|slider| slider.name == control.name)
+    };
+    let scenario_controls: Vec<_> = design
         .controls
         .iter()
         .filter(|control| !is_standard(control))
@@ -28,7 +32,7 @@ pub(crate) fn draw(state: &Handle, paint_stage: PaintStage) -> Html {
         <aside class="side" aria-label="Controls">
             if !is_challenge { { sliders("standard") } }
             { inspector(state, paint_stage) }
-            { group(state, "controls", "Controls", &own) }
+            { group(state, "controls", "Controls", &scenario_controls) }
             if state.inspector.selection().is_none() {
                 <p class="hint">{ "Select a node or call in the architecture diagram to inspect it" }{ if is_challenge { "." } else { ". Click a process in any figure to inject a fault." } }</p>
             }

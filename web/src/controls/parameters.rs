@@ -80,7 +80,7 @@ pub(crate) fn Parameters(props: &ParametersProps) -> Html {
                 <span class="gap" />
                 <button type="button" class="tiny" aria-pressed={explained.to_string()} onclick={toggle}>{ "Show help" }</button>
             </div>
-            { for listed.iter().enumerate().map(|(index, one)| path_section(&form, index, one)) }
+            { for listed.iter().enumerate().map(|(index, states)| path_section(&form, index, states)) }
         </div>
         }
         </>
@@ -89,7 +89,7 @@ pub(crate) fn Parameters(props: &ParametersProps) -> Html {
 
 /// The form in a challenge: the editable parameters, then the locked ones.
 fn challenge_form(form: &Form<'_>, listing: &queries::Listing) -> Html {
-    let all = || {
+    let parameters = || {
         listing
             .primary
             .iter()
@@ -98,10 +98,11 @@ fn challenge_form(form: &Form<'_>, listing: &queries::Listing) -> Html {
     let is_locked = |state: &&ControlState| lock::is_locked(&form.props.original, &state.name);
     let has_editable = |state: &&ControlState| {
         let below = format!("{}.", state.name);
-        !is_locked(state) || all().any(|inner| inner.name.starts_with(&below) && !is_locked(&inner))
+        !is_locked(state)
+            || parameters().any(|inner| inner.name.starts_with(&below) && !is_locked(&inner))
     };
-    let editable: Vec<_> = all().filter(has_editable).cloned().collect();
-    let locked: Vec<_> = all().filter(is_locked).cloned().collect();
+    let editable: Vec<_> = parameters().filter(has_editable).cloned().collect();
+    let locked: Vec<_> = parameters().filter(is_locked).cloned().collect();
     html! {
         <>
         <div class="parameters explained">
@@ -164,7 +165,7 @@ fn group(form: &Form<'_>, mut states: &[ControlState]) -> Html {
         if first.editor != Editor::Part {
             shown.push(parameter(form, first));
         } else if first.text == "none" {
-            optional.push(offer(form, first));
+            optional.push(add_group_button(form, first));
         } else if first.optional {
             optional.push(part(form, first, &rest[..end]));
         } else if end > 0 {
@@ -176,20 +177,20 @@ fn group(form: &Form<'_>, mut states: &[ControlState]) -> Html {
 
 fn parameter(form: &Form<'_>, state: &ControlState) -> Html {
     let entry = FieldInput::find(&form.entries, &state.name);
-    let need = need(form, state);
+    let inactive_reason = inactive_reason(form, state);
     html! {
-        <div key={state.name.clone()} class={classes!(form.props.editing.then_some("offered"), need.is_some().then_some("inactive"))}>
+        <div key={state.name.clone()} class={classes!(form.props.editing.then_some("offered"), inactive_reason.is_some().then_some("inactive"))}>
             if form.props.editing { { pin_button(form, state) } }
             <Control control={state.clone()} {entry} dispatch={form.props.dispatch.clone()} />
-            { for need }
+            { for inactive_reason }
             <div class="usual">{ provenance(form, state) }{ presets(form, state) }{ about(form, state) }</div>
             { latency_import(form, state) }
         </div>
     }
 }
 
-/// Says why a parameter has no effect now. It stays editable, because the user may meet the need next.
-fn need(form: &Form<'_>, state: &ControlState) -> Option<Html> {
+/// Explains why a parameter has no effect. It stays editable, because the user may enable its prerequisite next.
+fn inactive_reason(form: &Form<'_>, state: &ControlState) -> Option<Html> {
     let (_, reason) = form.inactive.iter().find(|(path, _)| *path == state.name)?;
     Some(html! { <p class="hint need">{ reason.replace('`', "") }</p> })
 }
@@ -240,12 +241,17 @@ fn pin_button(form: &Form<'_>, state: &ControlState) -> Html {
 
 /// The product defaults for a parameter or group.
 fn rows(form: &Form<'_>, state: &ControlState) -> Vec<ProductDefault> {
-    let own = |one: &&ProductDefault| one.path == state.name;
-    let applied = |one: &ProductDefault| ProductDefault {
-        text: one.applied_to(&state.text),
-        ..one.clone()
+    let has_path = |preset: &&ProductDefault| preset.path == state.name;
+    let applied = |preset: &ProductDefault| ProductDefault {
+        text: preset.applied_to(&state.text),
+        ..preset.clone()
     };
-    form.props.presets.iter().filter(own).map(applied).collect()
+    form.props
+        .presets
+        .iter()
+        .filter(has_path)
+        .map(applied)
+        .collect()
 }
 
 /// A drop-down list of product defaults, if there are any.
@@ -254,10 +260,10 @@ fn presets(form: &Form<'_>, state: &ControlState) -> Html {
     if rows.is_empty() {
         return Html::default();
     }
-    let chosen = rows.iter().find(|one| one.text == state.text);
-    let option = |one: &ProductDefault| {
-        let is_chosen = chosen == Some(one);
-        html! { <option key={one.product.clone()} value={one.text.clone()} selected={is_chosen}>{ &one.product }</option> }
+    let chosen = rows.iter().find(|preset| preset.text == state.text);
+    let option = |preset: &ProductDefault| {
+        let is_chosen = chosen == Some(preset);
+        html! { <option key={preset.product.clone()} value={preset.text.clone()} selected={is_chosen}>{ &preset.product }</option> }
     };
     let options: Html = rows.iter().map(option).collect();
     let (path, dispatch) = (state.name.clone(), form.props.dispatch.clone());
@@ -278,9 +284,9 @@ fn presets(form: &Form<'_>, state: &ControlState) -> Html {
 /// Describes the product defaults that match the current value.
 fn about(form: &Form<'_>, state: &ControlState) -> Html {
     let rows = rows(form, state).into_iter();
-    let chosen = rows.filter(|one| one.text == state.text);
+    let chosen = rows.filter(|preset| preset.text == state.text);
     chosen
-        .map(|one| html! { <p key={one.product}>{ one.about }</p> })
+        .map(|preset| html! { <p key={preset.product}>{ preset.about }</p> })
         .collect()
 }
 
@@ -311,7 +317,7 @@ fn part(form: &Form<'_>, state: &ControlState, inside: &[ControlState]) -> Html 
             </div>
             <div class="usual">{ about(form, state) }</div>
             <p class="help">{ &state.help }</p>
-            { for need(form, state) }
+            { for inactive_reason(form, state) }
             { refusal(form, state) }
             { group(form, inside) }
         </details>
@@ -319,7 +325,7 @@ fn part(form: &Form<'_>, state: &ControlState, inside: &[ControlState]) -> Html 
 }
 
 /// A button that adds an optional group.
-fn offer(form: &Form<'_>, state: &ControlState) -> Html {
+fn add_group_button(form: &Form<'_>, state: &ControlState) -> Html {
     html! {
         <div key={state.name.clone()} class="offer">
             <div class="row usual">

@@ -8,7 +8,7 @@ use crate::store::Handle;
 use crate::workers::session::SessionClient;
 
 /// Positions that are prefetched while a slider moves. More would take the processor from the drawing.
-const NEAREST: usize = 3;
+const POSITIONS_WHILE_DRAGGING: usize = 3;
 
 /// Positions that are prefetched once the slider rests.
 const MAX_POSITIONS: usize = 96;
@@ -24,7 +24,7 @@ pub(crate) fn use_hint(state: &Handle, client: &SessionClient, is_visible: bool)
     let slider = state
         .sliders
         .active()
-        .filter(|_| state.view.is_calm() || !state.playback.is_playing());
+        .filter(|_| state.view.is_simple() || !state.playback.is_playing());
     let slider = slider.map(|slider| {
         (
             slider.name.clone(),
@@ -33,7 +33,7 @@ pub(crate) fn use_hint(state: &Handle, client: &SessionClient, is_visible: bool)
             state.playback.clip().focus,
         )
     });
-    let curves = state.view.is_calm().then(|| {
+    let curves = state.view.is_simple().then(|| {
         (
             state.view.has_acted(),
             state.settings.position().step,
@@ -49,8 +49,8 @@ pub(crate) fn use_hint(state: &Handle, client: &SessionClient, is_visible: bool)
             curves,
         ),
         |_| {
-            let curves_of = state.view.is_calm().then_some(state.runs.newest());
-            let mut hint = hint::hint(state, is_visible, NEAREST);
+            let curves_of = state.view.is_simple().then_some(state.runs.newest());
+            let mut hint = hint::hint(state, is_visible, POSITIONS_WHILE_DRAGGING);
             hint.expects_move = !hint.changes.is_empty();
             client.hint(&hint, curves_of);
             let (state, client) = (state.clone(), client.clone());

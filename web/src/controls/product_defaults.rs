@@ -26,10 +26,12 @@ impl ProductDefault {
     pub(crate) fn applied_to(&self, current: &str) -> String {
         let fields = |text: &str| serde_json::from_str::<Map<String, Value>>(text).ok();
         match fields(current).zip(fields(&self.text)) {
-            Some((before, own)) if self.partial => {
+            Some((before, overrides)) if self.partial => {
                 let mut after = before.clone();
-                after.retain(|key, _| key == "replicas" || before.get("mode") == own.get("mode"));
-                after.extend(own);
+                after.retain(|key, _| {
+                    key == "replicas" || before.get("mode") == overrides.get("mode")
+                });
+                after.extend(overrides);
                 after.retain(|_, value| !value.is_null());
                 if after == before {
                     current.to_owned()

@@ -17,7 +17,7 @@ fn state_table(state_table: &StateTable) -> Html {
             <h3>{ &state_table.title }</h3>
             <p class="hint">{ &state_table.help }</p>
             <div class="cells" tabindex="0" role="region" aria-label={format!("{} table", state_table.title)}>
-                <table><tbody>{ for state_table.rows.iter().enumerate().map(|(index, one)| row(index, one)) }</tbody></table>
+                <table><tbody>{ for state_table.rows.iter().enumerate().map(|(index, table_row)| row(index, table_row)) }</tbody></table>
             </div>
         </section>
     }
@@ -27,7 +27,7 @@ fn row(index: usize, row: &StateTableRow) -> Html {
     html! {
         <tr key={index}>
             <th scope="row">{ &row.label }</th>
-            { for row.cells.iter().enumerate().map(|(index, one)| cell(index, one)) }
+            { for row.cells.iter().enumerate().map(|(index, table_cell)| cell(index, table_cell)) }
         </tr>
     }
 }

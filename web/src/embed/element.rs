@@ -73,11 +73,11 @@ fn action(name: String, text: String) -> Option<Action> {
 fn detail(state: &State, summary: &Summary) -> Value {
     let (mut first, mut designs) = (None, serde_json::Map::new());
     for variant in state.race.variants() {
-        let own = variant
+        let variant_result = variant
             .run()
             .map(|run| result(state, &run.design, &run.summary));
-        first.get_or_insert_with(|| own.clone());
-        designs.insert(variant.name.clone(), own.unwrap_or_default());
+        first.get_or_insert_with(|| variant_result.clone());
+        designs.insert(variant.name.clone(), variant_result.unwrap_or_default());
     }
     let mut detail = first
         .flatten()

@@ -13,15 +13,15 @@ pub(crate) fn post_height(height: f64) {
     let Ok(Some(parent)) = window().parent() else {
         return;
     };
-    let own = Object::new();
+    let resize_message = Object::new();
     // Cannot fail on a new plain object.
-    let _ = Reflect::set(&own, &"netsplit".into(), &"resize".into());
-    let _ = Reflect::set(&own, &"height".into(), &height.into());
+    let _ = Reflect::set(&resize_message, &"netsplit".into(), &"resize".into());
+    let _ = Reflect::set(&resize_message, &"height".into(), &height.into());
     let embedly = Object::new();
     let _ = Reflect::set(&embedly, &"context".into(), &"iframe.resize".into());
     let _ = Reflect::set(&embedly, &"height".into(), &height.into());
     let words = js_sys::JSON::stringify(&embedly).map_or(JsValue::NULL, Into::into);
     // Any page may embed this one, and a height is no secret.
-    let _ = parent.post_message(&own, "*");
+    let _ = parent.post_message(&resize_message, "*");
     let _ = parent.post_message(&words, "*");
 }

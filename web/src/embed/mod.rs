@@ -1,4 +1,4 @@
-//! An embed: the calm view with a small header, and its connection to the page around it.
+//! An embed: the simple view with a small header, and its connection to the page around it.
 
 mod element;
 mod height;

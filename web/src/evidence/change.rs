@@ -1,4 +1,4 @@
-//! The sentence of the finding.
+//! The sentence that explains a run, or the effect of the last change.
 
 use gloo_timers::callback::Timeout;
 

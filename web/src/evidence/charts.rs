@@ -135,8 +135,12 @@ fn TimeSeries(props: &TimeSeriesProps) -> Html {
     let csv = {
         let (summary, index) = (props.summary.clone(), props.index);
         Callback::from(move |_: MouseEvent| {
-            if let Some(one) = summary.charts.get(index) {
-                browser::save(&format!("{}.csv", one.id), "text/csv", &chart::csv(one));
+            if let Some(series_chart) = summary.charts.get(index) {
+                browser::save(
+                    &format!("{}.csv", series_chart.id),
+                    "text/csv",
+                    &chart::csv(series_chart),
+                );
             }
         })
     };
@@ -234,7 +238,7 @@ fn legend(chart: &Chart, cursor: f64, hidden: &UseStateHandle<Vec<usize>>) -> Ht
             if shown {
                 next.push(index);
             } else {
-                next.retain(|one| *one != index);
+                next.retain(|hidden_index| *hidden_index != index);
             }
             hidden.set(next);
         };
@@ -250,7 +254,13 @@ fn legend(chart: &Chart, cursor: f64, hidden: &UseStateHandle<Vec<usize>>) -> Ht
 fn plot(props: &TimeSeriesProps, chart: &Chart, width: f64, hidden: &[usize], log: bool) -> Html {
     let summary = &props.summary;
     let other = props.baseline.as_ref();
-    let other = other.and_then(|other| other.summary.charts.iter().find(|one| one.id == chart.id));
+    let other = other.and_then(|other| {
+        other
+            .summary
+            .charts
+            .iter()
+            .find(|candidate| candidate.id == chart.id)
+    });
     let options = ChartOptions {
         width,
         height: HEIGHT,

@@ -25,15 +25,15 @@ pub(crate) struct LatencyBreakdownProps {
 
 #[component]
 pub(crate) fn LatencyBreakdown(props: &LatencyBreakdownProps) -> Html {
-    let (place, (width, _)) = use_size();
+    let (node_ref, (width, _)) = use_size();
     let chosen = use_state(|| 0);
     {
         let chosen = chosen.clone();
-        let place = place.clone();
+        let node_ref = node_ref.clone();
         use_effect_with(props.wanted, move |wanted| {
             chosen.set(0);
             // The selection may come from further down the page or from another tab.
-            if let Some(view) = place
+            if let Some(view) = node_ref
                 .cast::<Element>()
                 .filter(|_| *wanted != WantedRequests::Slowest)
             {
@@ -47,7 +47,7 @@ pub(crate) fn LatencyBreakdown(props: &LatencyBreakdownProps) -> Html {
         .map(|why| &why.latency)
         .filter(|why| why.slow.requests > 0);
     html! {
-        <div class="view why" ref={place}>
+        <div class="view why" ref={node_ref}>
             <h3>{ "Latency breakdown of slow requests" }</h3>
             if let Some(why) = known.filter(|_| width > 0.0) {
                 <p aria-live="polite">{ &why.says }</p>
@@ -134,11 +134,11 @@ fn requests(
     wanted: WantedRequests,
     dispatch: &Dispatch,
 ) -> Html {
-    let button = |(place, request): (usize, &Waterfall)| {
+    let button = |(index, request): (usize, &Waterfall)| {
         let (chosen, dispatch, from) = (chosen.clone(), dispatch.clone(), request.from);
-        let on = *chosen == place;
+        let on = *chosen == index;
         let choose = move |_: MouseEvent| {
-            chosen.set(place);
+            chosen.set(index);
             dispatch.dispatch(Action::Seek(from));
         };
         let lasts = Unit::Seconds.print(request.since(request.to));
@@ -167,14 +167,14 @@ fn requests(
 
 /// A button that finds when a request's failure or slowness became inevitable. The latency threshold is midway between
 /// its latency and the typical mean.
-fn inevitability_button(why: &views::Why, own: &Waterfall, dispatch: &Dispatch) -> Html {
-    let took = own.to - own.from;
-    if !own.failed && took < 2.0 * why.usual.mean {
+fn inevitability_button(why: &views::Why, traced: &Waterfall, dispatch: &Dispatch) -> Html {
+    let latency = traced.to - traced.from;
+    if !traced.failed && latency < 2.0 * why.usual.mean {
         return Html::default();
     }
-    let micros = (took.midpoint(why.usual.mean) * 1e6) as u64;
-    let within = (!own.failed).then_some(Span(micros * 1_000));
-    let (request, dispatch) = (own.request, dispatch.clone());
+    let micros = (latency.midpoint(why.usual.mean) * 1e6) as u64;
+    let within = (!traced.failed).then_some(Span(micros * 1_000));
+    let (request, dispatch) = (traced.request, dispatch.clone());
     let onclick = move |_: MouseEvent| {
         let topic = Topic::Inevitable(RequestGoal { request, within }.text());
         dispatch.dispatch(Action::Study(Some(topic)));

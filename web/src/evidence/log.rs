@@ -16,7 +16,7 @@ use crate::ui::{chosen, moment, typed};
 #[derive(Properties, PartialEq)]
 pub(crate) struct LogProps {
     pub summary: Shared<Summary>,
-    /// Its lines, oldest first.
+    /// The log lines, oldest first.
     pub lines: Shared<Vec<LogLine>>,
     /// The cursor, in seconds.
     pub cursor: f64,
@@ -27,13 +27,13 @@ pub(crate) struct LogProps {
 
 #[component]
 pub(crate) fn Log(props: &LogProps) -> Html {
-    let place = use_node_ref();
+    let list_ref = use_node_ref();
     use_effect_with(
-        (place.clone(), props.lines.clone(), props.cursor),
-        |(place, ..)| scroll_to_current(place),
+        (list_ref.clone(), props.lines.clone(), props.cursor),
+        |(list_ref, ..)| scroll_to_current(list_ref),
     );
     // The current line is the last one at or before the cursor.
-    let here = props
+    let current = props
         .lines
         .iter()
         .rposition(|line| line.at <= props.cursor + 1e-9);
@@ -49,12 +49,12 @@ pub(crate) fn Log(props: &LogProps) -> Html {
         if props.lines.is_empty() {
             <p class="nothing" role="status">{ says }</p>
         }
-        <div class="log" tabindex="0" role="region" aria-label="Log around the current time" ref={place}>
+        <div class="log" tabindex="0" role="region" aria-label="Log around the current time" ref={list_ref}>
             <table>
                 <thead class="unseen">
                     <tr><th scope="col">{ "Time" }</th><th scope="col">{ "Instance" }</th><th scope="col">{ "Event" }</th></tr>
                 </thead>
-                <tbody>{ for props.lines.iter().enumerate().map(|(index, line)| draw(line, here == Some(index), index, props)) }</tbody>
+                <tbody>{ for props.lines.iter().enumerate().map(|(index, line)| draw(line, current == Some(index), index, props)) }</tbody>
             </table>
         </div>
         </>
@@ -68,11 +68,11 @@ fn run_summary(props: &LogProps) -> Html {
         let seek = move |_: MouseEvent| dispatch.dispatch(Action::Seek(at));
         html! { <li key={index}><button type="button" class="link" onclick={seek}>{ moment(at) }</button>{ " " }{ says }</li> }
     };
-    let all = account(&props.summary);
+    let summary_lines = account(&props.summary);
     html! {
         <details class="account">
             <summary>{ "Run summary" }</summary>
-            <ol>{ for all.into_iter().enumerate().map(line) }</ol>
+            <ol>{ for summary_lines.into_iter().enumerate().map(line) }</ol>
         </details>
     }
 }
@@ -118,8 +118,8 @@ fn search(props: &LogProps) -> Html {
 }
 
 /// Keeps the line at the cursor in the middle.
-fn scroll_to_current(place: &NodeRef) {
-    if let Some(log) = place.cast::<HtmlElement>()
+fn scroll_to_current(list_ref: &NodeRef) {
+    if let Some(log) = list_ref.cast::<HtmlElement>()
         && let Ok(Some(row)) = log.query_selector(".here")
         && let Ok(row) = row.dyn_into::<HtmlElement>()
     {
@@ -127,7 +127,7 @@ fn scroll_to_current(place: &NodeRef) {
     }
 }
 
-fn draw(line: &LogLine, here: bool, index: usize, props: &LogProps) -> Html {
+fn draw(line: &LogLine, current: bool, index: usize, props: &LogProps) -> Html {
     let (at, dispatch) = (line.at, props.dispatch.clone());
     let seek = move |_: MouseEvent| dispatch.dispatch(Action::Seek(at));
     let follow = |request: u32| {
@@ -135,7 +135,7 @@ fn draw(line: &LogLine, here: bool, index: usize, props: &LogProps) -> Html {
         move |_: MouseEvent| dispatch.dispatch(Action::TraceRequests(WantedRequests::One(request)))
     };
     html! {
-        <tr key={index} class={classes!(line.bad.then_some("bad"), here.then_some("here"))} aria-current={here.then_some("time")}>
+        <tr key={index} class={classes!(line.bad.then_some("bad"), current.then_some("here"))} aria-current={current.then_some("time")}>
             <td><button type="button" class="link" onclick={seek}>{ moment(line.at) }</button></td>
             <td>{ &line.place }</td>
             <td>

@@ -7,13 +7,13 @@ use yew::prelude::*;
 
 use crate::store::State;
 
-pub(crate) const STALE: &str = "The current settings are invalid. The results shown are from the last run with valid settings.";
+pub(crate) const STALE_RESULTS_NOTICE: &str = "The current settings are invalid. The results shown are from the last run with valid settings.";
 
 /// Further notices are collapsed.
 const VISIBLE_NOTICES: usize = 3;
 
 /// The placeholder or error shown until a run has completed.
-pub(crate) fn before_a_run(state: &State) -> Html {
+pub(crate) fn first_run_placeholder(state: &State) -> Html {
     if state.runs.issues().0.is_empty() {
         let message = if state.runs.is_broken() {
             "The simulation could not run in this browser."

@@ -73,7 +73,7 @@ pub(crate) fn Panel(props: &PanelProps) -> Html {
     html! {
         <section class="card panel" aria-label="Charts and log" ref={node_ref}>
             <h2 class="unseen">{ "Charts and log" }</h2>
-            <div class="tabs" role="tablist" aria-label="Charts and log" onkeydown={arrows(props)}>
+            <div class="tabs" role="tablist" aria-label="Charts and log" onkeydown={arrow_key_handler(props)}>
                 { for TABS.iter().map(|(tab, name, id)| tab_button(props, *tab, name, id)) }
             </div>
             <div class="tab-body" role="tabpanel" id="tab-body" aria-labelledby={id} ref={body_ref}>{ body(props, charted) }</div>
@@ -139,13 +139,16 @@ fn tab_button(props: &PanelProps, tab: Tab, name: &'static str, id: &'static str
 }
 
 /// Left and Right go from tab to tab.
-fn arrows(props: &PanelProps) -> Callback<KeyboardEvent> {
+fn arrow_key_handler(props: &PanelProps) -> Callback<KeyboardEvent> {
     let (dispatch, tab) = (props.dispatch.clone(), props.tab);
     Callback::from(move |event: KeyboardEvent| {
-        let here = TABS.iter().position(|(one, ..)| *one == tab).unwrap_or(0);
+        let current_index = TABS
+            .iter()
+            .position(|(candidate, ..)| *candidate == tab)
+            .unwrap_or(0);
         let next = match event.key().as_str() {
-            "ArrowRight" => (here + 1) % TABS.len(),
-            "ArrowLeft" => (here + TABS.len() - 1) % TABS.len(),
+            "ArrowRight" => (current_index + 1) % TABS.len(),
+            "ArrowLeft" => (current_index + TABS.len() - 1) % TABS.len(),
             _ => return,
         };
         event.prevent_default();

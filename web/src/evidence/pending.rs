@@ -8,7 +8,7 @@ use yew::prelude::*;
 use crate::store::Handle;
 
 /// Milliseconds before pending results are marked. Cached results arrive sooner, so a drag over them does not flicker.
-const GRACE: u32 = 100;
+const GRACE_MS: u32 = 100;
 
 /// True if the results must be marked: at once beside a newer picture, and otherwise after a short wait.
 #[hook]
@@ -23,7 +23,7 @@ pub(crate) fn use_outdated(state: &Handle) -> bool {
             wait.set(true);
             update.force_update();
         };
-        let timer = pending.map(|_| Timeout::new(GRACE, expire));
+        let timer = pending.map(|_| Timeout::new(GRACE_MS, expire));
         move || drop(timer)
     });
     is_overdue || state.stage().has_early_frame()

@@ -89,8 +89,8 @@ pub(crate) fn use_latency_breakdown(state: &Handle, client: &SessionClient) {
     let is_visible = state.panel.tab() == Tab::Latencies
         && state.runs.shown() > 0
         && !state.settings.is_dragging();
-    let asked = (is_visible, state.runs.shown(), state.panel.requests());
-    use_effect_with(asked, move |(is_visible, run, wanted)| {
+    let dependencies = (is_visible, state.runs.shown(), state.panel.requests());
+    use_effect_with(dependencies, move |(is_visible, run, wanted)| {
         if *is_visible {
             let (run, wanted) = (*run, *wanted);
             client.request(Request::Explain { run, wanted });

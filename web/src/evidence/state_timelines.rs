@@ -17,26 +17,32 @@ pub(crate) struct StateTimelinesProps {
     pub cursor: f64,
 }
 
-/// All but the narration, which the playback timeline shows.
+/// The state timelines to draw. The narration is left to the playback timeline.
 pub(super) fn drawn(summary: &Summary) -> impl Iterator<Item = &StateTimeline> {
-    let all = summary.state_timelines.iter();
-    all.filter(|one| one.id != narration::ID)
+    let timelines = summary.state_timelines.iter();
+    timelines.filter(|timeline| timeline.id != narration::ID)
 }
 
 #[component]
 pub(crate) fn StateTimelines(props: &StateTimelinesProps) -> Html {
     let (node_ref, (width, _)) = use_size();
     let summary = &props.summary;
-    let draw = |all: &StateTimeline| {
+    let draw = |state_timeline: &StateTimeline| {
         let cursor = Some(props.cursor);
-        state_timelines::draw(all, width, summary.duration, &summary.faults, cursor)
+        state_timelines::draw(
+            state_timeline,
+            width,
+            summary.duration,
+            &summary.faults,
+            cursor,
+        )
     };
     html! {
         <div class="state-timelines" ref={node_ref}>
-            { for drawn(summary).filter(|_| width > 0.0).map(|all| html! {
-                <figure key={all.id.clone()} data-timeline={all.id.clone()}>
-                    <figcaption><h3>{ &all.title }</h3><p class="hint">{ &all.definition }</p></figcaption>
-                    { scene::draw(&draw(all), Vec::new()) }
+            { for drawn(summary).filter(|_| width > 0.0).map(|state_timeline| html! {
+                <figure key={state_timeline.id.clone()} data-timeline={state_timeline.id.clone()}>
+                    <figcaption><h3>{ &state_timeline.title }</h3><p class="hint">{ &state_timeline.definition }</p></figcaption>
+                    { scene::draw(&draw(state_timeline), Vec::new()) }
                 </figure>
             }) }
         </div>

@@ -38,12 +38,12 @@ const SPARKLINE_HEIGHT: f64 = 22.0;
 
 #[component]
 pub(crate) fn Tiles(props: &TilesProps) -> Html {
-    let all = use_state(|| false);
+    let shows_all = use_state(|| false);
     let metrics = &props.summary.metrics;
     let order = order(metrics, &props.featured, &props.highlighted);
     let more = metrics.len() - order.len();
     let mut seen = order;
-    if *all {
+    if *shows_all {
         let rest: Vec<_> = (0..metrics.len())
             .filter(|index| !seen.contains(index))
             .collect();
@@ -52,16 +52,16 @@ pub(crate) fn Tiles(props: &TilesProps) -> Html {
     let columns = format!("--tiles:{}", seen.len().max(1));
     let seen = seen.into_iter().map(|index| &metrics[index]);
     let toggle = {
-        let all = all.clone();
-        Callback::from(move |_: MouseEvent| all.set(!*all))
+        let shows_all = shows_all.clone();
+        Callback::from(move |_: MouseEvent| shows_all.set(!*shows_all))
     };
     html! {
-        <section class={classes!("tiles", all.then_some("all"))} style={columns} aria-label="Metrics">
+        <section class={classes!("tiles", shows_all.then_some("all"))} style={columns} aria-label="Metrics">
             { for seen.map(|metric| tile(metric, props)) }
             if more > 0 {
-                <button type="button" class="more" aria-expanded={all.to_string()} onclick={toggle}
-                    aria-label={if *all { "fewer metrics" } else { "more metrics" }}>
-                    { if *all { "fewer" } else { "more" } }
+                <button type="button" class="more" aria-expanded={shows_all.to_string()} onclick={toggle}
+                    aria-label={if *shows_all { "fewer metrics" } else { "more metrics" }}>
+                    { if *shows_all { "fewer" } else { "more" } }
                 </button>
             }
         </section>
@@ -142,16 +142,16 @@ fn Tile(props: &TileProps) -> Html {
 /// A metric's value `now`, after its value in the earlier run if there is one: `92.9 → 100 %`.
 pub(crate) fn old_and_new(metric: &Metric, before: Option<&Summary>, now: Option<f64>) -> Html {
     let unit = metric.unit;
-    let before = before.map(|run| run.metric(&metric.id).and_then(|own| own.value));
+    let before = before.map(|run| run.metric(&metric.id).and_then(|earlier| earlier.value));
     let parts = |value: Option<f64>| {
         value.map_or_else(|| ("\u{2013}".to_owned(), ""), |value| unit.parts(value))
     };
     let (number, symbol) = parts(now);
-    let before = before.map(parts).map(|(old, own)| {
-        if own == symbol || own.is_empty() {
+    let before = before.map(parts).map(|(old, old_symbol)| {
+        if old_symbol == symbol || old_symbol.is_empty() {
             old
         } else {
-            format!("{old} {own}")
+            format!("{old} {old_symbol}")
         }
     });
     html! {
@@ -212,17 +212,17 @@ fn difference(props: &TileProps) -> Html {
         .baseline
         .as_ref()
         .and_then(|baseline| baseline.summary.metric(&metric.id)?.value);
-    let (Some(now), Some(then)) = (metric.value, other) else {
+    let (Some(now), Some(baseline_value)) = (metric.value, other) else {
         return Html::default();
     };
-    let change = now - then;
+    let change = now - baseline_value;
     let size = magnitude(metric.unit, change.abs());
     if change == 0.0 || size.starts_with("0 ") || size == "0" {
         return html! { <p class="d">{ "same as A" }</p> };
     }
     let sign = if change > 0.0 { "+" } else { "\u{2212}" };
-    let then = metric.unit.print(then);
-    html! { <p class="d">{ format!("{sign}{size} (A: {then})") }</p> }
+    let baseline_text = metric.unit.print(baseline_value);
+    html! { <p class="d">{ format!("{sign}{size} (A: {baseline_text})") }</p> }
 }
 
 /// Formats a difference. Ratios use percentage points.

@@ -27,10 +27,10 @@ const DRAG_THRESHOLD: f64 = 4.0;
 const WHEEL_STEP: f64 = 160.0;
 
 /// Selector of the container.
-const VIEW: &str = "[data-stretch]";
+const VIEW_SELECTOR: &str = "[data-stretch]";
 
 /// Selector of the clickable elements.
-const PARTS: &str = "[data-request], [data-event]";
+const CLICKABLE_SELECTOR: &str = "[data-request], [data-event]";
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct ViewProps {
@@ -72,8 +72,8 @@ struct Drag {
 }
 
 /// Factor by which one step of zooming changes the length of the time range.
-pub(crate) fn zoom_factor(closer: bool) -> f64 {
-    if closer { ZOOM_STEP } else { 1.0 / ZOOM_STEP }
+pub(crate) fn zoom_factor(zooms_in: bool) -> f64 {
+    if zooms_in { ZOOM_STEP } else { 1.0 / ZOOM_STEP }
 }
 
 /// The toolbar: the current time range, and the zoom and pan buttons.
@@ -115,7 +115,7 @@ pub(crate) fn TimeRangeView(props: &TimeRangeViewProps) -> Html {
         let drag_state = Rc::clone(&drag_state);
         Callback::from(move |event: PointerEvent| {
             if event.button() == 0 {
-                take(&drag_state, &event, axis);
+                start_drag(&drag_state, &event, axis);
             }
         })
     };
@@ -221,7 +221,7 @@ impl Axis {
     }
 
     /// The time range that places `moment` at `x`, with `scale` seconds per pixel.
-    fn holding(self, moment: f64, x: f64, scale: f64) -> (f64, f64) {
+    fn range_anchored_at(self, moment: f64, x: f64, scale: f64) -> (f64, f64) {
         let axis = self.options().axis();
         let from = moment - (x - axis.left) * scale;
         (from, from + (axis.right - axis.left) * scale)
@@ -230,18 +230,22 @@ impl Axis {
 
 /// Horizontal position of a pointer in the view, in pixels.
 fn x_of(event: &MouseEvent) -> f64 {
-    pointer::across(event, VIEW).map_or(0.0, |(x, _)| x)
+    pointer::across(event, VIEW_SELECTOR).map_or(0.0, |(x, _)| x)
 }
 
 /// The request or event id of the target element.
 fn part(target: Option<web_sys::EventTarget>) -> Option<u32> {
-    let part = target?.dyn_into::<Element>().ok()?.closest(PARTS).ok()??;
+    let part = target?
+        .dyn_into::<Element>()
+        .ok()?
+        .closest(CLICKABLE_SELECTOR)
+        .ok()??;
     let number = part.get_attribute("data-request");
     let number = number.or_else(|| part.get_attribute("data-event"))?;
     number.parse().ok()
 }
 
-fn take(drag_state: &RefCell<Drag>, event: &PointerEvent, axis: Axis) {
+fn start_drag(drag_state: &RefCell<Drag>, event: &PointerEvent, axis: Axis) {
     let mut drag_state = drag_state.borrow_mut();
     let (x, moment) = (x_of(event), axis.moment(event));
     if drag_state.pointers.is_empty() {
@@ -256,12 +260,12 @@ fn drag(drag_state: &RefCell<Drag>, event: &PointerEvent, axis: Axis, dispatch: 
     let mut drag_state = drag_state.borrow_mut();
     let (id, x) = (event.pointer_id(), x_of(event));
     let start = drag_state.start;
-    let Some(own) = drag_state.pointers.iter_mut().find(|held| held.0 == id) else {
+    let Some(moved_pointer) = drag_state.pointers.iter_mut().find(|held| held.0 == id) else {
         return;
     };
-    own.2 = x;
+    moved_pointer.2 = x;
     if event.buttons() == 0 {
-        // It was released outside of the view.
+        // The pointer was released outside the view.
         drag_state.pointers.retain(|held| held.0 != id);
         return;
     }
@@ -270,14 +274,14 @@ fn drag(drag_state: &RefCell<Drag>, event: &PointerEvent, axis: Axis, dispatch: 
     }
     if !drag_state.dragged {
         drag_state.dragged = true;
-        pointer::capture(event, VIEW);
+        pointer::capture(event, VIEW_SELECTOR);
     }
     let (from, to) = match drag_state.pointers.as_slice() {
-        [one, other, ..] if (one.2 - other.2).abs() > 8.0 => {
-            let scale = ((other.1 - one.1) / (other.2 - one.2)).abs();
-            axis.holding(one.1, one.2, scale)
+        [first, second, ..] if (first.2 - second.2).abs() > 8.0 => {
+            let scale = ((second.1 - first.1) / (second.2 - first.2)).abs();
+            axis.range_anchored_at(first.1, first.2, scale)
         }
-        [one, ..] => axis.holding(one.1, one.2, axis.scale()),
+        [pointer, ..] => axis.range_anchored_at(pointer.1, pointer.2, axis.scale()),
         [] => return,
     };
     dispatch.dispatch(Action::Evidence(EvidenceAction::Between(from, to)));

@@ -7,7 +7,8 @@ use yew::prelude::*;
 
 use crate::controls::field::Control;
 use crate::store::{
-    Action, Baseline, Dispatch, EvidenceAction, FieldInput, OpenVerdict, WANTED, plain_control,
+    Action, Baseline, Dispatch, EvidenceAction, FieldInput, OpenVerdict, SLO_KEY_PREFIX,
+    plain_control,
 };
 use crate::ui::icon::Icon;
 use crate::ui::moment;
@@ -75,7 +76,9 @@ fn folded<'a>(badges: &'a [Badge<'_>]) -> Vec<&'a str> {
     let quiet = badges.iter().filter(|badge| badge.is_quiet());
     let mut keys: Vec<_> = quiet.map(|badge| badge.key.as_str()).collect();
     let room = BADGES_PER_LINE.saturating_sub(badges.len() - keys.len());
-    let wanted = keys.iter().take_while(|key| key.starts_with(WANTED));
+    let wanted = keys
+        .iter()
+        .take_while(|key| key.starts_with(SLO_KEY_PREFIX));
     keys.split_off(wanted.count().min(room))
 }
 
@@ -86,9 +89,12 @@ fn ordered(props: &VerdictsProps) -> Vec<Badge<'_>> {
     let rank = |badge: &Badge<'_>| (!badge.is_highlighted, badge.holds != Holds::No);
     let mut ordered = Vec::new();
     for mut badge in badges(&props.summary) {
-        let id = badge.key.strip_prefix(WANTED).unwrap_or(&badge.key);
-        badge.is_highlighted = props.highlighted.iter().any(|one| one == id);
-        if props.assumed.iter().any(|one| one == id) {
+        let id = badge.key.strip_prefix(SLO_KEY_PREFIX).unwrap_or(&badge.key);
+        badge.is_highlighted = props
+            .highlighted
+            .iter()
+            .any(|highlighted| highlighted == id);
+        if props.assumed.iter().any(|assumed| assumed == id) {
             badge.name += " (assumed)";
         }
         let index = ordered.partition_point(|other| rank(other) <= rank(&badge));
@@ -100,7 +106,7 @@ fn ordered(props: &VerdictsProps) -> Vec<Badge<'_>> {
 /// SLOs and verdicts. They wrap, but keep their height during a drag, so that the figure below does not jump.
 #[component]
 pub(crate) fn Verdicts(props: &VerdictsProps) -> Html {
-    let all = use_state(|| false);
+    let shows_all = use_state(|| false);
     let open = props.proof.as_ref().map(|proof| proof.badge.as_str());
     let list = use_node_ref();
     let height = use_memo(props.is_dragging, |is_dragging| {
@@ -115,7 +121,7 @@ pub(crate) fn Verdicts(props: &VerdictsProps) -> Html {
     let quiet = folded.len();
     let is_seen = |badge: &&Badge<'_>| {
         quiet < 2
-            || *all
+            || *shows_all
             || !folded.contains(&badge.key.as_str())
             || open == Some(badge.key.as_str())
     };
@@ -131,8 +137,8 @@ pub(crate) fn Verdicts(props: &VerdictsProps) -> Html {
         format!("{quiet} more passed")
     };
     let toggle = {
-        let all = all.clone();
-        Callback::from(move |_: MouseEvent| all.set(!*all))
+        let shows_all = shows_all.clone();
+        Callback::from(move |_: MouseEvent| shows_all.set(!*shows_all))
     };
     let shown = badges.iter().find(|badge| Some(badge.key.as_str()) == open);
     html! {
@@ -141,8 +147,8 @@ pub(crate) fn Verdicts(props: &VerdictsProps) -> Html {
                 { for badges.iter().filter(is_seen).map(|badge| draw(badge, open, props)) }
                 if quiet > 1 {
                     <li key="quiet">
-                        <button type="button" class="badge ok" aria-pressed={all.to_string()} onclick={toggle}>
-                            if *all { { "Fewer" } } else { { Icon::Good.draw() }{ held } }
+                        <button type="button" class="badge ok" aria-pressed={shows_all.to_string()} onclick={toggle}>
+                            if *shows_all { { "Fewer" } } else { { Icon::Good.draw() }{ held } }
                         </button>
                     </li>
                 }
@@ -156,7 +162,9 @@ pub(crate) fn Verdicts(props: &VerdictsProps) -> Html {
 
 /// The SLOs without their outcomes, which are unknown for the current design.
 fn stale(badges: &[Badge<'_>]) -> Html {
-    let slos = badges.iter().filter(|badge| badge.key.starts_with(WANTED));
+    let slos = badges
+        .iter()
+        .filter(|badge| badge.key.starts_with(SLO_KEY_PREFIX));
     let names = ["Results"]
         .into_iter()
         .chain(slos.map(|badge| badge.name.as_str()));
@@ -186,17 +194,17 @@ fn details(badge: &Badge<'_>, props: &VerdictsProps) -> Html {
 }
 
 /// The warnings of an SLO, to show below its result.
-pub(crate) fn warnings(all: &[&str]) -> Html {
-    html! { { for all.iter().map(|text| html! { <p class="caution">{ crate::ui::notice(text) }</p> }) } }
+pub(crate) fn warnings(messages: &[&str]) -> Html {
+    html! { { for messages.iter().map(|text| html! { <p class="caution">{ crate::ui::notice(text) }</p> }) } }
 }
 
 fn slo_editor(badge: &Badge<'_>, props: &VerdictsProps) -> Option<Html> {
-    let want = badge.key.strip_prefix(WANTED)?;
+    let want = badge.key.strip_prefix(SLO_KEY_PREFIX)?;
     let index = props
         .summary
         .objectives
         .iter()
-        .position(|one| one.want == want)?;
+        .position(|slo| slo.want == want)?;
     let name = format!("objectives.{index}.want");
     let entry = FieldInput::find(props.entries.as_ref()?, &name);
     let mut control = plain_control(name, "Edit SLO", Editor::Text, want.to_owned());
@@ -209,8 +217,8 @@ fn slo_editor(badge: &Badge<'_>, props: &VerdictsProps) -> Option<Html> {
 
 /// The name on the badge of an SLO.
 pub(crate) fn slo_badge_name(summary: &Summary, want: &str) -> Option<String> {
-    let mut all = badges(summary).into_iter();
-    let badge = all.find(|badge| badge.key.strip_prefix(WANTED) == Some(want))?;
+    let mut candidates = badges(summary).into_iter();
+    let badge = candidates.find(|badge| badge.key.strip_prefix(SLO_KEY_PREFIX) == Some(want))?;
     Some(badge.name)
 }
 
@@ -253,7 +261,7 @@ fn draw(badge: &Badge<'_>, open: Option<&str>, props: &VerdictsProps) -> Html {
 fn badges(summary: &Summary) -> Vec<Badge<'_>> {
     let badges = checks(summary).into_iter().map(|check| Badge {
         key: if check.is_slo {
-            format!("{WANTED}{}", check.id)
+            format!("{SLO_KEY_PREFIX}{}", check.id)
         } else {
             check.id.to_owned()
         },

@@ -38,7 +38,7 @@ fn Banner(props: &BannerProps) -> Html {
                 }
             </ul>
             if let Some(missing) = props.missing.clone() {
-                <button type="button" onclick={again(missing, &props.dispatch)}>{ "Try again" }</button>
+                <button type="button" onclick={retry_callback(missing, &props.dispatch)}>{ "Try again" }</button>
             }
             if props.broken {
                 <button type="button" onclick={send(|| Action::Rerun)}>{ "Run again" }</button>
@@ -48,7 +48,7 @@ fn Banner(props: &BannerProps) -> Html {
     }
 }
 
-fn again(missing: LoadError, dispatch: &Dispatch) -> Callback<MouseEvent> {
+fn retry_callback(missing: LoadError, dispatch: &Dispatch) -> Callback<MouseEvent> {
     let dispatch = dispatch.clone();
     Callback::from(move |_| {
         let LoadError {

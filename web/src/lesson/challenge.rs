@@ -109,7 +109,7 @@ fn onward(path: &LearningPath, index: usize) -> Option<(&'static str, String)> {
     }
     let next = LEARNING_PATHS
         .iter()
-        .skip_while(|own| *own != path)
+        .skip_while(|candidate| *candidate != path)
         .nth(1)?;
     Some((next.labs.first()?, format!("Next path: {}", next.title)))
 }

@@ -21,7 +21,7 @@ pub(crate) struct GalleryProps {
 
 /// Loading state of the lab index.
 #[derive(Clone, PartialEq)]
-enum List {
+enum IndexState {
     Loading,
     Failed(String),
     Loaded(loading::Index),
@@ -29,7 +29,7 @@ enum List {
 
 #[component]
 pub(crate) fn Gallery(props: &GalleryProps) -> Html {
-    let wanted = use_state(String::new);
+    let query = use_state(String::new);
     let (list, again) = use_list();
     let close = {
         let dispatch = props.dispatch.clone();
@@ -42,9 +42,9 @@ pub(crate) fn Gallery(props: &GalleryProps) -> Html {
         })
     };
     let search = {
-        let wanted = wanted.clone();
+        let query = query.clone();
         Callback::from(move |event: InputEvent| {
-            wanted.set(crate::ui::typed(&event).to_ascii_lowercase());
+            query.set(crate::ui::typed(&event).to_ascii_lowercase());
         })
     };
     html! {
@@ -52,17 +52,17 @@ pub(crate) fn Gallery(props: &GalleryProps) -> Html {
             <link rel="stylesheet" href={format!("{}paths.css", address::base())} />
             <label class="search">
                 <span>{ "Search" }</span>
-                <input type="search" value={(*wanted).clone()} oninput={search} />
+                <input type="search" value={(*query).clone()} oninput={search} />
             </label>
             { match &*list {
-                List::Loading => html! { <p class="nothing" role="status">{ "Loading the labs\u{2026}" }</p> },
-                List::Failed(why) => html! {
+                IndexState::Loading => html! { <p class="nothing" role="status">{ "Loading the labs\u{2026}" }</p> },
+                IndexState::Failed(why) => html! {
                     <div class="refused" role="alert">
                         <p>{ format!("The list of labs could not be loaded: {why}.") }</p>
                         <button type="button" onclick={again}>{ "Try again" }</button>
                     </div>
                 },
-                List::Loaded(index) => families(index, &wanted, props),
+                IndexState::Loaded(index) => families(index, &query, props),
             } }
             <p class="hint elsewhere">
                 <button type="button" class="link" onclick={begin}>{ "New design" }</button>
@@ -81,20 +81,20 @@ pub(crate) fn Gallery(props: &GalleryProps) -> Html {
 
 /// Fetches the lab index on mount. The callback retries.
 #[hook]
-fn use_list() -> (UseStateHandle<List>, Callback<MouseEvent>) {
-    let list = use_state(|| List::Loading);
+fn use_list() -> (UseStateHandle<IndexState>, Callback<MouseEvent>) {
+    let list = use_state(|| IndexState::Loading);
     let attempt = use_state(|| 0_u32);
     let setter = list.setter();
     use_effect_with(*attempt, move |_| {
         spawn_local(async move {
             let found = loading::index(&address::base()).await;
-            setter.set(found.map_or_else(List::Failed, List::Loaded));
+            setter.set(found.map_or_else(IndexState::Failed, IndexState::Loaded));
         });
     });
     let again = {
         let list = list.setter();
         Callback::from(move |_| {
-            list.set(List::Loading);
+            list.set(IndexState::Loading);
             attempt.set(*attempt + 1);
         })
     };
@@ -102,24 +102,24 @@ fn use_list() -> (UseStateHandle<List>, Callback<MouseEvent>) {
 }
 
 /// Ranked search results, or all labs by family if the query is empty.
-fn families(index: &loading::Index, wanted: &str, props: &GalleryProps) -> Html {
+fn families(index: &loading::Index, query: &str, props: &GalleryProps) -> Html {
     // The learning paths list the challenges.
-    if !wanted.trim().is_empty() && !wanted.trim().starts_with("chall") {
-        return search_results(index, wanted, props);
+    if !query.trim().is_empty() && !query.trim().starts_with("chall") {
+        return search_results(index, query, props);
     }
-    let all = index.labs.as_slice();
-    let mut families: Vec<&str> = all.iter().map(|lab| lab.family.as_str()).collect();
+    let all_labs = index.labs.as_slice();
+    let mut families: Vec<&str> = all_labs.iter().map(|lab| lab.family.as_str()).collect();
     families.dedup();
     let family = |name: &str| {
-        let own = all.iter().filter(|lab| lab.family == name).collect();
-        html! { <div key={name}>{ group(family_title(name), own, props) }</div> }
+        let labs = all_labs.iter().filter(|lab| lab.family == name).collect();
+        html! { <div key={name}>{ group(family_title(name), labs, props) }</div> }
     };
     html! {
         <>
             <ul class="g-featured">{ for index.featured.iter().map(|lab| feature(lab, &props.dispatch)) }</ul>
             <section class="family">
                 <h3>{ "Learning paths" }</h3>
-                <div class="g-paths">{ for LEARNING_PATHS.iter().map(|path| learning_path(path, all, props)) }</div>
+                <div class="g-paths">{ for LEARNING_PATHS.iter().map(|path| learning_path(path, all_labs, props)) }</div>
             </section>
             <details class="family questions">
                 <summary>{ "Find a lab by question" }</summary>
@@ -148,9 +148,9 @@ fn feature((id, question): &(String, String), dispatch: &Dispatch) -> Html {
 }
 
 /// The labs of a path in order, each under the pattern name that starts its title, or its whole title if that name is ambiguous.
-fn learning_path(path: &LearningPath, all: &[Listed], props: &GalleryProps) -> Html {
+fn learning_path(path: &LearningPath, all_labs: &[Listed], props: &GalleryProps) -> Html {
     let step = |id: &&str| {
-        let lab = all.iter().find(|lab| lab.id == *id)?;
+        let lab = all_labs.iter().find(|lab| lab.id == *id)?;
         let current = (props.lab.as_ref() == Some(&lab.id)).then_some("page");
         let short = lab.title.split(':').next();
         let is_alike = |other: &Listed| {
@@ -159,7 +159,7 @@ fn learning_path(path: &LearningPath, all: &[Listed], props: &GalleryProps) -> H
                 && other.title.split(':').next() == short
         };
         let name = short
-            .filter(|_| !all.iter().any(is_alike))
+            .filter(|_| !all_labs.iter().any(is_alike))
             .unwrap_or(&lab.title);
         Some(html! {
             <li><a href={format!("?lab={id}")} title={lab.title.clone()} aria-current={current} onclick={opens(id, &props.dispatch)}>{ name }{ progress::mark(id) }</a></li>
@@ -179,8 +179,8 @@ fn learning_path(path: &LearningPath, all: &[Listed], props: &GalleryProps) -> H
     }
 }
 
-fn search_results(index: &loading::Index, wanted: &str, props: &GalleryProps) -> Html {
-    let (found, is_near) = search_with_keywords(&index.labs, &index.keywords, wanted);
+fn search_results(index: &loading::Index, query: &str, props: &GalleryProps) -> Html {
+    let (found, is_near) = search_with_keywords(&index.labs, &index.keywords, query);
     if found.is_empty() {
         return html! { <p class="nothing">{ "No lab matches your search." }</p> };
     }

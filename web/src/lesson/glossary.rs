@@ -10,7 +10,7 @@ use yew::prelude::*;
 use crate::browser::{address, download};
 use crate::ui::shared::Shared;
 
-/// A word of the glossary.
+/// A glossary entry.
 #[derive(Clone, PartialEq, Debug, Deserialize)]
 pub(crate) struct Term {
     word: String,
@@ -21,11 +21,11 @@ pub(crate) struct Term {
 }
 
 /// Fetches the glossary of the site. If that fails, the texts can be read without it.
-pub(crate) fn fetch(take: impl FnOnce(Vec<Term>) + 'static) {
+pub(crate) fn fetch(on_loaded: impl FnOnce(Vec<Term>) + 'static) {
     spawn_local(async move {
         let text = download::read(&format!("{}glossary/terms.json", address::base())).await;
         let text = text.ok().flatten().unwrap_or_default();
-        take(serde_json::from_str(&text).unwrap_or_default());
+        on_loaded(serde_json::from_str(&text).unwrap_or_default());
     });
 }
 
@@ -47,11 +47,11 @@ pub(crate) fn Explained(props: &ExplainedProps) -> Html {
 
 /// Adds a tooltip to the first occurrence of each term. `place` is a unique prefix for element ids.
 fn explained(text: &str, props: &ExplainedProps) -> Html {
-    let (place, glossary) = (props.place, &props.glossary);
+    let (id_prefix, glossary) = (props.place, &props.glossary);
     let mut parts = Vec::new();
     let mut end = 0;
-    for (from, to, index) in uses(text, glossary) {
-        let (id, term) = (format!("{place}-{index}"), &glossary[index]);
+    for (from, to, index) in first_occurrences(text, glossary) {
+        let (id, term) = (format!("{id_prefix}-{index}"), &glossary[index]);
         parts.push(colored(&text[end..from], &props.names));
         parts.push(html! {
             <span class="term">
@@ -74,7 +74,8 @@ fn colored(text: &str, names: &[(String, &'static str)]) -> Html {
             .match_indices(&wanted)
             .map(|(from, _)| from..from + name.len());
         let is_it = |at: &Range<usize>| {
-            is_whole(&lower, at.start, at.end) && (name.len() > 2 || text[at.clone()] == **name)
+            is_whole_word(&lower, at.start, at.end)
+                && (name.len() > 2 || text[at.clone()] == **name)
         };
         Some((places.find(is_it)?, *class))
     };
@@ -87,14 +88,15 @@ fn colored(text: &str, names: &[(String, &'static str)]) -> Html {
 }
 
 /// The start, end and glossary index of each term's first occurrence.
-fn uses(text: &str, glossary: &[Term]) -> Vec<(usize, usize, usize)> {
+fn first_occurrences(text: &str, glossary: &[Term]) -> Vec<(usize, usize, usize)> {
     let lower = text.to_ascii_lowercase();
     let first = |(index, term): (usize, &Term)| {
         let forms = term.also.iter().chain([&term.word]);
         let found = forms.filter_map(|form| {
             let form = form.to_ascii_lowercase();
             let mut places = lower.match_indices(&form);
-            let (from, _) = places.find(|(from, _)| is_whole(&lower, *from, from + form.len()))?;
+            let (from, _) =
+                places.find(|(from, _)| is_whole_word(&lower, *from, from + form.len()))?;
             Some((from, from + form.len(), index))
         });
         // Prefer the longest match at the same position.
@@ -114,7 +116,7 @@ fn uses(text: &str, glossary: &[Term]) -> Vec<(usize, usize, usize)> {
 }
 
 /// True if the range starts and ends at word boundaries.
-fn is_whole(text: &str, from: usize, to: usize) -> bool {
+fn is_whole_word(text: &str, from: usize, to: usize) -> bool {
     let is_letter = |letter: Option<&u8>| letter.is_some_and(u8::is_ascii_alphanumeric);
     let bytes = text.as_bytes();
     !is_letter(from.checked_sub(1).and_then(|before| bytes.get(before)))
@@ -134,19 +136,19 @@ mod tests {
     }
 
     #[test]
-    fn a_word_is_explained_once_and_whole() {
+    fn only_the_first_whole_word_match_gets_a_tooltip() {
         let glossary = [
             term("hint", &["hints"]),
             term("mesh", &["meshes"]),
             term("sloppy mesh", &[]),
         ];
         let text = "Meshwork: a sloppy mesh keeps Hints. A mesh needs no hint.";
-        let found = uses(text, &glossary);
+        let found = first_occurrences(text, &glossary);
         let words: Vec<_> = found
             .iter()
             .map(|(from, to, _)| &text[*from..*to])
             .collect();
         assert_eq!(words, ["sloppy mesh", "Hints"]);
-        assert_eq!(uses("Nothing of the kind.", &glossary), []);
+        assert_eq!(first_occurrences("Nothing of the kind.", &glossary), []);
     }
 }

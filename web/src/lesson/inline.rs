@@ -39,19 +39,19 @@ fn nested(text: &str, depth: u32) -> Html {
 }
 
 fn spans(text: &str) -> Vec<Span<'_>> {
-    let (mut all, mut start, mut at) = (Vec::new(), 0, 0);
+    let (mut parsed, mut start, mut at) = (Vec::new(), 0, 0);
     while let Some(offset) = text[at..].find(['*', '_', '`', '[', '\\']) {
         at += offset;
         let follows_word = text[..at].ends_with(continues_word);
         if let Some((span, length)) = span_at(&text[at..], follows_word) {
-            all.extend((start < at).then(|| Span::Text(&text[start..at])));
-            all.push(span);
+            parsed.extend((start < at).then(|| Span::Text(&text[start..at])));
+            parsed.push(span);
             start = at + length;
         }
         at = start.max(at + 1);
     }
-    all.extend((start < text.len()).then(|| Span::Text(&text[start..])));
-    all
+    parsed.extend((start < text.len()).then(|| Span::Text(&text[start..])));
+    parsed
 }
 
 /// True for Thai, Lao, Chinese, Japanese and Korean, in which no space separates emphasis from the text around it.
@@ -94,7 +94,7 @@ fn span_at(text: &str, follows_word: bool) -> Option<(Span<'_>, usize)> {
             (!after.starts_with(continues_word) || inner.ends_with(is_unspaced))
                 && !after.starts_with(&marks[..1])
         });
-        // The marks of a span inside come in pairs.
+        // The delimiters of a nested span come in pairs.
         is_last
             && !inner.ends_with(char::is_whitespace)
             && (marks.starts_with('_') || inner.matches('*').count().is_multiple_of(2))

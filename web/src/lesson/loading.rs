@@ -29,7 +29,7 @@ pub(crate) struct InitialLink {
 
 thread_local! {
     /// Sequence number of the latest navigation, used to discard stale responses.
-    static VISITS: Cell<u32> = const { Cell::new(0) };
+    static NAVIGATION_COUNT: Cell<u32> = const { Cell::new(0) };
 }
 
 /// Opens the current URL, falling back to the default lab, and passes the result to `show`.
@@ -50,17 +50,17 @@ fn begin(client: &SessionClient, source: Result<Source, LoadError>, show: Callba
         fragment: String::new(),
         lab: None,
     });
-    let own_client = client.clone();
+    let listener_client = client.clone();
     client.set_listener(Callback::from(move |report| match amended(report) {
         Some(Amended::Opened(link)) => show.emit(InitialLink {
             link: Shared::new(*link),
             missing: missing.clone(),
-            client: own_client.clone(),
+            client: listener_client.clone(),
         }),
         Some(Amended::Refused(issues)) => {
             let (query, fragment) = address::parts();
             begin(
-                &own_client,
+                &listener_client,
                 Err(LoadError::unreadable(&query, &fragment, &issues)),
                 show.clone(),
             );
@@ -88,11 +88,11 @@ fn amended(report: Report) -> Option<Amended> {
 
 /// Fetches a link's lab and opens it. A failed download adds no browser history entry.
 pub(crate) fn visit(query: String, fragment: String, mode: HistoryMode, dispatch: Dispatch) {
-    let visit = VISITS.get() + 1;
-    VISITS.set(visit);
+    let visit = NAVIGATION_COUNT.get() + 1;
+    NAVIGATION_COUNT.set(visit);
     spawn_local(async move {
         let source = source(query, fragment).await;
-        if VISITS.get() == visit {
+        if NAVIGATION_COUNT.get() == visit {
             dispatch.dispatch(
                 source.map_or_else(Action::LoadFailed, |source| Action::Open(source, mode)),
             );
@@ -140,7 +140,7 @@ async fn source(query: String, fragment: String) -> Result<Source, LoadError> {
 /// Fetches the lab revisions that a link may need, each as its engine and its text.
 ///
 /// # Errors
-/// A sentence, if one could not be fetched.
+/// If one could not be fetched.
 pub(crate) async fn revisions(
     query: &str,
     fragment: &str,
@@ -160,7 +160,7 @@ pub(crate) async fn revisions(
 
 /// Fetches a lab's JSON; `None` if the lab does not exist.
 async fn text(id: &str, home: &str) -> Result<Option<String>, String> {
-    if !is_name(id) {
+    if !is_valid_lab_id(id) {
         return Ok(None);
     }
     read(&format!("{home}labs/{id}.json")).await
@@ -200,7 +200,7 @@ pub(crate) async fn index(home: &str) -> Result<Index, String> {
 }
 
 /// True for a syntactically valid lab id.
-fn is_name(id: &str) -> bool {
+fn is_valid_lab_id(id: &str) -> bool {
     let allowed =
         |letter: u8| letter.is_ascii_lowercase() || letter.is_ascii_digit() || letter == b'-';
     !id.is_empty() && id.len() <= 80 && id.bytes().all(allowed)
@@ -212,7 +212,7 @@ mod tests {
 
     #[test]
     fn invalid_lab_ids_are_rejected() {
-        assert!(is_name("leader-follower") && is_name("s3"));
+        assert!(is_valid_lab_id("leader-follower") && is_valid_lab_id("s3"));
         for id in [
             "",
             "../secret",
@@ -222,7 +222,7 @@ mod tests {
             "a.json",
             &"a".repeat(100),
         ] {
-            assert!(!is_name(id), "{id}");
+            assert!(!is_valid_lab_id(id), "{id}");
         }
     }
 }

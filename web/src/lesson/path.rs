@@ -60,7 +60,7 @@ pub(crate) fn navigation(lab: &str, dispatch: &Dispatch) -> Option<Html> {
     })
 }
 
-/// The way on from a lab's last step: the next lab or first challenge of its path, or else the gallery. The first lab leads into the first path.
+/// The link after a lab's last step: the path's next lab or first challenge, or else the gallery. The first lab leads to the first path.
 pub(crate) fn onward(lab: &str, dispatch: &Dispatch) -> Html {
     let next = match find(lab) {
         Some((path, index)) => path.labs.get(index + 1),

@@ -13,7 +13,7 @@ fn stored() -> String {
 }
 
 pub(crate) fn is_complete(id: &str) -> bool {
-    stored().split(' ').any(|one| one == id)
+    stored().split(' ').any(|completed| completed == id)
 }
 
 /// Records an id, if local storage is available.

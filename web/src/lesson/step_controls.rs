@@ -52,7 +52,7 @@ pub(super) fn draw(state: &Handle) -> Html {
     html! {
         <div class="step-controls">
             <>{ for controls.iter().map(|control| html! {
-                <Control key={control.name.clone()} control={control.clone()} in_step=true target={target.as_ref().and_then(|own| own.value_of(control))}
+                <Control key={control.name.clone()} control={control.clone()} in_step=true target={target.as_ref().and_then(|target| target.value_of(control))}
                     entry={FieldInput::find(state.edits.entries(), &control.name)} dispatch={state.dispatcher()} />
             }) }</>
             { other_settings(state, &controls) }

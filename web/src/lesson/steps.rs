@@ -28,7 +28,7 @@ pub(crate) fn draw(state: &Handle, glossary: &Shared<Vec<Term>>, heading: Html) 
     let (index, title) = match state.settings.position().step {
         Step::Introduction(page) => (
             page,
-            if state.view.is_calm() {
+            if state.view.is_simple() {
                 ""
             } else {
                 "Introduction"
@@ -42,12 +42,12 @@ pub(crate) fn draw(state: &Handle, glossary: &Shared<Vec<Term>>, heading: Html) 
             .checked_sub(first_try)
             .map_or(Step::Introduction(index), Step::Try)
     };
-    // An introduction without text is worth a visit only for its settings.
+    // Skip an empty introduction, unless the first step changes the settings.
     let first = u32::from(pages == [""] && !Step::Try(0).has_settings(state.design()) && tries > 0);
     let back = (index > first).then(|| step_at(index - 1));
     let next = (index + 1 < first_try + tries).then(|| step_at(index + 1));
     let text = match state.settings.current_try() {
-        Some(one) => &one.says,
+        Some(step) => &step.says,
         None => pages.get(index as usize).copied().unwrap_or_default(),
     };
     let count = (first_try + tries - first).max(1);
@@ -58,7 +58,7 @@ pub(crate) fn draw(state: &Handle, glossary: &Shared<Vec<Term>>, heading: Html) 
     let names = state
         .stage()
         .drawn_figure()
-        .map_or_else(Vec::new, |own| colored_names(&own));
+        .map_or_else(Vec::new, |figure| colored_names(&figure));
     let number = state.settings.try_index().map_or(0, |index| index + 1);
     let mut text = html! { <Explained text={text.to_owned()} place="step" glossary={glossary.clone()} {names} /> };
     if number == 0 && !question(state.design()).is_empty() {
@@ -73,7 +73,7 @@ pub(crate) fn draw(state: &Handle, glossary: &Shared<Vec<Term>>, heading: Html) 
                 { forward(state, next) }
             </div>
             <p class="step-text" aria-live="polite" aria-atomic="true">{ text }</p>
-            if !state.view.is_calm() { { step_controls::draw(state) } }
+            if !state.view.is_simple() { { step_controls::draw(state) } }
             { details(state, number) }
         </section>
     }
@@ -114,7 +114,7 @@ fn go(state: &Handle, step: Option<Step>, action: fn(Step) -> Action) -> Callbac
     })
 }
 
-/// Next, or the way on from a lab's last step. While a step waits, the same button makes its move instead, and so keeps the focus.
+/// The Next button, or the link after the last step. While a step waits for the reader, the button applies it, and so keeps the focus.
 fn forward(state: &Handle, next: Option<Step>) -> Html {
     let is_waiting = state.settings.is_waiting();
     if let Some(lab) = state
@@ -139,7 +139,7 @@ fn forward(state: &Handle, next: Option<Step>) -> Html {
 /// The answer, and links to the views that would push the figure out of sight. An answer quotes one run, so it is offered only for that.
 fn details(state: &Handle, number: u32) -> Html {
     let (answer, shows) = match state.settings.current_try() {
-        Some(one) => (one.answer.as_str(), &one.shows[..]),
+        Some(step) => (step.answer.as_str(), &step.shows[..]),
         None if question(state.design()).is_empty() => return Html::default(),
         None => (state.outline().claim.as_str(), &[][..]),
     };
@@ -152,7 +152,7 @@ fn details(state: &Handle, number: u32) -> Html {
     let links: Html = shows.iter().filter_map(link).collect();
     let is_true = state.settings.has_step_settings()
         && (state.settings.lab().is_none() || state.seed() == DEFAULT_SEED);
-    let (inside, beside) = if state.view.is_calm() {
+    let (inside, beside) = if state.view.is_simple() {
         (
             html! { <>{ step_controls::other_settings(state, &state.shown_controls()) }{ links }</> },
             Html::default(),
@@ -165,7 +165,7 @@ fn details(state: &Handle, number: u32) -> Html {
         <div class="step-details" key={number}>
             if !answer.is_empty() {
                 <details class={(!is_true).then_some("other-run")}>
-                    <summary>{ if state.view.is_calm() { "Answer" } else { "Show the answer" } }</summary>
+                    <summary>{ if state.view.is_simple() { "Answer" } else { "Show the answer" } }</summary>
                     <div class="answer">if is_true { <p>{ super::inline::draw(answer, |text| html! { { text } }) }</p>{ inside } }</div>
                 </details>
             }

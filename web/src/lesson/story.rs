@@ -90,7 +90,7 @@ fn Notes(props: &NotesProps) -> Html {
         <div class="notes">
             { section("All steps", story.tries.len(), all_steps(props)) }
             { section("About this lab", story.claim.len() + story.watch.len() + story.source.len(), about) }
-            { section("Published and simulated results", story.rows.len(), compared(story)) }
+            { section("Published and simulated results", story.rows.len(), comparison_table(story)) }
             { section("Key moments", story.cues.len(), cues(props)) }
             { section("Not modelled", story.not_modelled.len(), html! { <ul class="limits">{ for limits }</ul> }) }
         </div>
@@ -103,17 +103,17 @@ fn section(title: &'static str, length: usize, content: Html) -> Html {
 }
 
 fn all_steps(props: &NotesProps) -> Html {
-    let item = |(index, one): (u32, &Offer)| {
+    let item = |(index, step): (u32, &Offer)| {
         let dispatch = props.dispatch.clone();
         let onclick = move |_: MouseEvent| dispatch.dispatch(Action::Step(Step::Try(index)));
         let current = (props.current == Some(index)).then_some("step");
-        html! { <li><button type="button" class="do" data-try={index.to_string()} aria-current={current} {onclick}>{ &one.says }</button></li> }
+        html! { <li><button type="button" class="do" data-try={index.to_string()} aria-current={current} {onclick}>{ &step.says }</button></li> }
     };
     html! { <ol>{ for (0..).zip(&props.outline.tries).map(item) }</ol> }
 }
 
 /// The table that compares published and simulated results.
-fn compared(table: &Outline) -> Html {
+fn comparison_table(table: &Outline) -> Html {
     let cell = |(says, measured): &(String, String)| {
         html! { <td>{ says }<b>{ measured }</b></td> }
     };
@@ -123,7 +123,7 @@ fn compared(table: &Outline) -> Html {
     };
     html! {
         <table class="compared">
-            <tr><td></td>{ for table.columns.iter().map(|one| html! { <th scope="col">{ one }</th> }) }</tr>
+            <tr><td></td>{ for table.columns.iter().map(|title| html! { <th scope="col">{ title }</th> }) }</tr>
             { for table.rows.iter().map(row) }
         </table>
     }
@@ -154,5 +154,5 @@ fn cues(props: &NotesProps) -> Html {
             </li>
         }
     };
-    html! { <ul class="cues">{ for cues.iter().enumerate().map(|(index, one)| cue(index, one)) }</ul> }
+    html! { <ul class="cues">{ for cues.iter().enumerate().map(|(index, annotation)| cue(index, annotation)) }</ul> }
 }

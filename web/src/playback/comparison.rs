@@ -34,7 +34,7 @@ pub(crate) struct SideBySideProps {
 /// Shows A's diagram beside B's, if it fits or the user enables it.
 #[component]
 pub(crate) fn SideBySide(props: &SideBySideProps) -> Html {
-    let (place, (width, _)) = use_size();
+    let (side, (width, _)) = use_size();
     let chosen = use_state_eq(|| None);
     let both = chosen.unwrap_or(width >= WIDE);
     let toggle = Callback::from(move |_: MouseEvent| chosen.set(Some(!both)));
@@ -46,7 +46,7 @@ pub(crate) fn SideBySide(props: &SideBySideProps) -> Html {
         </figure>
     };
     html! {
-        <div class={classes!("beside", (width >= WIDE).then_some("wide"))} ref={place}>
+        <div class={classes!("beside", (width >= WIDE).then_some("wide"))} ref={side}>
             <button type="button" class="both" data-study="" aria-pressed={both.to_string()} onclick={toggle}>{ "Show A" }</button>
             if both { { a } }
             <figure key="b" aria-label="Diagram of B">
@@ -111,33 +111,33 @@ const MAX_LISTED: usize = 4;
 /// The differences between A and B, in a line.
 #[component]
 pub(crate) fn Differences(props: &DifferencesProps) -> Html {
-    let mut all = use_differences(&props.baseline.design, &props.design);
+    let mut differences = use_differences(&props.baseline.design, &props.design);
     if props.baseline.seed != props.seed {
         let seeds = [props.baseline.seed, props.seed].map(|seed| seed.to_string());
-        all.push(("Seed".to_owned(), seeds));
+        differences.push(("Seed".to_owned(), seeds));
     }
-    if all.is_empty() {
+    if differences.is_empty() {
         return html! { <p class="between">{ "This run is pinned as baseline A. Change a setting to see how the metrics and charts differ from the baseline on the same seed." }</p> };
     }
-    let more = all.len().saturating_sub(MAX_LISTED);
-    let one = |place: usize| {
-        let named = all.iter().take(MAX_LISTED);
-        let list = named.map(|(label, values)| format!("{label} {}", values[place]));
+    let more = differences.len().saturating_sub(MAX_LISTED);
+    let describe_side = |side: usize| {
+        let named = differences.iter().take(MAX_LISTED);
+        let list = named.map(|(label, values)| format!("{label} {}", values[side]));
         let mut list = list.collect::<Vec<_>>().join(", ");
         if more > 0 {
             list = format!("{list} and {more} more");
         }
-        html! { <span>{ name_field(props, place) }{ list }</span> }
+        html! { <span>{ name_field(props, side) }{ list }</span> }
     };
-    html! { <p class="between">{ one(0) }{ one(1) }</p> }
+    html! { <p class="between">{ describe_side(0) }{ describe_side(1) }</p> }
 }
 
 /// The editable name of run A or B.
-fn name_field(props: &DifferencesProps, place: usize) -> Html {
-    let letter = ["A", "B"][place];
-    let name = props.names[place].clone();
+fn name_field(props: &DifferencesProps, side: usize) -> Html {
+    let letter = ["A", "B"][side];
+    let name = props.names[side].clone();
     let dispatch = props.dispatch.clone();
-    let onchange = move |event: Event| dispatch.dispatch(Action::Name(place, typed(&event)));
+    let onchange = move |event: Event| dispatch.dispatch(Action::Name(side, typed(&event)));
     let size = name.chars().count().max(4).to_string();
     html! {
         <label>
@@ -172,18 +172,21 @@ fn use_differences(a: &Design, b: &Design) -> Vec<(String, [String; 2])> {
 }
 
 fn differing_controls(a: &Design, b: &Design) -> Vec<(String, [String; 2])> {
-    let is_own = |name: &str| b.controls.iter().any(|own| own.name == name);
-    let standard = b.standard.iter().filter(|one| !is_own(&one.name));
+    let is_scenario_control = |name: &str| b.controls.iter().any(|control| control.name == name);
+    let standard = b
+        .standard
+        .iter()
+        .filter(|slider| !is_scenario_control(&slider.name));
     let both = b.controls.iter().chain(standard).filter_map(|now| {
-        let then = a
+        let before = a
             .controls
             .iter()
             .chain(&a.standard)
-            .find(|then| then.name == now.name)?;
+            .find(|control| control.name == now.name)?;
         Some((
             now.label.clone(),
-            [then, now].map(|one| one.label_of(&one.text).to_owned()),
+            [before, now].map(|control| control.label_of(&control.text).to_owned()),
         ))
     });
-    both.filter(|(_, [then, now])| then != now).collect()
+    both.filter(|(_, [before, now])| before != now).collect()
 }

@@ -5,18 +5,24 @@ use netsplit_model::replay::narration;
 use netsplit_session::session::Outline;
 
 /// A cue without a duration stays in the narration line for at least this fraction of the run.
-const HOLD: f64 = 0.04;
+const MIN_CUE_FRACTION: f64 = 0.04;
 
 /// The time and text of the latest event at or before the cursor. A story's cue hides the events that it covers.
 pub(super) fn narrated(outline: &Outline, summary: &Summary, cursor: f64) -> Option<(f64, String)> {
     let events = narration::events(summary);
     let event = events.iter().rfind(|event| event.from <= cursor);
     let cues = outline.cues.iter().filter(|cue| cue.0 <= cursor);
-    let cue = cues.max_by(|one, other| one.0.total_cmp(&other.0));
+    let cue = cues.max_by(|cue, other_cue| cue.0.total_cmp(&other_cue.0));
     let is_current = |(at, says): &&(f64, String)| {
-        let duration = outline.slow_motion.iter().find(|own| own.0 == *at);
-        let until = at + duration.map_or(HOLD * summary.duration, |own| own.1);
-        let is_derived = narration::cues(summary).iter().any(|own| own.says == *says);
+        let duration = outline
+            .slow_motion
+            .iter()
+            .find(|slow_range| slow_range.0 == *at);
+        let until =
+            at + duration.map_or(MIN_CUE_FRACTION * summary.duration, |&(_, length)| length);
+        let is_derived = narration::cues(summary)
+            .iter()
+            .any(|derived| derived.says == *says);
         !is_derived && (cursor <= until || event.is_none_or(|event| event.from <= *at))
     };
     let cue = cue.filter(is_current).cloned();

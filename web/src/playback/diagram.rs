@@ -69,18 +69,18 @@ const MARGIN: f64 = 14.0;
 
 #[component]
 pub(crate) fn Diagram(props: &DiagramProps) -> Html {
-    let (place, (width, _)) = use_size();
+    let (node_ref, (width, _)) = use_size();
     let narrow = width < NARROW;
     let layout = use_layout(props, width);
     let whole = use_state_eq(|| None);
-    let room = use_memo(width, |_| room_on_screen());
+    let room = use_memo(width, |_| available_height());
     let fit = if props.fits_screen && !narrow {
         Fit::within(&layout, (width, *room), *whole)
     } else {
         Fit::of(&layout, width, *whole, props.narrow_height)
     };
     let focus = use_focus(props);
-    use_scroll_to_node(&place, &layout, &fit, focus);
+    use_scroll_to_node(&node_ref, &layout, &fit, focus);
     let select = {
         let dispatch = props.dispatch.clone();
         let topology = props.topology.clone();
@@ -115,7 +115,7 @@ pub(crate) fn Diagram(props: &DiagramProps) -> Html {
                 { size_button(&whole, fit.part, narrow) }
             }
             <div class={classes!("stage", (!props.current).then_some("stale"), narrow.then_some("narrow"), fit.part.then_some("in-part"))}
-                style={format!("min-height:{height:.0}px;{}", max_height.unwrap_or_default())} ref={place} {onclick} {onkeydown}>
+                style={format!("min-height:{height:.0}px;{}", max_height.unwrap_or_default())} ref={node_ref} {onclick} {onkeydown}>
                 if width > 0.0 {
                     { picture(props, &layout, fit.scale) }
                 }
@@ -124,11 +124,13 @@ pub(crate) fn Diagram(props: &DiagramProps) -> Html {
     }
 }
 
-/// The height in pixels that the header, verdicts, tiles, explanation and timeline leave for the diagram.
-fn room_on_screen() -> f64 {
-    const OTHERS: f64 = 455.0;
-    const MIN: f64 = 260.0;
-    (f64::from(crate::browser::root().client_height()) - OTHERS).max(MIN)
+/// The height in pixels of the header, verdicts, tiles, explanation and timeline. The style sheet gets it as `--reserved-height`.
+pub(super) const RESERVED_HEIGHT: f64 = 455.0;
+
+/// The height in pixels that the rest of the screen leaves for the diagram.
+fn available_height() -> f64 {
+    const MIN_HEIGHT: f64 = 260.0;
+    (f64::from(crate::browser::root().client_height()) - RESERVED_HEIGHT).max(MIN_HEIGHT)
 }
 
 /// The memoized layout of the topology.
@@ -191,15 +193,15 @@ fn broken_node(topology: &Topology, frame: &Frame) -> Option<usize> {
 
 /// Centres a scrollable diagram on a node.
 #[hook]
-fn use_scroll_to_node(place: &NodeRef, layout: &Rc<Layout>, fit: &Fit, node: usize) {
-    let place = place.clone();
+fn use_scroll_to_node(node_ref: &NodeRef, layout: &Rc<Layout>, fit: &Fit, node: usize) {
+    let node_ref = node_ref.clone();
     let middle = layout.boxes.get(node).map(|node| node.rect.center());
     let at = middle.filter(|_| fit.part).map(|middle| {
-        let pixels = |place: f64| (place * fit.scale) as i32;
+        let pixels = |coordinate: f64| (coordinate * fit.scale) as i32;
         (pixels(middle.x), pixels(middle.y))
     });
     use_effect_with(at, move |at| {
-        if let (Some((x, y)), Some(stage)) = (*at, place.cast::<Element>()) {
+        if let (Some((x, y)), Some(stage)) = (*at, node_ref.cast::<Element>()) {
             stage.set_scroll_left(x - stage.client_width() / 2);
             stage.set_scroll_top(y - stage.client_height() / 2);
         }
@@ -309,13 +311,14 @@ fn picture(props: &DiagramProps, layout: &Layout, scale: f64) -> Html {
 
 /// The processes involved in any verdict's evidence at time `at`.
 pub(crate) fn evidence(summary: &Summary, at: f64) -> Vec<u32> {
-    const NEAR: f64 = 1e-3;
-    let all = summary
+    const TOLERANCE_SECONDS: f64 = 1e-3;
+    let violations = summary
         .verdicts
         .iter()
         .filter_map(|verdict| verdict.evidence.as_ref());
-    let here = all.filter(|evidence| (evidence.at - at).abs() < NEAR);
-    here.flat_map(|evidence| evidence.processes.clone())
+    let at_cursor = violations.filter(|evidence| (evidence.at - at).abs() < TOLERANCE_SECONDS);
+    at_cursor
+        .flat_map(|evidence| evidence.processes.clone())
         .collect()
 }
 

@@ -22,7 +22,7 @@ const FRAME_INTERVAL: f64 = 1.0 / 60.0;
 const REDUCED_MOTION_INTERVAL: f64 = 0.5;
 
 /// Frames per request.
-const BATCH: usize = 20;
+const FRAMES_PER_REQUEST: usize = 20;
 
 /// More frames are requested when the buffer holds at most this many.
 const LOW_WATERMARK: usize = 12;
@@ -57,7 +57,7 @@ struct FrameBuffer {
     interval: f64,
     frames: VecDeque<Frame>,
     /// The time of the last frame that was requested.
-    asked: f64,
+    requested_until: f64,
     /// True while a request is in flight.
     waiting: bool,
     cursor: f64,
@@ -79,15 +79,15 @@ impl Player {
                 FRAME_INTERVAL
             },
             frames: VecDeque::new(),
-            asked: playback.from,
+            requested_until: playback.from,
             waiting: false,
             cursor: playback.from,
             shown: now(),
             playback,
         }));
-        let own = Rc::clone(&buffer);
+        let loop_buffer = Rc::clone(&buffer);
         let animation = AnimationLoop::start(move || {
-            let (frame, request) = own.borrow_mut().tick(now());
+            let (frame, request) = loop_buffer.borrow_mut().tick(now());
             if let Some(request) = request {
                 client.request(request);
             }
@@ -113,7 +113,7 @@ impl FrameBuffer {
         if run == self.playback.run
             && frames
                 .last()
-                .is_some_and(|last| (last.at - self.asked).abs() < 1e-9)
+                .is_some_and(|last| (last.at - self.requested_until).abs() < 1e-9)
         {
             self.waiting = false;
             self.frames.extend(frames);
@@ -144,18 +144,18 @@ impl FrameBuffer {
             speed,
             ..
         } = self.playback;
-        if self.waiting || self.frames.len() > LOW_WATERMARK || self.asked >= duration {
+        if self.waiting || self.frames.len() > LOW_WATERMARK || self.requested_until >= duration {
             return None;
         }
         self.waiting = true;
-        let mut at = Vec::with_capacity(BATCH);
-        while at.len() < BATCH && self.asked < duration {
+        let mut at = Vec::with_capacity(FRAMES_PER_REQUEST);
+        while at.len() < FRAMES_PER_REQUEST && self.requested_until < duration {
             let next = self
                 .playback
                 .profile
-                .advance(self.asked, self.interval * speed);
-            self.asked = next.min(duration);
-            at.push(self.asked);
+                .advance(self.requested_until, self.interval * speed);
+            self.requested_until = next.min(duration);
+            at.push(self.requested_until);
         }
         Some(Request::Frames { run, at })
     }
@@ -170,15 +170,15 @@ struct AnimationLoop {
 type FrameCallback = RefCell<Option<Closure<dyn FnMut()>>>;
 
 impl AnimationLoop {
-    fn start(mut act: impl FnMut() + 'static) -> Self {
+    fn start(mut on_frame: impl FnMut() + 'static) -> Self {
         let tick: Rc<FrameCallback> = Rc::default();
         let id = Rc::new(Cell::new(0));
         // A strong reference would form a cycle.
-        let (weak, own) = (Rc::downgrade(&tick), Rc::clone(&id));
+        let (weak, frame_id) = (Rc::downgrade(&tick), Rc::clone(&id));
         let again = Closure::new(move || {
-            act();
+            on_frame();
             if let Some(tick) = weak.upgrade() {
-                request(&own, &tick);
+                request(&frame_id, &tick);
             }
         });
         tick.replace(Some(again));
@@ -196,11 +196,11 @@ impl Drop for AnimationLoop {
 }
 
 fn request(id: &Cell<i32>, tick: &FrameCallback) {
-    let asked = tick
+    let requested_until = tick
         .borrow()
         .as_ref()
         .map(|tick| window().request_animation_frame(tick.as_ref().unchecked_ref()));
-    if let Some(Ok(next)) = asked {
+    if let Some(Ok(next)) = requested_until {
         id.set(next);
     }
 }
@@ -220,7 +220,7 @@ mod tests {
             },
             interval: FRAME_INTERVAL,
             frames: VecDeque::new(),
-            asked: 0.0,
+            requested_until: 0.0,
             waiting: false,
             cursor: 0.0,
             shown: 0.0,
@@ -235,7 +235,7 @@ mod tests {
     }
 
     #[test]
-    fn frames_are_asked_for_up_to_the_end_and_not_beyond() {
+    fn frame_requests_stop_at_the_end_of_the_run() {
         let mut buffer = buffer(7.0);
         let Some(Request::Frames { at, .. }) = buffer.next_request() else {
             panic!("nothing is asked");

@@ -16,11 +16,11 @@ use crate::workers::session::SessionClient;
 pub(crate) fn use_frames(state: &Handle, client: &SessionClient) {
     let (state, client) = (state.clone(), client.clone());
     use_effect_with((state.playback.seeks(), state.runs.shown()), move |_| {
-        let here = state
+        let has_frame = state
             .runs
             .frame()
             .is_some_and(|frame| (frame.at - state.playback.cursor()).abs() < 1e-9);
-        if state.runs.shown() > 0 && !state.playback.is_playing() && !here {
+        if state.runs.shown() > 0 && !state.playback.is_playing() && !has_frame {
             client.request(Request::Frames {
                 run: state.runs.shown(),
                 at: vec![state.playback.cursor()],
@@ -52,7 +52,7 @@ pub(crate) fn use_figure(state: &Handle, client: &SessionClient) {
 }
 
 /// Keeps a player during playback, and replaces it after a new run, a speed change or a seek. Playback waits while it is out of
-/// sight. In the calm view it also waits for a result, which then gets the whole worker.
+/// sight. In the simple view it also waits for a result, which then gets the whole worker.
 #[hook]
 pub(crate) fn use_playing(
     state: &Handle,
@@ -61,7 +61,7 @@ pub(crate) fn use_playing(
     is_in_sight: bool,
 ) {
     let (state, client) = (state.clone(), client.clone());
-    let waits = state.view.is_calm()
+    let waits = state.view.is_simple()
         && (state.edits.is_busy() || !state.runs.is_current() || state.view.dialog().is_some());
     let what = (
         state.playback.is_playing() && is_in_sight && !waits && state.runs.shown() > 0,

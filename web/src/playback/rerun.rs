@@ -12,12 +12,12 @@ const RUN: u32 = 1;
 
 pub(crate) struct Rerun {
     client: SessionClient,
-    /// True once it has frames.
+    /// True once the run has finished and can serve frames.
     pub is_done: bool,
 }
 
 impl Rerun {
-    /// Asks for its frames at these times, in seconds.
+    /// Requests frames at these times, in seconds.
     pub(crate) fn request(&self, at: Vec<f64>) {
         if self.is_done {
             self.client.request(Request::Frames { run: RUN, at });
@@ -25,22 +25,22 @@ impl Rerun {
     }
 }
 
-/// Runs a scenario in a worker that lives as long as the component. `take` receives the requested frames or an error.
+/// Runs a scenario in a worker that lives as long as the component. `on_frames` receives the requested frames or an error.
 #[hook]
 pub(crate) fn use_rerun(
     design: &Shared<Design>,
     seed: u32,
-    take: impl Fn(Result<Vec<Frame>, String>) + 'static,
+    on_frames: impl Fn(Result<Vec<Frame>, String>) + 'static,
 ) -> Rerun {
     let done = use_state_eq(|| false);
     let setter = done.setter();
     let client = use_memo((), move |()| {
         let on_report = move |report| match report {
-            Report::Failed(why) => take(Err(why)),
+            Report::Failed(why) => on_frames(Err(why)),
             Report::Update(_) => {}
             Report::Response(answer) => match *answer {
                 Response::Ran { .. } => setter.set(true),
-                Response::Frames { frames, .. } => take(Ok(frames)),
+                Response::Frames { frames, .. } => on_frames(Ok(frames)),
                 _ => {}
             },
         };

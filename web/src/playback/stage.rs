@@ -4,7 +4,7 @@ use netsplit_model::figures::{DIAGRAM, FigureName};
 use yew::prelude::*;
 
 use super::comparison::SideBySide;
-use super::diagram::{Diagram, evidence};
+use super::diagram::{Diagram, RESERVED_HEIGHT, evidence};
 use super::figure::interactive;
 use crate::store::{Action, Dispatch, Handle};
 use crate::ui::chosen;
@@ -32,7 +32,7 @@ fn figure(state: &Handle) -> Html {
     let figure = state.stage().drawn_figure();
     html! {
         <figure class={classes!("mechanism", is_stale.then_some("stale"))}>
-            <div class="canvas">
+            <div class="canvas" style={format!("--reserved-height:{RESERVED_HEIGHT}px")}>
                 if let Some(figure) = figure { { interactive(state, figure) } }
             </div>
         </figure>
@@ -75,9 +75,10 @@ struct SwitcherProps {
 #[component]
 fn Switcher(props: &SwitcherProps) -> Html {
     let button = |id: &str, is_shown: bool, label: Html| {
-        let (own, dispatch) = (id.to_owned(), props.dispatch.clone());
-        let show =
-            Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Figure(own.clone())));
+        let (figure_id, dispatch) = (id.to_owned(), props.dispatch.clone());
+        let show = Callback::from(move |_: MouseEvent| {
+            dispatch.dispatch(Action::Figure(figure_id.clone()))
+        });
         html! { <button type="button" data-show={id.to_owned()} aria-pressed={is_shown.to_string()} onclick={show}>{ label }</button> }
     };
     let dispatch = props.dispatch.clone();

@@ -24,7 +24,7 @@ pub(crate) struct TimelineProps {
     pub cursor: f64,
     /// The time and description of the event last stepped to.
     pub event: Option<(f64, String)>,
-    /// True while it plays.
+    /// True during playback.
     pub playing: bool,
     /// Simulated seconds per second of playback.
     pub speed: f64,
@@ -34,22 +34,22 @@ pub(crate) struct TimelineProps {
 }
 
 /// The bar that is clicked and dragged.
-const TRACK: &str = "[data-timeline]";
+const TRACK_SELECTOR: &str = "[data-timeline]";
 
 /// The pointer snaps to a cue within this many pixels.
-const SNAP: f64 = 5.0;
+const SNAP_PIXELS: f64 = 5.0;
 
 /// Steps of the slider that scrubs through a slow-motion event.
 const EVENT_STEPS: f64 = 100.0;
 
 /// Fraction of the run per Page Up, Page Down or Shift + arrow key.
-const PAGE: f64 = 0.1;
+const PAGE_KEY_FRACTION: f64 = 0.1;
 
 /// Fraction of the run per arrow key.
-const STEP: f64 = 0.01;
+const ARROW_KEY_FRACTION: f64 = 0.01;
 
 /// Number of steps of the speed slider.
-const SPEEDS: f64 = 80.0;
+const SPEED_STEPS: f64 = 80.0;
 
 /// The bar at the bottom of the page.
 #[component]
@@ -154,7 +154,7 @@ pub(crate) fn Track(props: &TrackProps) -> Html {
     let (cursor, duration) = (props.cursor, summary.duration);
     let drag_state = use_mut_ref(|| None::<Drag>);
     let under = move |event: &PointerEvent| {
-        let (x, width) = pointer::across(event, TRACK)?;
+        let (x, width) = pointer::across(event, TRACK_SELECTOR)?;
         Some(TimeAxis::new(width, duration).seconds(x))
     };
     let onpointerdown = {
@@ -162,7 +162,7 @@ pub(crate) fn Track(props: &TrackProps) -> Html {
         Callback::from(move |event: PointerEvent| {
             if let Some(at) = under(&event).filter(|_| event.button() == 0) {
                 drag_state.replace(Drag::on(&event, &props.summary, at));
-                pointer::capture(&event, TRACK);
+                pointer::capture(&event, TRACK_SELECTOR);
                 seek(&props, drag_state.borrow().as_ref(), at, width);
             }
         })
@@ -215,27 +215,34 @@ struct Drag {
     /// Its original start time.
     from: f64,
     /// The time under the pointer when the drag began.
-    taken: f64,
+    grabbed_at: f64,
 }
 
 impl Drag {
-    fn on(event: &PointerEvent, summary: &Summary, taken: f64) -> Option<Self> {
+    fn on(event: &PointerEvent, summary: &Summary, grabbed_at: f64) -> Option<Self> {
         let fault = pointer::on(event, "data-fault")?.parse().ok()?;
         let mut faults = summary.faults.iter();
-        let from = faults.find(|one| one.origin == fault)?.from;
-        Some(Self { fault, from, taken })
+        let from = faults.find(|span| span.origin == fault)?.from;
+        Some(Self {
+            fault,
+            from,
+            grabbed_at,
+        })
     }
 
     /// The time at which the fault would begin now.
     fn start(&self, at: f64, duration: f64) -> f64 {
-        round_time((self.from + at - self.taken).clamp(0.0, duration), duration)
+        round_time(
+            (self.from + at - self.grabbed_at).clamp(0.0, duration),
+            duration,
+        )
     }
 
     /// The setting that moves the fault; `None` below the drag threshold.
     fn moved(&self, at: f64, duration: f64) -> Option<(String, String)> {
         const DRAG_THRESHOLD: f64 = 0.005;
         let start = Span::from_secs(self.start(at, duration));
-        let is_moved = (at - self.taken).abs() > DRAG_THRESHOLD * duration;
+        let is_moved = (at - self.grabbed_at).abs() > DRAG_THRESHOLD * duration;
         is_moved.then(|| (format!("faults.{}.at", self.fault), start.to_string()))
     }
 }
@@ -243,7 +250,10 @@ impl Drag {
 /// Seeks to the pointer, a nearby cue, or the new start of the dragged fault.
 fn seek(props: &TrackProps, drag_state: Option<&Drag>, at: f64, width: f64) {
     let duration = props.summary.duration;
-    let (mut target, mut reach) = (round_time(at, duration), SNAP * duration / width.max(1.0));
+    let (mut target, mut reach) = (
+        round_time(at, duration),
+        SNAP_PIXELS * duration / width.max(1.0),
+    );
     // A pixel is wider than a millisecond, so take the roundest time that is within a pixel or two.
     let mut steps = [10.0, 1.0, 0.1, 0.01]
         .into_iter()
@@ -285,12 +295,16 @@ fn picture(props: &TrackProps, width: f64, height: f64) -> Html {
 
 /// New position of the cursor after a key; `None` if the key does not move it.
 fn moved(event: &KeyboardEvent, cursor: f64, duration: f64) -> Option<f64> {
-    let step = if event.shift_key() { PAGE } else { STEP } * duration;
+    let step = if event.shift_key() {
+        PAGE_KEY_FRACTION
+    } else {
+        ARROW_KEY_FRACTION
+    } * duration;
     match event.key().as_str() {
         "ArrowRight" | "ArrowUp" => Some(cursor + step),
         "ArrowLeft" | "ArrowDown" => Some(cursor - step),
-        "PageUp" => Some(cursor + PAGE * duration),
-        "PageDown" => Some(cursor - PAGE * duration),
+        "PageUp" => Some(cursor + PAGE_KEY_FRACTION * duration),
+        "PageDown" => Some(cursor - PAGE_KEY_FRACTION * duration),
         "Home" => Some(0.0),
         "End" => Some(duration),
         _ => None,
@@ -300,26 +314,26 @@ fn moved(event: &KeyboardEvent, cursor: f64, duration: f64) -> Option<f64> {
 /// The logarithmic speed slider.
 fn speed(props: &TimelineProps) -> Html {
     let ratio = libm::log(MAX_SPEED / MIN_SPEED);
-    let position = (SPEEDS * libm::log(props.speed / MIN_SPEED) / ratio).round();
+    let position = (SPEED_STEPS * libm::log(props.speed / MIN_SPEED) / ratio).round();
     let oninput = {
         let dispatch = props.dispatch.clone();
         Callback::from(move |event: InputEvent| {
-            let share = typed(&event).parse::<u32>().map_or(0.0, f64::from) / SPEEDS;
+            let share = typed(&event).parse::<u32>().map_or(0.0, f64::from) / SPEED_STEPS;
             dispatch.dispatch(Action::Speed(MIN_SPEED * libm::exp(ratio * share)));
         })
     };
-    let label = format!("{}\u{d7}", short(props.speed));
+    let label = format!("{}\u{d7}", format_speed(props.speed));
     html! {
         <label class="speed" title="Playback speed: simulated seconds per second of real time">
             <span class="unseen">{ "Speed" }</span>
-            <input type="range" min="0" max={SPEEDS.to_string()} step="1" value={position.to_string()} aria-valuetext={label.clone()} {oninput} />
+            <input type="range" min="0" max={SPEED_STEPS.to_string()} step="1" value={position.to_string()} aria-valuetext={label.clone()} {oninput} />
             <span>{ label }</span>
         </label>
     }
 }
 
-/// Two significant digits.
-fn short(speed: f64) -> String {
+/// Formats a speed with two significant digits.
+fn format_speed(speed: f64) -> String {
     if speed >= 10.0 {
         format!("{speed:.0}")
     } else if speed >= 1.0 {

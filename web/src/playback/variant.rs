@@ -27,7 +27,7 @@ pub(crate) enum Picture {
 struct Worker {
     /// The shared design and seed of the job in progress.
     job: Option<(Shared<Design>, u32)>,
-    /// Those of the last job that has ended.
+    /// The shared design and seed of the last finished job.
     done: Option<(Shared<Design>, u32)>,
     /// The job's design with the variant's settings, before and during its run.
     design: Option<Shared<Design>>,
@@ -78,7 +78,7 @@ pub(crate) fn use_variant(
     let request =
         wanted.and_then(|(at, figure)| worker.borrow().picture_request(at, figure.as_deref()));
     use_memo(request, |request| {
-        request.clone().map(|own| client.request(own))
+        request.clone().map(|request| client.request(request))
     });
     use_memo(finding, |key| {
         if let Some((key, run)) = key.clone().zip(variant.run()) {
@@ -132,11 +132,15 @@ fn receive(worker: &RefCell<Worker>, report: Report) -> (Option<VariantResult>, 
             );
         }
         Response::Frames { run, mut frames } => {
-            let own = worker.completed.clone().filter(|own| own.run == run);
+            let completed = worker
+                .completed
+                .clone()
+                .filter(|completed| completed.run == run);
             return (
                 None,
-                own.zip(frames.pop())
-                    .map(|(own, frame)| Picture::Diagram(own, Shared::new(frame))),
+                completed
+                    .zip(frames.pop())
+                    .map(|(completed, frame)| Picture::Diagram(completed, Shared::new(frame))),
             );
         }
         _ => {}

@@ -53,7 +53,7 @@ pub(crate) fn use_address(state: &Handle) {
         let state = state.clone();
         move || {
             let link = state.links().address_bar();
-            if entry.replace(Some(step)) == Some(step) || state.is_own_design() {
+            if entry.replace(Some(step)) == Some(step) || state.is_user_design() {
                 address::replace(&link);
             } else {
                 address::push(&link);

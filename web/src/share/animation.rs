@@ -30,7 +30,7 @@ const RUN: u32 = 1;
 const FIGURE_SIZE: (f64, f64) = (720.0, 380.0);
 
 /// Frames per animation.
-const PICTURES: usize = 80;
+const FRAME_COUNT: usize = 80;
 
 /// Frame delay in hundredths of a second.
 const FRAME_DELAY: u16 = 10;
@@ -45,11 +45,11 @@ const WIDTH: (f64, f64) = (960.0, 1.5);
 pub(crate) struct AnimationProps {
     pub design: Shared<Design>,
     pub seed: u32,
-    /// Results of its run.
+    /// The results of the run to export.
     pub summary: Shared<Summary>,
     /// The slow motion around the cues of that run.
     pub profile: SpeedProfile,
-    /// The occurrence that figures follow.
+    /// The playback loop, which selects the event that figures show.
     pub clip: Shared<Clip>,
     /// The time range in seconds.
     pub stretch: (f64, f64),
@@ -90,9 +90,9 @@ struct Job {
 pub(crate) fn Animation(props: &AnimationProps) -> Html {
     let status = use_state(|| ExportStatus::Pictures(0));
     let setter = status.setter();
-    let own = props.clone();
+    let job_props = props.clone();
     use_effect_with((), move |()| {
-        let job = Job::start(own, setter);
+        let job = Job::start(job_props, setter);
         move || {
             job.cancelled.set(true);
             // The engine's callback holds the job, and the job holds the engine.
@@ -101,7 +101,9 @@ pub(crate) fn Animation(props: &AnimationProps) -> Html {
     });
     let message = match &*status {
         ExportStatus::Pictures(0) => "Running the simulation\u{2026}".to_owned(),
-        ExportStatus::Pictures(count) => format!("Rendering frame {count} of {PICTURES}\u{2026}"),
+        ExportStatus::Pictures(count) => {
+            format!("Rendering frame {count} of {FRAME_COUNT}\u{2026}")
+        }
         ExportStatus::Saved(bytes) => format!("Saved: {} KB.", bytes.div_ceil(1000)),
         ExportStatus::SavedStill => "Saved.".to_owned(),
         ExportStatus::Failed(why) => format!("The export failed. {why}"),
@@ -112,7 +114,7 @@ pub(crate) fn Animation(props: &AnimationProps) -> Html {
 /// The instants of the frames.
 fn instants(props: &AnimationProps) -> Vec<f64> {
     let count = if props.format == Format::Gif {
-        PICTURES
+        FRAME_COUNT
     } else {
         1
     };
@@ -129,11 +131,11 @@ impl Job {
             props,
             status,
         });
-        let own = Rc::clone(&job);
+        let listening_job = Rc::clone(&job);
         job.client
             .set_listener(Callback::from(move |report| match report {
-                Report::Failed(why) => own.status.set(ExportStatus::Failed(why)),
-                Report::Response(response) => own.receive(*response),
+                Report::Failed(why) => listening_job.status.set(ExportStatus::Failed(why)),
+                Report::Response(response) => listening_job.receive(*response),
                 Report::Update(_) => {}
             }));
         job.client.request(Request::Run {
@@ -216,7 +218,7 @@ impl Job {
         for (index, (scene, at)) in scenes.into_iter().zip(&self.instants).enumerate() {
             let text = svg::standalone(&with_timestamp(scene, *at), colours);
             let pixels = images::pixels(&images::rasterize(&text, size).await?)?;
-            let is_last = index + 1 == PICTURES;
+            let is_last = index + 1 == FRAME_COUNT;
             writer
                 .add(
                     pixels,

@@ -53,9 +53,9 @@ pub(crate) fn Share(props: &ShareProps) -> Html {
         .links()
         .are_current()
         .then(|| state.links().shared(*moment));
-    let choice = |(name, own): (&'static str, Form)| {
+    let choice = |(name, offered): (&'static str, Form)| {
         let setter = form.setter();
-        html! { <button type="button" aria-pressed={(*form == own).to_string()} onclick={move |_| setter.set(own)}>{ name }</button> }
+        html! { <button type="button" aria-pressed={(*form == offered).to_string()} onclick={move |_| setter.set(offered)}>{ name }</button> }
     };
     let forms = [
         ("Link", Form::Link),

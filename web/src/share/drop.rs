@@ -12,7 +12,7 @@ use crate::store::{Action, Dialog, Handle, State};
 use crate::ui::listener::use_listener;
 
 /// Bytes at the start of a file that decide its kind.
-const HEAD: i32 = 65_536;
+const SNIFF_BYTES: i32 = 65_536;
 
 /// Keys of trace formats, Kubernetes manifests and Compose files that no scenario has.
 const MARKERS: [&str; 8] = [
@@ -95,7 +95,10 @@ fn entries(data: &DataTransfer) -> Result<Array, JsValue> {
 
 async fn has_system_file(files: &Array) -> bool {
     for file in files.to_vec() {
-        let Ok(head) = file.unchecked_ref::<File>().slice_with_i32_and_i32(0, HEAD) else {
+        let Ok(head) = file
+            .unchecked_ref::<File>()
+            .slice_with_i32_and_i32(0, SNIFF_BYTES)
+        else {
             continue;
         };
         let head = head.text().await.ok().and_then(|text| text.as_string());
@@ -120,7 +123,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn traces_and_manifests_are_told_from_scenarios() {
+    fn traces_and_manifests_are_distinguished_from_scenarios() {
         for head in [
             "\u{1f}\u{fffd}\u{8}",
             r#"[{"traceId":"a""#,

@@ -21,7 +21,7 @@ pub(super) struct EmbeddingProps {
 }
 
 /// The label and link value of each view. The first is the default.
-const PICTURES: [(&str, &str); 4] = [
+const VIEWS: [(&str, &str); 4] = [
     ("Figure", ""),
     ("Figure and chart", "both"),
     ("Diagram", "diagram"),
@@ -66,8 +66,15 @@ impl EmbedSettings {
             theme: 0,
             height: HEIGHTS[1],
             plays: !state.links().include_time(),
-            controls: controls.iter().map(|one| one.name.clone()).collect(),
-            tiles: metrics.iter().flatten().map(|one| one.id.clone()).collect(),
+            controls: controls
+                .iter()
+                .map(|control| control.name.clone())
+                .collect(),
+            tiles: metrics
+                .iter()
+                .flatten()
+                .map(|metric| metric.id.clone())
+                .collect(),
         }
     }
 }
@@ -81,7 +88,7 @@ pub(super) fn Embedding(props: &EmbeddingProps) -> Html {
         state,
         settings,
         &state.links().embedded(props.moment, &view),
-        &framed(state, settings, props.moment),
+        &embed_url(state, settings, props.moment),
     );
     html! {
         <>
@@ -97,7 +104,7 @@ pub(super) fn Embedding(props: &EmbeddingProps) -> Html {
 
 /// The embed as a reader gets it.
 pub(super) fn preview(state: &State, settings: &EmbedSettings, moment: bool) -> Html {
-    let link = framed(state, settings, moment);
+    let link = embed_url(state, settings, moment);
     // A new frame adds no entry to the browser's history.
     html! { <div><iframe class="preview" key={link.clone()} src={link.clone()} title="Preview" /></div> }
 }
@@ -113,7 +120,7 @@ pub(super) fn options(state: &State, settings: &UseStateHandle<EmbedSettings>) -
     }
 }
 
-fn framed(state: &State, settings: &EmbedSettings, moment: bool) -> String {
+fn embed_url(state: &State, settings: &EmbedSettings, moment: bool) -> String {
     let embed = vec![("embed", "1".to_owned())];
     state
         .links()
@@ -156,12 +163,12 @@ fn block(
 fn view(settings: &EmbedSettings, state: &State, moment: bool) -> Vec<(&'static str, String)> {
     let mut view = Vec::new();
     if settings.pictures > 0 {
-        view.push(("view", PICTURES[settings.pictures].1.to_owned()));
+        view.push(("view", VIEWS[settings.pictures].1.to_owned()));
     }
     if settings.theme > 0 {
         view.push(("theme", THEMES[settings.theme].1.to_owned()));
     }
-    // Only a link with a time is a still by default.
+    // By default, an embed plays unless its link has a time.
     if settings.plays == (moment && state.links().include_time()) {
         view.push(("autoplay", u8::from(settings.plays).to_string()));
     }
@@ -202,7 +209,8 @@ fn choices(settings: &UseStateHandle<EmbedSettings>) -> Html {
             }) }</select></label>
         }
     };
-    let names = |all: &[(&str, &str)]| all.iter().map(|(name, _)| (*name).to_owned()).collect();
+    let names =
+        |options: &[(&str, &str)]| options.iter().map(|(name, _)| (*name).to_owned()).collect();
     let heights = HEIGHTS.iter().map(|height| format!("{height} px"));
     let height = HEIGHTS.iter().position(|height| *height == settings.height);
     let plays = changed(settings, |settings, _: Event| {
@@ -210,7 +218,7 @@ fn choices(settings: &UseStateHandle<EmbedSettings>) -> Html {
     });
     html! {
         <div class="tools">
-            { list("View", names(&PICTURES), settings.pictures, |settings, index| settings.pictures = index) }
+            { list("View", names(&VIEWS), settings.pictures, |settings, index| settings.pictures = index) }
             { list("Theme", names(&THEMES), settings.theme, |settings, index| settings.theme = index) }
             { list("Height", heights.collect(), height.unwrap_or(0), |settings, index| settings.height = HEIGHTS[index]) }
             <label class="check"><input type="checkbox" checked={settings.plays} onchange={plays} />{ "Autoplay" }</label>
@@ -220,9 +228,11 @@ fn choices(settings: &UseStateHandle<EmbedSettings>) -> Html {
 
 /// The checkboxes that select the embed's controls.
 fn controls(state: &State, settings: &UseStateHandle<EmbedSettings>) -> Html {
-    let all = netsplit_session::internal::all_controls(state.design()).into_iter();
-    let all: Vec<_> = all.map(|own| (&*own.name, &*own.label)).collect();
-    checkboxes("Controls", &all, settings, |settings| {
+    let controls = netsplit_session::internal::all_controls(state.design()).into_iter();
+    let controls: Vec<_> = controls
+        .map(|control| (&*control.name, &*control.label))
+        .collect();
+    checkboxes("Controls", &controls, settings, |settings| {
         &mut settings.controls
     })
 }
@@ -237,37 +247,39 @@ fn tiles<'a>(state: &'a State, settings: &EmbedSettings) -> Vec<(&'a str, &'a st
     let is_named = |id| state.outline().tiles.contains(id) || settings.tiles.contains(id);
     let offered = metrics
         .enumerate()
-        .filter(|(index, own)| *index < OFFERED_METRICS || is_named(&own.id));
-    offered.map(|(_, own)| (&*own.id, &*own.name)).collect()
+        .filter(|(index, metric)| *index < OFFERED_METRICS || is_named(&metric.id));
+    offered
+        .map(|(_, metric)| (&*metric.id, &*metric.name))
+        .collect()
 }
 
 /// One checkbox per name and label. `ticked` selects the list of checked names.
 fn checkboxes(
     legend: &'static str,
-    all: &[(&str, &str)],
+    options: &[(&str, &str)],
     settings: &UseStateHandle<EmbedSettings>,
     ticked: fn(&mut EmbedSettings) -> &mut Vec<String>,
 ) -> Html {
     let mut now = (**settings).clone();
     let now = ticked(&mut now);
-    let one = |&(name, label): &(&str, &str)| {
-        let own = name.to_owned();
-        let checked = now.contains(&own);
+    let checkbox = |&(name, label): &(&str, &str)| {
+        let toggled_name = name.to_owned();
+        let checked = now.contains(&toggled_name);
         let toggle = changed(settings, move |settings, _: Event| {
-            ticked(settings).retain(|one| *one != own);
-            ticked(settings).extend((!checked).then(|| own.clone()));
+            ticked(settings).retain(|checked_name| *checked_name != toggled_name);
+            ticked(settings).extend((!checked).then(|| toggled_name.clone()));
         });
         html! { <label key={name} class="check"><input type="checkbox" {checked} onchange={toggle} />{ label }</label> }
     };
     html! {
-        if !all.is_empty() {
-            <fieldset class="tools"><legend>{ legend }</legend>{ for all.iter().map(one) }</fieldset>
+        if !options.is_empty() {
+            <fieldset class="tools"><legend>{ legend }</legend>{ for options.iter().map(checkbox) }</fieldset>
         }
     }
 }
 
 /// The iframe and web component snippets. Both are also valid MDX: every tag is closed, and none has a style.
-fn snippets(state: &State, settings: &EmbedSettings, plain: &str, framed: &str) -> [String; 2] {
+fn snippets(state: &State, settings: &EmbedSettings, plain: &str, embed_url: &str) -> [String; 2] {
     let (title, home, height) = (
         escaped(&state.outline().title),
         address::base(),
@@ -275,7 +287,7 @@ fn snippets(state: &State, settings: &EmbedSettings, plain: &str, framed: &str) 
     );
     let frame = format!(
         "<iframe src=\"{}\" title=\"{title}\" width=\"100%\" height=\"{height}\" loading=\"lazy\" frameBorder=\"0\"></iframe>",
-        escaped(framed)
+        escaped(embed_url)
     );
     let query = plain.split_once('?').map_or("", |(_, query)| query);
     // The inner link is the fallback where scripts are disabled.

@@ -14,15 +14,15 @@ pub(crate) struct ExportProps {
 }
 
 /// Minimum length of an animation, as a fraction of the run.
-const SHORTEST: f64 = 1e-6;
+const MIN_ANIMATION_FRACTION: f64 = 1e-6;
 
 /// A picture that can be exported.
 #[derive(Clone)]
 struct Subject {
     title: String,
-    /// Its id, if it is a figure.
+    /// The figure's id; `None` for other pictures.
     figure: Option<String>,
-    /// Its element, if it is saved as the page shows it.
+    /// The picture on the page, if it is exported as displayed.
     drawn: Option<Picture>,
 }
 
@@ -33,19 +33,22 @@ fn subjects(state: &State) -> Vec<Subject> {
         figure,
         drawn,
     };
-    let (pictures, mut all) = (images::all(), Vec::new());
+    let (pictures, mut exportable) = (images::all(), Vec::new());
     if !pictures.iter().any(Picture::is_diagram) {
-        all.push(subject(DIAGRAM, None, None));
+        exportable.push(subject(DIAGRAM, None, None));
     }
     for picture in &pictures {
-        all.push(subject(&picture.name, None, Some(picture.clone())));
+        exportable.push(subject(&picture.name, None, Some(picture.clone())));
     }
     for name in state.figures.names().iter() {
-        let is_shown = state.figures.current().is_some_and(|one| one.name == *name);
-        let index = if is_shown { 0 } else { all.len() };
-        all.insert(index, subject(&name.title, Some(name.id.clone()), None));
+        let is_shown = state
+            .figures
+            .current()
+            .is_some_and(|figure| figure.name == *name);
+        let index = if is_shown { 0 } else { exportable.len() };
+        exportable.insert(index, subject(&name.title, Some(name.id.clone()), None));
     }
-    all
+    exportable
 }
 
 /// The form that exports images and animations.
@@ -53,16 +56,16 @@ fn subjects(state: &State) -> Vec<Subject> {
 pub(crate) fn Export(props: &ExportProps) -> Html {
     let state = &props.state;
     let (cursor, duration) = (state.playback.cursor(), state.settings.duration());
-    let all = use_memo((), |()| subjects(state));
+    let exportable = use_memo((), |()| subjects(state));
     let index = use_state_eq(|| 0);
     let animation = use_state(|| None::<(u32, AnimationProps)>);
     let start = if cursor < duration { cursor } else { 0.0 };
     let ends = use_state(|| [start, (start + duration / 4.0).min(duration)]);
-    let (Some(subject), Some(summary)) = (all.get(*index), state.runs.summary()) else {
+    let (Some(subject), Some(summary)) = (exportable.get(*index), state.runs.summary()) else {
         return Html::default();
     };
     let [from, to] = *ends;
-    let is_range = from >= 0.0 && to <= duration && to - from > duration * SHORTEST;
+    let is_range = from >= 0.0 && to <= duration && to - from > duration * MIN_ANIMATION_FRACTION;
     let can_run = state.runs.is_current() && subject.drawn.as_ref().is_none_or(Picture::is_diagram);
     let button = |label: &'static str, format| {
         let is_gif = format == Format::Gif;
@@ -90,8 +93,8 @@ pub(crate) fn Export(props: &ExportProps) -> Html {
         });
         html! { <button type="button" disabled={!enabled} {onclick}>{ label }</button> }
     };
-    let names = all.iter().enumerate();
-    let names = names.map(|(index, one)| (index.to_string(), one.title.clone()));
+    let names = exportable.iter().enumerate();
+    let names = names.map(|(index, subject)| (index.to_string(), subject.title.clone()));
     let setter = index.setter();
     let choose = Callback::from(move |text: String| setter.set(text.parse().unwrap_or(0)));
     html! {

@@ -51,9 +51,9 @@ impl GifWriter {
             .flat_map(|row| (columns.0..columns.1).map(move |column| (row, column)));
         let places = places.map(|(row, column)| (row * self.width + column) * BYTES_PER_PIXEL);
         // Unchanged pixels are transparent, so that the previous frame shows through.
-        let shown = places.map(|place| {
-            let now = &pixels[place..place + BYTES_PER_PIXEL];
-            let is_same = self.before.get(place..place + BYTES_PER_PIXEL) == Some(now);
+        let shown = places.map(|offset| {
+            let now = &pixels[offset..offset + BYTES_PER_PIXEL];
+            let is_same = self.before.get(offset..offset + BYTES_PER_PIXEL) == Some(now);
             (!is_same).then(|| [now[0], now[1], now[2]])
         });
         let (buffer, palette) = quantize(&shown.collect::<Vec<_>>());
@@ -82,12 +82,16 @@ impl GifWriter {
         let row = self.width * BYTES_PER_PIXEL;
         let rows = pixels.chunks_exact(row).zip(self.before.chunks_exact(row));
         // Most rows are unchanged, and comparing a whole row is much faster.
-        let rows = rows.enumerate().filter(|(_, (now, then))| now != then);
-        let places = rows.flat_map(|(y, (now, then))| {
-            let all = now
+        let rows = rows
+            .enumerate()
+            .filter(|(_, (now, previous))| now != previous);
+        let places = rows.flat_map(|(y, (now, previous))| {
+            let pixel_pairs = now
                 .chunks_exact(BYTES_PER_PIXEL)
-                .zip(then.chunks_exact(BYTES_PER_PIXEL));
-            let differing = all.enumerate().filter(|(_, (now, then))| now != then);
+                .zip(previous.chunks_exact(BYTES_PER_PIXEL));
+            let differing = pixel_pairs
+                .enumerate()
+                .filter(|(_, (now, previous))| now != previous);
             differing.map(move |(x, _)| [x, y])
         });
         let around = places.fold(None, |part: Option<Region>, [x, y]| {
@@ -120,26 +124,27 @@ fn quantize(pixels: &[Option<Colour>]) -> (Vec<u8>, Vec<u8>) {
     sort::by_key(&mut common, |(_, count)| usize::MAX - count);
     common.truncate(MAX_COLOURS);
     let nearest = |colour: Colour| {
-        let apart = |(place, (other, _)): (usize, &(Colour, usize))| {
+        let distance_to = |(index, (other, _)): (usize, &(Colour, usize))| {
             let steps = colour
                 .iter()
                 .zip(other)
-                .map(|(one, other)| u32::from(one.abs_diff(*other)));
-            (steps.map(|step| step * step).sum::<u32>(), place as u8)
+                .map(|(channel, other)| u32::from(channel.abs_diff(*other)));
+            (steps.map(|step| step * step).sum::<u32>(), index as u8)
         };
-        common.iter().enumerate().map(apart).min()
+        common.iter().enumerate().map(distance_to).min()
     };
     let places: SortedMap<Colour, u8> = counts
         .keys()
         .filter_map(|colour| Some((*colour, nearest(*colour)?.1)))
         .collect();
-    let place = |pixel: &Option<Colour>| pixel.map_or(TRANSPARENT, |colour| places[&colour]);
+    let palette_index =
+        |pixel: &Option<Colour>| pixel.map_or(TRANSPARENT, |colour| places[&colour]);
     let mut palette = common
         .iter()
         .flat_map(|(colour, _)| *colour)
         .collect::<Vec<_>>();
     palette.resize((MAX_COLOURS + 1) * 3, 0);
-    (pixels.iter().map(place).collect(), palette)
+    (pixels.iter().map(palette_index).collect(), palette)
 }
 
 #[cfg(test)]
@@ -151,8 +156,8 @@ mod tests {
     /// A white picture with a red pixel.
     fn picture(at: (usize, usize)) -> Vec<u8> {
         let mut pixels = vec![255; SIZE.0 * SIZE.1 * BYTES_PER_PIXEL];
-        let place = (at.1 * SIZE.0 + at.0) * BYTES_PER_PIXEL;
-        pixels[place..place + BYTES_PER_PIXEL].copy_from_slice(&[200, 10, 10, 255]);
+        let offset = (at.1 * SIZE.0 + at.0) * BYTES_PER_PIXEL;
+        pixels[offset..offset + BYTES_PER_PIXEL].copy_from_slice(&[200, 10, 10, 255]);
         pixels
     }
 
@@ -175,10 +180,10 @@ mod tests {
                 let part = (frame.left, frame.top, frame.width, frame.height);
                 assert_eq!(part, (1, 1, 3, 2), "only what changed is kept");
             }
-            for (place, pixel) in frame.buffer.chunks_exact(BYTES_PER_PIXEL).enumerate() {
+            for (index, pixel) in frame.buffer.chunks_exact(BYTES_PER_PIXEL).enumerate() {
                 let (x, y) = (
-                    place % usize::from(frame.width),
-                    place / usize::from(frame.width),
+                    index % usize::from(frame.width),
+                    index / usize::from(frame.width),
                 );
                 let to = (y + usize::from(frame.top)) * SIZE.0 + x + usize::from(frame.left);
                 if pixel[3] > 0 {

@@ -34,7 +34,10 @@ pub(super) fn HtmlFile(props: &HtmlFileProps) -> Html {
     let (state, moment, set_status) = (props.state.clone(), props.moment, status.setter());
     let onclick = move |_: MouseEvent| {
         let controls = all_controls(state.design());
-        let names: Vec<_> = controls.iter().map(|one| one.name.as_str()).collect();
+        let names: Vec<_> = controls
+            .iter()
+            .map(|control| control.name.as_str())
+            .collect();
         let view = [
             ("embed", "1".to_owned()),
             ("view", "both".to_owned()),

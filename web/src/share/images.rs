@@ -61,23 +61,26 @@ pub(crate) fn colours(chosen: Theme) -> theme::Theme {
 /// All exportable drawings on the page.
 pub(crate) fn all() -> Vec<Picture> {
     /// Excludes small drawings such as sparklines.
-    const DRAWN: &str = "svg[data-diagram], .panel svg.p-scene, .study svg.p-scene";
-    let Ok(list) = browser::document().query_selector_all(DRAWN) else {
+    const EXPORTABLE_SELECTOR: &str = "svg[data-diagram], .panel svg.p-scene, .study svg.p-scene";
+    let Ok(list) = browser::document().query_selector_all(EXPORTABLE_SELECTOR) else {
         return Vec::new();
     };
     let drawn = (0..list.length()).filter_map(|index| list.get(index)?.dyn_into::<Element>().ok());
-    let mut all: Vec<Picture> = Vec::new();
+    let mut pictures: Vec<Picture> = Vec::new();
     for drawn in drawn {
         let name = title(&drawn);
-        let before = all.iter().filter(|one| one.name.starts_with(&name)).count();
+        let before = pictures
+            .iter()
+            .filter(|picture| picture.name.starts_with(&name))
+            .count();
         let name = if before == 0 {
             name
         } else {
             format!("{name} {}", before + 1)
         };
-        all.push(Picture { name, drawn });
+        pictures.push(Picture { name, drawn });
     }
-    all
+    pictures
 }
 
 /// The picture's heading, or else the name of its tab.
@@ -109,11 +112,11 @@ impl Picture {
         Some(format!("{head}><style>{style}</style>{ground}{shapes}"))
     }
 
-    /// Saves it as SVG or PNG.
+    /// Saves the picture as SVG or PNG.
     pub(crate) fn save(&self, theme: Theme, format: Format) {
-        let place = self.drawn.get_bounding_client_rect();
+        let bounds = self.drawn.get_bounding_client_rect();
         if let Some(text) = self.standalone(theme) {
-            save(&self.name, text, (place.width(), place.height()), format);
+            save(&self.name, text, (bounds.width(), bounds.height()), format);
         }
     }
 }

@@ -55,7 +55,7 @@ pub enum Action {
     Approach(Step),
     /// Opens a view that a step refers to.
     Show(Shown),
-    /// Opens Explore, or returns to the calm view.
+    /// Opens Explore, or returns to the simple view.
     Explore(bool),
     /// Injects a fault at the cursor. The fault is JSON without `at`.
     InjectFault(String),

@@ -13,11 +13,11 @@ use crate::ui::shared::Shared;
 pub(crate) struct Address {
     /// The link to the settings.
     stem: Shared<Stem>,
-    /// The run of those settings.
+    /// The number of the run that `stem` encodes.
     run: u32,
     /// The run that those settings are compared with.
     reference: Option<Shared<Baseline>>,
-    /// That run as the value of a link parameter.
+    /// `reference`, encoded as a link parameter.
     encoded_reference: Shared<Option<String>>,
     /// The address that goes into the browser history, if the scenario was opened from within the page.
     visited: Option<Shared<String>>,

@@ -20,15 +20,15 @@ use crate::ui::shared::Shared;
 /// A run that others are compared with.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Baseline {
-    /// Its number.
+    /// The run's number.
     pub run: u32,
-    /// Results of that run.
+    /// The run's results.
     pub summary: Shared<Summary>,
     /// The frame at the cursor when the run was pinned.
     pub frame: Shared<Frame>,
-    /// Its scenario.
+    /// The run's scenario.
     pub design: Shared<Design>,
-    /// Its seed.
+    /// The run's seed.
     pub seed: u32,
 }
 
@@ -81,7 +81,7 @@ pub(super) enum ComparisonMessage {
     Compare(Shared<Design>, Shared<Design>),
     /// Runs a reference without showing it, unless its results are at hand. A change of the settings cancels it.
     Fetch(Reference),
-    /// A step is done, whose run before the move is this edit of the base design.
+    /// The reader has completed a step. This edit of the base design gives the run to compare with.
     StepDone(Intention),
     Fetched(Result<(Shared<Summary>, Shared<Frame>), Issues>),
     /// Precedes the run of new settings. At the start of a gesture, it has the previous design and seed.

@@ -21,7 +21,7 @@ use crate::ui::shared::Shared;
 pub struct FieldInput {
     /// Name of the control, or path of the parameter.
     pub name: String,
-    /// As it was entered.
+    /// The value as typed.
     pub text: String,
     /// The validation error; `None` while the value is pending.
     pub problem: Option<String>,

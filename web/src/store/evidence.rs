@@ -17,7 +17,7 @@ const MAX_BARS_AND_ROWS: (u32, u32) = (400, 18);
 const MAX_ARROWS: u32 = 400;
 
 /// Prefix of an SLO's badge key. A verdict's key is its id.
-pub const WANTED: &str = "want ";
+pub const SLO_KEY_PREFIX: &str = "want ";
 
 /// View state of the Operations and Space-time tabs.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -90,15 +90,20 @@ pub enum EvidenceAction {
 impl OpenVerdict {
     /// The verdict id or SLO expression.
     pub fn id(&self) -> &str {
-        self.badge.strip_prefix(WANTED).unwrap_or(&self.badge)
+        self.badge
+            .strip_prefix(SLO_KEY_PREFIX)
+            .unwrap_or(&self.badge)
     }
 
     /// The same verdict of another run. An SLO is identified by its position, so that it stays open when it is edited.
     pub(crate) fn renewed(&self, before: Option<&Summary>, summary: &Summary) -> Self {
         let edited = || {
-            let want = self.badge.strip_prefix(WANTED)?;
-            let index = before?.objectives.iter().position(|one| one.want == want)?;
-            Some(format!("{WANTED}{}", summary.objectives.get(index)?.want))
+            let want = self.badge.strip_prefix(SLO_KEY_PREFIX)?;
+            let index = before?.objectives.iter().position(|slo| slo.want == want)?;
+            Some(format!(
+                "{SLO_KEY_PREFIX}{}",
+                summary.objectives.get(index)?.want
+            ))
         };
         let mut proof = Self {
             badge: edited().unwrap_or_else(|| self.badge.clone()),

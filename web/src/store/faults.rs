@@ -111,7 +111,7 @@ pub static PART_SLIDERS: [PartSlider; 3] = [
 const SLIDER_PREFIX: &str = "added-";
 
 /// Maximum length of a name in a scenario.
-const MAX_NAME: usize = 40;
+const MAX_NAME_LENGTH: usize = 40;
 
 /// End of every slider: 500 ms or 50 %. Typed values may be larger.
 const SLIDER_END: f64 = 0.5;
@@ -127,12 +127,12 @@ impl PartSlider {
     fn fault_name(&self, part: &str) -> String {
         let part = part.replace("->", "-to-").replace('/', "-");
         let name = format!("{SLIDER_PREFIX}{}-{part}", self.fault);
-        if name.len() <= MAX_NAME {
+        if name.len() <= MAX_NAME_LENGTH {
             return name;
         }
         // A checksum keeps shortened names apart.
         let mix = |sum: u32, byte| sum.wrapping_mul(31).wrapping_add(u32::from(byte));
-        let start: String = name.chars().take(MAX_NAME - 9).collect();
+        let start: String = name.chars().take(MAX_NAME_LENGTH - 9).collect();
         format!("{start}-{:08x}", name.bytes().fold(0, mix))
     }
 
@@ -210,10 +210,10 @@ mod tests {
 
     #[test]
     fn long_part_names_give_valid_and_distinct_fault_names() {
-        let [one, other] = ["eu", "us"].map(|region| {
+        let [eu, us] = ["eu", "us"].map(|region| {
             PART_SLIDERS[0].fault_name(&format!("order-service->payment-gateway-{region}"))
         });
-        assert_ne!(one, other);
-        assert!(netsplit_base::params::is_item_name(&one), "{one}");
+        assert_ne!(eu, us);
+        assert!(netsplit_base::params::is_item_name(&eu), "{eu}");
     }
 }

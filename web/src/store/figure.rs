@@ -2,7 +2,7 @@
 
 use netsplit_base::params::{listed, shorten};
 use netsplit_model::figures::{DIAGRAM, Figure, FigureName};
-use netsplit_session::internal::calm_figure;
+use netsplit_session::internal::simple_figure;
 use netsplit_session::session::Opened;
 
 use super::comparison::Comparison;
@@ -49,10 +49,10 @@ impl<'a> FigureRules<'a> {
     ) -> Self {
         let default = if comparison.is_pinned() {
             DIAGRAM
-        } else if view.is_calm() {
+        } else if view.is_simple() {
             findings
                 .figure(settings)
-                .unwrap_or(calm_figure(settings.design()))
+                .unwrap_or(simple_figure(settings.design()))
         } else {
             &settings.design().outline.figure
         };

@@ -16,9 +16,9 @@ type Answer = Shared<(FindingKey, Finding)>;
 pub(crate) struct Findings {
     /// The worker's last answer. During a drag, only its sentence is shown.
     latest: Option<Answer>,
-    /// The one whose numbers and loop are on screen.
+    /// The finding whose metrics and playback loop are on screen.
     adopted: Option<Answer>,
-    /// The first one of this step. Its metrics, figure and slider stay when the reader cures its harm.
+    /// The step's first finding. Its metrics, figure and slider stay after the reader fixes the failure.
     opening: Option<Answer>,
 }
 
@@ -28,7 +28,7 @@ pub(super) enum FindingsMessage {
     Adopt {
         moves_cursor: bool,
     },
-    /// The design may be about something else now.
+    /// Discards the findings, which may no longer apply to the design.
     Forget,
 }
 
@@ -59,13 +59,13 @@ impl Findings {
             .filter(|answer| is_of_step(answer, settings))
     }
 
-    /// The figure for the mechanism of a design that is no lab.
+    /// The figure that the finding chose for a custom design.
     pub(super) fn figure(&self, settings: &Settings) -> Option<&str> {
         let (key, finding) = &**self.opening(settings)?;
         (key.brief.figure.is_none() && settings.lab().is_none()).then_some(&finding.figure)
     }
 
-    /// The path of the setting at the place of the cause, for a design without controls.
+    /// The path of the setting closest to the cause, for a design without controls.
     pub(super) fn setting(&self, settings: &Settings) -> Option<&String> {
         self.opening(settings)?
             .1
@@ -116,7 +116,7 @@ fn first_metrics(state: &State) -> Vec<String> {
     if let Some(answer) = state.findings.opening(&state.settings) {
         return answer.0.brief.metrics.clone();
     }
-    // The recipient of a link to a cure gets the SLO that failed before it.
+    // A link to a fixed design shows the SLO that failed before the fix.
     let before = compared(state).map(|before| &before.summary);
     let step = state.settings.position().step.try_index();
     before
@@ -157,7 +157,7 @@ pub(crate) fn wanted(state: &State) -> Option<FindingKey> {
         && !race.is_pending(settings);
     let is_in_step = settings.position().step.try_index().is_some() && !state.workspace.is_open();
     let is_used =
-        before.is_some() || is_in_step || state.view.is_calm() || state.stage().shows_figure();
+        before.is_some() || is_in_step || state.view.is_simple() || state.stage().shows_figure();
     if !is_final || !is_used {
         return None;
     }
@@ -169,7 +169,7 @@ pub(crate) fn wanted(state: &State) -> Option<FindingKey> {
         .clone()
         .unwrap_or_else(|| first_metrics(state));
     if race.is_active() {
-        let all: Vec<_> = race
+        let results: Vec<_> = race
             .variants()
             .iter()
             .map(Variant::run)
@@ -179,8 +179,8 @@ pub(crate) fn wanted(state: &State) -> Option<FindingKey> {
             .iter()
             .map(|metric| metric.id.clone())
             .collect();
-        let index = worst_run(all.iter().map(|run| &*run.summary), metrics.first());
-        (run, variant) = (all[index].run, Some(index as u32));
+        let index = worst_run(results.iter().map(|run| &*run.summary), metrics.first());
+        (run, variant) = (results[index].run, Some(index as u32));
     }
     let is_later = findings
         .opening(settings)
@@ -214,7 +214,7 @@ pub(crate) fn request(state: &State, key: FindingKey) -> FindingRequest {
     }
 }
 
-/// The message that an action has made due. Nothing shifts during a drag.
+/// The update that the findings need after an action. The layout must not change during a drag.
 pub(super) fn due(state: &State) -> Option<FindingsMessage> {
     let findings = &state.findings;
     if state.workspace.is_open() {
@@ -231,6 +231,6 @@ pub(super) fn due(state: &State) -> Option<FindingsMessage> {
     // Explore keeps its cursor, unless the figure would miss an occurrence of a few milliseconds.
     let is_on_screen = key.brief.step.is_some()
         || finding.clip.has_slow_motion() && state.stage().wanted_figure() == finding.figure;
-    let moves_cursor = state.view.is_calm() || is_on_screen && !state.needs_panel();
+    let moves_cursor = state.view.is_simple() || is_on_screen && !state.needs_panel();
     (wanted(state)? == *key).then_some(FindingsMessage::Adopt { moves_cursor })
 }

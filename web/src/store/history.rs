@@ -17,7 +17,7 @@ pub(crate) struct Origin {
     pub(crate) lab: Option<String>,
     pub(crate) original: Shared<Design>,
     /// True if the design is saved. All snapshots share this flag and `version`, so undo changes neither.
-    pub(crate) is_own: Cell<bool>,
+    pub(crate) is_user_design: Cell<bool>,
     /// The id of the saved version that was opened.
     pub(crate) version: RefCell<Option<String>>,
     /// Differs for each scenario that this page opens.

@@ -13,7 +13,7 @@ use crate::ui::shared::Shared;
 pub enum Selection {
     /// A node with all its processes.
     Node(String),
-    /// One of its processes.
+    /// One process of a node.
     Process(String),
     /// A call, `caller->callee`.
     Call(String),
@@ -32,7 +32,7 @@ impl Selection {
         kind(name.to_owned())
     }
 
-    /// Its name.
+    /// The name of the selected node, process or call.
     pub fn name(&self) -> &str {
         match self {
             Self::Node(name) | Self::Process(name) | Self::Call(name) => name,

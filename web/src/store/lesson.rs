@@ -34,7 +34,7 @@ pub enum Reveal {
     Panel,
 }
 
-/// The way in which the reader has come to a scenario.
+/// How the reader opened the scenario.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(crate) struct Entry {
     /// True at the site's bare address.
@@ -71,7 +71,7 @@ pub(super) enum LessonMessage {
     Resume(Step, Shared<Design>),
     /// Opens a view that a step refers to. The figure stays.
     Show(Shown),
-    /// Follows the settings.
+    /// Updates the outline after a change of the settings.
     Refresh,
     RunArrived,
     /// Scrolls a view into sight.
@@ -187,7 +187,7 @@ impl Lesson {
         }
         // The home page is the first lab without its first fault, which the reader then causes.
         let base = settings.position().base.clone();
-        (entry.is_home && view.is_calm() && settings.lab() == Some(DEFAULT_LAB)).then_some(
+        (entry.is_home && view.is_simple() && settings.lab() == Some(DEFAULT_LAB)).then_some(
             PendingChange::Prepare(Step::Introduction(0), base, Intention::Remove(0)),
         )
     }

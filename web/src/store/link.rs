@@ -45,7 +45,7 @@ impl<'a> Links<'a> {
         address::absolute(&self.shared_relative(has_view))
     }
 
-    /// The link opens in the calm view, unless the sender has chosen Explore or shows something that needs it.
+    /// The link opens in the simple view, unless the sender has chosen Explore or shows something that needs it.
     pub(crate) fn shared_relative(self, has_view: bool) -> String {
         let State {
             view,
@@ -54,7 +54,7 @@ impl<'a> Links<'a> {
             workspace,
             ..
         } = self.state;
-        let pins = comparison.is_pinned() && !view.is_calm();
+        let pins = comparison.is_pinned() && !view.is_simple();
         let needs_explore = pins || panel.is_in_use();
         let mut params = Vec::new();
         if has_view {
@@ -132,14 +132,14 @@ impl<'a> Links<'a> {
         }
         let is_same = *run.design == **state.design() && run.seed == state.seed();
         // A draft from before the last edit of the diagram would double the length of the link.
-        let is_draft = state.is_own_design() && encoded.starts_with("s1=");
+        let is_draft = state.is_user_design() && encoded.starts_with("s1=");
         Vec::from_iter((!is_same && !is_draft).then(|| param(CHANGED_FROM, encoded)))
     }
 
     /// True if the reader has paused. In Explore, evidence that has moved the cursor counts too.
     pub(crate) fn include_time(self) -> bool {
         let State { playback, view, .. } = self.state;
-        let shows_evidence = !view.is_calm() && playback.seeks() > 0 && self.state.needs_panel();
+        let shows_evidence = !view.is_simple() && playback.seeks() > 0 && self.state.needs_panel();
         !playback.is_playing() && (playback.is_held() || shows_evidence)
     }
 

@@ -45,7 +45,7 @@ pub use change::HistoryMode;
 pub use comparison::Baseline;
 pub use edits::FieldInput;
 pub use errors::LoadError;
-pub use evidence::{EvidenceAction, EvidenceView, OpenVerdict, WANTED, Window};
+pub use evidence::{EvidenceAction, EvidenceView, OpenVerdict, SLO_KEY_PREFIX, Window};
 pub use faults::{FaultList, PART_SLIDERS, plain_control};
 pub use inspector::Selection;
 pub(crate) use lesson::Entry;

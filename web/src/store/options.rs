@@ -1,4 +1,4 @@
-//! The options of the calm view that a link or a block sets.
+//! The options of the simple view that a link or a block sets.
 
 use netsplit_base::summary::{Metric, Summary};
 use netsplit_model::internal::CHANGED_FROM;
@@ -12,7 +12,7 @@ use super::opening::{linked_run, view_param};
 use crate::browser::theme::Theme;
 
 /// The most controls of a scenario that an embed shows, unless its link lists them.
-const OWN_CONTROLS: usize = 3;
+const MAX_SCENARIO_CONTROLS: usize = 3;
 
 /// The view options of a link.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -109,7 +109,7 @@ impl Options {
     ) -> Vec<&'a ControlState> {
         let extend = |shown: &mut Vec<&'a ControlState>, others: Vec<&'a ControlState>, limit| {
             for control in others {
-                if shown.len() < limit && shown.iter().all(|one| one.name != control.name) {
+                if shown.len() < limit && shown.iter().all(|listed| listed.name != control.name) {
                     shown.push(control);
                 }
             }
@@ -122,30 +122,35 @@ impl Options {
             }
             return shown;
         }
-        extend(&mut shown, by_path.iter().collect(), OWN_CONTROLS);
+        extend(&mut shown, by_path.iter().collect(), MAX_SCENARIO_CONTROLS);
         // The author of an embedded design has written its controls for the reader.
         let is_authored = self.is_embed && !is_lab;
         if shown.is_empty() || is_authored {
             let changed = named_controls(design, &self.changed);
-            let mut own = opening_controls(design, if is_authored { OWN_CONTROLS } else { 1 });
-            own.retain(|control| !changed.contains(control));
-            own.truncate(OWN_CONTROLS.saturating_sub(changed.len()));
+            let mut opening = opening_controls(
+                design,
+                if is_authored {
+                    MAX_SCENARIO_CONTROLS
+                } else {
+                    1
+                },
+            );
+            opening.retain(|control| !changed.contains(control));
+            opening.truncate(MAX_SCENARIO_CONTROLS.saturating_sub(changed.len()));
             // The default sliders keep their places.
             let defaults = default_controls(design, Vec::new());
-            own.extend(
-                changed
-                    .into_iter()
-                    .filter(|one| is_authored || !defaults[..defaults.len().min(2)].contains(one)),
-            );
-            extend(&mut shown, own, OWN_CONTROLS);
+            opening.extend(changed.into_iter().filter(|control| {
+                is_authored || !defaults[..defaults.len().min(2)].contains(control)
+            }));
+            extend(&mut shown, opening, MAX_SCENARIO_CONTROLS);
         }
         // There is always a slider to drag.
-        if !shown.iter().any(|one| is_slider(one)) {
-            shown.truncate(OWN_CONTROLS - 1);
+        if !shown.iter().any(|control| is_slider(control)) {
+            shown.truncate(MAX_SCENARIO_CONTROLS - 1);
         }
         let mut shown = default_controls(design, shown);
         if is_authored {
-            shown.truncate(OWN_CONTROLS);
+            shown.truncate(MAX_SCENARIO_CONTROLS);
         }
         shown
     }
@@ -164,9 +169,12 @@ impl Options {
 }
 
 fn changed_controls(design: &Design) -> Vec<String> {
-    let mut all = all_controls(design);
-    all.retain(|control| control.is_changed());
-    all.iter().map(|control| control.name.clone()).collect()
+    let mut controls = all_controls(design);
+    controls.retain(|control| control.is_changed());
+    controls
+        .iter()
+        .map(|control| control.name.clone())
+        .collect()
 }
 
 #[cfg(test)]
@@ -177,7 +185,7 @@ mod tests {
     fn shown_controls(query: &str) -> Vec<String> {
         let link = Opened::of(&Link::open(&format!("lab=start&{query}"), "")).unwrap();
         let shown = Options::read(&link).shown_controls(&link.first.0, Vec::new(), &[], true);
-        shown.iter().map(|one| one.name.clone()).collect()
+        shown.iter().map(|control| control.name.clone()).collect()
     }
 
     #[test]

@@ -12,7 +12,8 @@ use super::message::{
 use super::opening::view_param;
 use super::runs::Runs;
 use super::{
-    EvidenceAction, EvidenceView, OpenVerdict, Playback, Reveal, Selection, Tab, WANTED, Window,
+    EvidenceAction, EvidenceView, OpenVerdict, Playback, Reveal, SLO_KEY_PREFIX, Selection, Tab,
+    Window,
 };
 use crate::ui::shared::Shared;
 
@@ -254,7 +255,11 @@ impl Panel {
             );
             return effects![ErrorsMessage::Report(problem)];
         }
-        let badge = if is_slo { format!("{WANTED}{id}") } else { id };
+        let badge = if is_slo {
+            format!("{SLO_KEY_PREFIX}{id}")
+        } else {
+            id
+        };
         let evidence = verdict.and_then(|verdict| verdict.evidence.clone());
         let target = match &evidence {
             Some(found) if !found.requests.is_empty() || !found.processes.is_empty() => {

@@ -26,15 +26,15 @@ pub struct Playback {
     is_playing: bool,
     /// The user's playback speed, in simulated seconds per second.
     chosen_speed: Option<f64>,
-    /// The loop of the calm view.
+    /// The loop of the simple view.
     clip: Shared<Clip>,
     /// The step that the loop was begun for.
     step: Step,
     progress: LoopState,
     /// The time of the reader's last fault, and the request that was drawn then.
     fault: Option<(f64, Option<Focus>)>,
-    /// The value of `seeks` while a still may move to the witness, which ends once anything else moves the cursor.
-    resting: u32,
+    /// The value of `seeks` when a paused view opened. Until the next seek, a finding may move the cursor to its evidence.
+    seeks_at_rest: u32,
     /// True if the reader or the link has stopped playback at the cursor. Only then does a link include the time.
     is_held: bool,
     /// True if playback goes on from the picture of the next result, because a control has changed.
@@ -43,7 +43,7 @@ pub struct Playback {
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum LoopState {
-    /// It is around the stated time, until the finding arrives.
+    /// The loop surrounds the story's time until the finding arrives.
     Provisional,
     Found,
 }
@@ -55,7 +55,7 @@ pub(super) enum PlaybackMessage {
     },
     /// Shows a step: as a loop, or else as a still.
     Present(Step),
-    /// Takes the loop of a finding.
+    /// Adopts the playback loop of a finding.
     Loop {
         clip: Clip,
         moves_cursor: bool,
@@ -76,7 +76,7 @@ pub(super) enum PlaybackMessage {
     Frames(Vec<Frame>),
     /// The frame and the description of the event that the reader has stepped to.
     Stepped(Shared<Frame>, Option<String>),
-    /// Explore opens paused, and the calm view resumes its loop.
+    /// Explore opens paused, and the simple view resumes its loop.
     ViewChanged,
     /// Whether the loop continues at the picture that comes with the next result.
     FollowResult(bool),
@@ -105,7 +105,7 @@ impl Playback {
             step: Step::Introduction(0),
             progress: LoopState::Provisional,
             fault: None,
-            resting: 0,
+            seeks_at_rest: 0,
             is_held: link.at.is_some(),
             follows_result: false,
         }
@@ -175,7 +175,7 @@ impl Playback {
                     self.cursor = if (from..to).contains(&at) { at } else { from };
                 }
             }
-            PlaybackMessage::RunRefused => self.is_playing &= view.is_calm(),
+            PlaybackMessage::RunRefused => self.is_playing &= view.is_simple(),
         }
         Effects::new()
     }
@@ -184,7 +184,7 @@ impl Playback {
         let (from, to) = self.bounds();
         self.cursor = self.cursor.min(to).max(from).min(design.outline.duration);
         if self.is_held {
-            // A link with a time is a still, unless it asks to play.
+            // A link with a time opens paused, unless it sets autoplay.
             self.is_playing = view.options().autoplay == Some(true) && view.autoplays();
         } else if view.autoplays() && !needs_panel {
             return self.present(self.step, design, view);
@@ -196,7 +196,8 @@ impl Playback {
         let start = self.first_time(step, design, view);
         self.clip = self.clip_of(step, design);
         (self.step, self.fault, self.progress) = (step, None, LoopState::Provisional);
-        (self.is_held, self.is_playing, self.resting) = (false, view.autoplays(), self.seeks + 1);
+        (self.is_held, self.is_playing, self.seeks_at_rest) =
+            (false, view.autoplays(), self.seeks + 1);
         self.seek(start, design)
     }
 
@@ -212,13 +213,14 @@ impl Playback {
         let goes_on =
             !clip.has_slow_motion() || clip.focus == self.clip.focus || self.fault.is_some();
         (self.clip, self.progress) = (Shared::new(clip), LoopState::Found);
-        let is_resting = !self.is_playing && self.resting == self.seeks && self.fault.is_none();
+        let is_resting =
+            !self.is_playing && self.seeks_at_rest == self.seeks && self.fault.is_none();
         if self.is_held || !moves_cursor {
             Effects::new()
         } else if self.is_looping(view) && !(goes_on && (from..to).contains(&self.cursor)) {
             self.seek(from, design)
         } else if is_resting && (self.cursor - still).abs() > 1e-9 {
-            self.resting += 1;
+            self.seeks_at_rest += 1;
             self.seek(still, design)
         } else {
             Effects::new()
@@ -238,7 +240,7 @@ impl Playback {
         let before = std::mem::replace(&mut self.cursor, frame.at);
         let has_ended = self.cursor >= self.end(design);
         let mut effects = effects![RunsMessage::ShowFrame(frame), PanelMessage::FollowCursor];
-        if !view.is_calm() {
+        if !view.is_simple() {
             self.is_playing = !has_ended;
             return effects;
         }
@@ -282,7 +284,7 @@ impl Playback {
 
     /// The request for a figure at the cursor. Explore follows a witness only in slow motion, which keeps its cached pictures valid.
     pub(crate) fn query(&self, figure: &str, view: &View) -> String {
-        if !view.is_calm() && !self.clip.has_slow_motion() {
+        if !view.is_simple() && !self.clip.has_slow_motion() {
             return Query {
                 id: figure,
                 is_playing: self.is_playing,
@@ -319,12 +321,12 @@ impl Playback {
     }
 
     fn is_looping(&self, view: &View) -> bool {
-        view.is_calm() && self.is_playing
+        view.is_simple() && self.is_playing
     }
 
     /// False while Explore plays, because its cursor has moved on before an early frame arrives.
     pub(crate) fn takes_early_frame(&self, view: &View) -> bool {
-        view.is_calm() || !self.is_playing
+        view.is_simple() || !self.is_playing
     }
 
     /// The time of the picture that a change of a control shows first.
@@ -362,7 +364,7 @@ impl Playback {
 
     /// The time of the next or previous cue, fault boundary or evidence.
     pub(crate) fn next_mark(&self, forward: bool, outline: &Outline, runs: &Runs) -> f64 {
-        const NEAR: f64 = 1e-6;
+        const TOLERANCE_SECONDS: f64 = 1e-6;
         let cues = outline.cues.iter().map(|(at, _)| *at);
         let mut marks: Vec<f64> = cues.collect();
         if let Some(summary) = runs.summary() {
@@ -380,10 +382,14 @@ impl Playback {
             marks.extend(evidence.map(|evidence| evidence.at));
         }
         let found = if forward {
-            let later = marks.into_iter().filter(|at| *at > self.cursor + NEAR);
+            let later = marks
+                .into_iter()
+                .filter(|at| *at > self.cursor + TOLERANCE_SECONDS);
             later.min_by(f64::total_cmp)
         } else {
-            let earlier = marks.into_iter().filter(|at| *at < self.cursor - NEAR);
+            let earlier = marks
+                .into_iter()
+                .filter(|at| *at < self.cursor - TOLERANCE_SECONDS);
             earlier.max_by(f64::total_cmp)
         };
         found.unwrap_or(if forward { outline.duration } else { 0.0 })

@@ -76,7 +76,7 @@ impl State {
             current: self.design().text().to_owned(),
             run: self.runs.newest() + 1,
             at,
-            takes_any_picture: self.view.is_calm() && change.setting().is_some(),
+            takes_any_picture: self.view.is_simple() && change.setting().is_some(),
             preview: self.runs.preview_ratio(&self.settings).filter(|_| is_drag),
         })
     }
@@ -95,7 +95,7 @@ impl State {
         self.settings.target().filter(|_| !self.view.is_embed())
     }
 
-    /// The parameters that the calm view shows although the design has no control for them.
+    /// The parameters that the simple view shows although the design has no control for them.
     pub(crate) fn wanted_paths(&self) -> Vec<String> {
         let listed = self.view.options().controls.as_ref();
         let suggested = self
@@ -111,7 +111,7 @@ impl State {
             .collect()
     }
 
-    /// The controls of the calm view, with their current values.
+    /// The controls of the simple view, with their current values.
     pub(crate) fn shown_controls(&self) -> Vec<ControlState> {
         let in_step = self.settings.step_controls(2, &self.view);
         let (options, is_lab) = (self.view.options(), self.settings.lab().is_some());
@@ -135,7 +135,7 @@ impl State {
         race.map(|run| &run.summary).chain(single).collect()
     }
 
-    /// The numbers of the calm view. The first is the headline metric.
+    /// The numbers of the simple view. The first is the headline metric.
     pub(crate) fn shown_metrics(&self) -> Vec<&Metric> {
         let summaries = self.shown_summaries();
         summaries
@@ -168,8 +168,8 @@ impl State {
     }
 
     /// True if the design belongs in "My designs". Opening a link or moving its sliders saves nothing.
-    pub(crate) fn is_own_design(&self) -> bool {
-        self.settings.origin().is_own.get() || self.source().is_some()
+    pub(crate) fn is_user_design(&self) -> bool {
+        self.settings.origin().is_user_design.get() || self.source().is_some()
     }
 
     /// The errors of the draft, or else those of the settings.

@@ -51,7 +51,7 @@ pub(super) enum RaceMessage {
 impl Race {
     /// Reads the `designs` of `web/element/protocol.d.ts`.
     pub(crate) fn read(json: &str) -> Self {
-        let all: Vec<_> = serde_json::from_str(json).unwrap_or_default();
+        let designs: Vec<_> = serde_json::from_str(json).unwrap_or_default();
         let variant = |(name, settings, fixed)| Variant {
             name,
             settings,
@@ -59,7 +59,7 @@ impl Race {
             result: None,
         };
         Self {
-            variants: Shared::new(all.into_iter().map(variant).collect()),
+            variants: Shared::new(designs.into_iter().map(variant).collect()),
             metric: None,
         }
     }
@@ -67,7 +67,7 @@ impl Race {
     pub(super) fn update(&mut self, message: RaceMessage, settings: &Settings, lesson: &Lesson) {
         let RaceMessage::Finished(index, result) = message;
         self.variants.change()[index].result = Some(result);
-        // The number keeps its name during a drag, and afterwards for as long as it differs.
+        // Keep the headline metric during a drag, and afterwards while the designs differ in it.
         if !self.is_pending(settings) && !settings.is_dragging() {
             let runs = self.variants.iter().filter_map(Variant::run);
             let summaries: Vec<_> = runs.map(|run| &*run.summary).collect();

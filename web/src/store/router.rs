@@ -145,7 +145,9 @@ impl State {
             Action::Received(response) => self.messages_for_response(*response),
             Action::Updated(update) => effects![update],
             Action::Curves(lab, curves) => effects![SlidersMessage::LabCurves(lab, curves)],
-            Action::PathControls(design, all) => effects![SlidersMessage::Paths(design, all)],
+            Action::PathControls(design, controls) => {
+                effects![SlidersMessage::Paths(design, controls)]
+            }
             Action::WorkerFailed(reason) => effects![RunsMessage::WorkerFailed(reason)],
             Action::Rerun => queue(PendingChange::Rerun),
             Action::Seek(at) => effects![PlaybackMessage::Scrub(at)],

@@ -13,7 +13,7 @@ use super::message::{
 use super::settings::Settings;
 use crate::ui::shared::Shared;
 
-/// Events of a full run from which a drag shows previews.
+/// A scenario with this many events runs shortened during a drag.
 const HEAVY_RUN_EVENTS: u64 = 500_000;
 
 /// Events that a preview aims for.

@@ -58,7 +58,7 @@ impl Settings {
         let origin = Origin {
             lab: link.lab.clone(),
             original: link.original.clone().into(),
-            is_own: false.into(),
+            is_user_design: false.into(),
             version: None.into(),
             number,
         };
@@ -102,8 +102,8 @@ impl Settings {
                 self.history.now_mut().position.step = step;
                 return self.effects_since(&next, None, false);
             }
-            SettingsMessage::Undo => return self.travel(History::undo),
-            SettingsMessage::Redo => return self.travel(History::redo),
+            SettingsMessage::Undo => return self.step_history(History::undo),
+            SettingsMessage::Redo => return self.step_history(History::redo),
             SettingsMessage::EndGesture => {
                 self.history.end_gesture();
                 return effects![RunsMessage::CompletePreview];
@@ -111,7 +111,7 @@ impl Settings {
             SettingsMessage::SetOwnership(ownership) => return self.set_ownership(ownership),
             SettingsMessage::Touch => {
                 if workspace.is_open() {
-                    self.origin().is_own.set(true);
+                    self.origin().is_user_design.set(true);
                 }
                 return effects;
             }
@@ -139,7 +139,7 @@ impl Settings {
         self.effects_since(&before, input.control, is_new_gesture)
     }
 
-    fn travel(&mut self, undo_or_redo: fn(&mut History)) -> Effects {
+    fn step_history(&mut self, undo_or_redo: fn(&mut History)) -> Effects {
         let (before, is_new_gesture) = (self.history.now().clone(), !self.is_dragging());
         undo_or_redo(&mut self.history);
         let mut effects = self.effects_since(&before, None, is_new_gesture);
@@ -182,7 +182,7 @@ impl Settings {
         }
         let is_new_step = now.position.step != before.position.step
             || now.position.prepared != before.position.prepared;
-        // The reader has not caused what a step prepares.
+        // Settings that a step prepares are not the reader's change, so they start no comparison.
         if now.origin != before.origin || is_new_step && (!is_changed || self.is_waiting()) {
             effects.extend(effects![
                 ComparisonMessage::ForgetEarlier,
@@ -198,7 +198,7 @@ impl Settings {
         if checked.is_err() && self.invalid_draft().is_none() {
             self.history.end_gesture();
         }
-        self.origin().is_own.set(true);
+        self.origin().is_user_design.set(true);
         let (design, issues, last_valid) = match checked {
             Ok(design) => (design, Issues::default(), Some(text.clone())),
             Err(issues) => (
@@ -226,7 +226,7 @@ impl Settings {
             issues: Issues::default(),
         };
         now.source = ownership.text.map(source).map(Shared::new);
-        now.origin.is_own.set(true);
+        now.origin.is_user_design.set(true);
         now.origin.version.replace(ownership.version);
         Effects::from_iter(
             ownership

@@ -1,4 +1,4 @@
-//! The slider in use, and the curves behind the sliders of the calm view.
+//! The slider in use, and the curves behind the sliders of the simple view.
 
 use netsplit_base::params::Kind;
 use netsplit_model::scenario::{ControlState, Editor};
@@ -100,7 +100,7 @@ impl Sliders {
         &self.by_path
     }
 
-    /// Drops the curves that a change has outdated. Only that of the `moved` control remains true.
+    /// Drops the curves that a change has invalidated. Only the curve of the `moved` control stays valid.
     fn outdate(&mut self, run: u32, moved: Option<&str>, is_new_gesture: bool) {
         let is_moved = |curve: &Curve| Some(curve.control.as_str()) == moved;
         let (kept, others): (Vec<_>, Vec<_>) = self.curves.iter().cloned().partition(is_moved);
@@ -171,13 +171,13 @@ pub(super) fn with_value(control: &ControlState, text: String) -> ControlState {
 /// A slider that is likely to move next.
 #[derive(Clone, PartialEq, Debug)]
 pub struct ActiveSlider {
-    /// Name of its control.
+    /// The name of the slider's control.
     pub name: String,
-    /// Kind of its values.
+    /// The type of the slider's values.
     pub kind: Kind,
-    /// Its positions.
+    /// The slider's positions.
     pub scale: Scale,
-    /// Its current position.
+    /// The current position.
     pub position: u32,
     /// Its last move, in positions; 0 if it has not moved.
     pub last_move: i64,

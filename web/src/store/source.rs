@@ -19,7 +19,7 @@ pub struct SourceText {
 /// Marks the scenario that was just opened as the user's own design.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Ownership {
-    /// Its text, if it has one.
+    /// The design's source text, if any.
     pub text: Option<String>,
     /// The id of the saved version that it came from.
     pub version: Option<String>,

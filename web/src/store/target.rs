@@ -10,7 +10,7 @@ use super::{FaultList, Step};
 /// The action that a step asks for.
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) enum Target {
-    /// Give a control the value of this one.
+    /// Set a control to the value in this state.
     Control(Box<ControlState>),
     /// Click this process or node, to start a fault there.
     Part(String),
@@ -20,7 +20,7 @@ impl Target {
     /// The value that this control should get, if it is the target.
     pub(crate) fn value_of(&self, control: &ControlState) -> Option<String> {
         match self {
-            Self::Control(own) if own.name == control.name => Some(own.text.clone()),
+            Self::Control(target) if target.name == control.name => Some(target.text.clone()),
             _ => None,
         }
     }
@@ -28,7 +28,12 @@ impl Target {
 
 /// A control by its name, or a parameter that a try has changed by its path.
 pub(crate) fn find<'a>(design: &'a Design, name: &str) -> Option<&'a ControlState> {
-    let setting = || design.try_settings().iter().find(|one| one.name == name);
+    let setting = || {
+        design
+            .try_settings()
+            .iter()
+            .find(|setting| setting.name == name)
+    };
     let control = design
         .control(name)
         .or_else(|| setting()?.parameter.as_ref());
@@ -71,7 +76,7 @@ pub(crate) fn preparation(described: &Design, step: Step) -> Option<Intention> {
 }
 
 /// A control with the value that it has in `design`, which omits the parameters that have their original value.
-fn valued(design: &Design, control: &ControlState) -> ControlState {
+fn with_current_value(design: &Design, control: &ControlState) -> ControlState {
     find(design, &control.name)
         .cloned()
         .unwrap_or_else(|| super::sliders::with_value(control, control.original.clone()))
@@ -92,10 +97,11 @@ impl Settings {
     }
 
     /// True if the target has the same value in both designs.
-    fn agrees(&self, target: &Target, other: &Design) -> bool {
+    fn has_same_target_value(&self, target: &Target, other: &Design) -> bool {
         match target {
             Target::Control(control) => {
-                valued(self.design(), control).text == valued(other, control).text
+                with_current_value(self.design(), control).text
+                    == with_current_value(other, control).text
             }
             Target::Part(_) => self.design().fault_list == other.fault_list,
         }
@@ -103,7 +109,8 @@ impl Settings {
 
     /// The target to mark, until the reader has reached it.
     pub(super) fn target(&self) -> Option<Target> {
-        let is_open = |target: &Target| !self.agrees(target, &self.position().described);
+        let is_open =
+            |target: &Target| !self.has_same_target_value(target, &self.position().described);
         self.step_target().filter(is_open)
     }
 
@@ -112,7 +119,7 @@ impl Settings {
         let prepared = self.position().prepared.as_ref();
         prepared.is_some_and(|prepared| {
             self.target()
-                .is_some_and(|target| self.agrees(&target, prepared))
+                .is_some_and(|target| self.has_same_target_value(&target, prepared))
         })
     }
 
@@ -129,11 +136,11 @@ impl Settings {
             .filter_map(|setting| find(design, &setting.name));
         // A process is chosen in the figure.
         let controls = controls.filter(|control| {
-            !control.name.ends_with(".target") || view.is_embed() || !view.is_calm()
+            !control.name.ends_with(".target") || view.is_embed() || !view.is_simple()
         });
         controls
             .take(count)
-            .map(|control| valued(self.design(), control))
+            .map(|control| with_current_value(self.design(), control))
             .collect()
     }
 }

@@ -1,4 +1,4 @@
-//! The choice between the calm view and Explore, the open dialog and the reader's preferences.
+//! The choice between the simple view and Explore, the open dialog and the reader's preferences.
 
 use netsplit_session::session::Opened;
 
@@ -31,21 +31,21 @@ pub enum Dialog {
     Stress,
 }
 
-/// The choices that outlast a scenario.
+/// The preferences that persist when another scenario opens.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
 pub(crate) struct Preferences {
     pub theme: Theme,
-    /// True if the reader chose the calm view last. Scenarios then open in it, unless their link needs Explore.
-    pub calm: bool,
+    /// True if the reader chose the simple view last. Scenarios then open in it, unless their link needs Explore.
+    pub simple: bool,
     /// True if the reader's system asks for reduced motion.
-    pub stills: bool,
+    pub prefers_reduced_motion: bool,
 }
 
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct View {
-    /// True for the calm view, false for Explore.
-    is_calm: bool,
-    /// True once the reader has used a control or a step, or has opened a link that does. Until then, the calm view runs nothing in advance.
+    /// True for the simple view, false for Explore.
+    is_simple: bool,
+    /// True once the reader has used a control or a step, or has opened a link that does. Until then, the simple view runs nothing in advance.
     has_acted: bool,
     dialog: Option<Dialog>,
     preferences: Preferences,
@@ -60,7 +60,7 @@ pub(super) enum ViewMessage {
     },
     /// Switches between the views on the reader's request.
     Explore(bool),
-    /// Opens Explore for something that the calm view cannot show.
+    /// Opens Explore for something that the simple view cannot show.
     RequireExplore,
     Acted,
     ShowDialog(Option<Dialog>),
@@ -72,7 +72,7 @@ impl View {
         let options = Shared::new(Options::read(link));
         preferences.theme = options.theme.unwrap_or(preferences.theme);
         Self {
-            is_calm: options.is_embed,
+            is_simple: options.is_embed,
             has_acted: options.shows_change || !options.is_embed && !options.is_unchanged(),
             dialog: None,
             preferences,
@@ -93,12 +93,12 @@ impl View {
     pub(super) fn update(&mut self, message: ViewMessage) -> Effects {
         match message {
             ViewMessage::Begin { needs_explore } => {
-                self.is_calm = self.is_embed() || self.preferences.calm && !needs_explore;
+                self.is_simple = self.is_embed() || self.preferences.simple && !needs_explore;
             }
             ViewMessage::Explore(opens) => {
-                (self.is_calm, self.preferences.calm) = (!opens, !opens);
+                (self.is_simple, self.preferences.simple) = (!opens, !opens);
                 let mut effects = effects![PlaybackMessage::ViewChanged];
-                if self.is_calm {
+                if self.is_simple {
                     effects.extend(effects![
                         InspectorMessage::Select(None),
                         StudiesMessage::Close,
@@ -110,8 +110,8 @@ impl View {
                 return effects;
             }
             ViewMessage::RequireExplore => {
-                if self.is_calm && !self.is_embed() {
-                    self.is_calm = false;
+                if self.is_simple && !self.is_embed() {
+                    self.is_simple = false;
                     return effects![PlaybackMessage::ViewChanged];
                 }
             }
@@ -122,8 +122,8 @@ impl View {
         Effects::new()
     }
 
-    pub(crate) fn is_calm(&self) -> bool {
-        self.is_calm
+    pub(crate) fn is_simple(&self) -> bool {
+        self.is_simple
     }
 
     pub(crate) fn has_acted(&self) -> bool {
@@ -148,11 +148,13 @@ impl View {
 
     /// True if the reader has chosen Explore, and was not just led there.
     pub(super) fn is_explore_chosen(&self) -> bool {
-        !self.is_calm && !self.preferences.calm
+        !self.is_simple && !self.preferences.simple
     }
 
     /// True if the view plays without being asked.
     pub(super) fn autoplays(&self) -> bool {
-        self.is_calm && !self.preferences.stills && self.options.autoplay != Some(false)
+        self.is_simple
+            && !self.preferences.prefers_reduced_motion
+            && self.options.autoplay != Some(false)
     }
 }

@@ -65,9 +65,9 @@ fn table(answers: &[Vec<Answers>]) -> Html {
     let (Some(a), Some(b)) = (answers.first(), answers.last()) else {
         return Html::default();
     };
-    let both = answers.len() == 2;
+    let has_baseline = answers.len() == 2;
     let runs = b.len();
-    let says = if both {
+    let says = if has_baseline {
         "Values are means with 95 % confidence intervals. Designs A and B run on the same seeds. A grey difference is not statistically significant: its confidence interval includes zero."
     } else {
         "Values are means with 95 % confidence intervals. To measure the effect of a change, first pin a run as baseline A."
@@ -79,7 +79,7 @@ fn table(answers: &[Vec<Answers>]) -> Html {
                 <thead>
                     <tr>
                         <th scope="col">{ format!("{runs} seed{}", if runs == 1 { "" } else { "s" }) }</th>
-                        if both {
+                        if has_baseline {
                             <th scope="col">{ "A" }</th>
                             <th scope="col">{ "B" }</th>
                             <th scope="col">{ "B \u{2212} A" }</th>
@@ -89,31 +89,31 @@ fn table(answers: &[Vec<Answers>]) -> Html {
                     </tr>
                 </thead>
                 <tbody>
-                    { heading("Runs passed", both) }
-                    { for seeds::judged(b).into_iter().map(|name| judged(name, answers)) }
+                    { heading("Runs passed", has_baseline) }
+                    { for seeds::judged(b).into_iter().map(|name| pass_count_row(name, answers)) }
                 </tbody>
                 <tbody>
-                    { heading("Means", both) }
-                    { for seeds::compare(a, b).iter().map(|row| metric(row, both)) }
+                    { heading("Means", has_baseline) }
+                    { for seeds::compare(a, b).iter().map(|row| metric(row, has_baseline)) }
                 </tbody>
             </table>
         </>
     }
 }
 
-fn heading(says: &'static str, both: bool) -> Html {
-    html! { <tr><th scope="rowgroup" colspan={if both { "4" } else { "2" }}>{ says }</th></tr> }
+fn heading(says: &'static str, has_baseline: bool) -> Html {
+    html! { <tr><th scope="rowgroup" colspan={if has_baseline { "4" } else { "2" }}>{ says }</th></tr> }
 }
 
-fn metric(row: &Compared, both: bool) -> Html {
+fn metric(row: &Compared, has_baseline: bool) -> Html {
     html! {
         <tr key={row.id.clone()} data-compared={row.id.clone()}>
             <th scope="row">{ &row.name }</th>
-            if both {
+            if has_baseline {
                 { mean(row, row.a) }
             }
             { mean(row, row.b) }
-            if both {
+            if has_baseline {
                 { difference(row) }
             }
         </tr>
@@ -161,7 +161,7 @@ fn difference(row: &Compared) -> Html {
 }
 
 /// The row that counts the runs in which a check passed.
-fn judged(name: &str, answers: &[Vec<Answers>]) -> Html {
+fn pass_count_row(name: &str, answers: &[Vec<Answers>]) -> Html {
     let held = |answers: &Vec<Answers>| {
         let count = |outcome| seeds::count(answers, name, outcome);
         let (yes, no) = (count(Holds::Yes), count(Holds::No));
@@ -175,7 +175,7 @@ fn judged(name: &str, answers: &[Vec<Answers>]) -> Html {
         html! { <td class={(no > 0).then_some("broken")}>{ says }</td> }
     };
     html! {
-        <tr key={name.to_owned()} data-judged={name.to_owned()}>
+        <tr key={name.to_owned()} data-pass_count_row={name.to_owned()}>
             <th scope="row">{ name }</th>
             { for answers.iter().map(held) }
             if answers.len() == 2 {

@@ -36,22 +36,22 @@ pub(crate) fn Map(props: &StudyCardProps) -> Html {
     let (work, choose_metric) = use_sweep(study.number, runs, current);
     let samples = work.task.borrow();
     let first = samples.first();
-    let place = use_scroll_into_view(study.number, first.is_some());
+    let card_ref = use_scroll_into_view(study.number, first.is_some());
     let Some(pairs) = pairs else {
-        return html! { <p class="hint" ref={place}>{ "A two-parameter sweep needs two different parameters that have sliders in the Controls panel." }</p> };
+        return html! { <p class="hint" ref={card_ref}>{ "A two-parameter sweep needs two different parameters that have sliders in the Controls panel." }</p> };
     };
     let metric = samples.metric();
     let names = [&pairs.across, &pairs.up].map(|sweep| sweep.control.name.clone());
-    let another = |place: usize| {
+    let another = |axis: usize| {
         let (dispatch, names) = (props.dispatch.clone(), names.clone());
         Callback::from(move |name| {
             let mut names = names.clone();
-            names[place] = name;
+            names[axis] = name;
             dispatch.dispatch(Action::Study(Some(Topic::Map(names))));
         })
     };
     html! {
-        <div ref={place}>
+        <div ref={card_ref}>
             <div class="tools">
                 { choice("X axis", &names[0], controls(props), &another(0)) }
                 { choice("Y axis", &names[1], controls(props), &another(1)) }
@@ -82,7 +82,7 @@ struct HeatmapProps {
 
 #[component]
 fn Heatmap(props: &HeatmapProps) -> Html {
-    let (place, (width, _)) = use_size();
+    let (node_ref, (width, _)) = use_size();
     let (across, up) = (&props.pairs.across, &props.pairs.up);
     let map = chart::Map {
         metric: &props.metric.name,
@@ -96,9 +96,9 @@ fn Heatmap(props: &HeatmapProps) -> Html {
     let dispatch = props.dispatch.clone();
     let names = [across, up].map(|sweep| sweep.control.name.clone());
     let (onclick, onkeydown) = selection_handlers(move |pair| {
-        if let Some((one, other)) = pair.split_once('|') {
+        if let Some((across_value, up_value)) = pair.split_once('|') {
             let [across, up] = names.clone();
-            let both = vec![(across, one.to_owned()), (up, other.to_owned())];
+            let both = vec![(across, across_value.to_owned()), (up, up_value.to_owned())];
             dispatch.dispatch(Action::Change(both));
         }
     });
@@ -110,7 +110,7 @@ fn Heatmap(props: &HeatmapProps) -> Html {
         .join(", ");
     html! {
         <>
-            <div class="map" ref={place} {onclick} {onkeydown}>
+            <div class="map" ref={node_ref} {onclick} {onkeydown}>
                 if width > 0.0 {
                     { scene::draw(&chart::map(&map, width, HEIGHT), Vec::new()) }
                 }

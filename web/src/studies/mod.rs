@@ -137,10 +137,10 @@ fn use_task<T: Task + 'static>(
     {
         let (task, pool, update) = (Rc::clone(&task), Rc::clone(&pool), update.clone());
         use_effect_with((number, *restarts), move |_| {
-            let (own, known) = (Rc::clone(&pool), Rc::clone(&task));
+            let (pool_slot, known) = (Rc::clone(&pool), Rc::clone(&task));
             let on_change = Callback::from(move |()| {
                 if known.borrow().is_over() {
-                    drop(own.take());
+                    drop(pool_slot.take());
                 }
                 update.force_update();
             });
@@ -201,7 +201,7 @@ fn progress<T: Task>(props: &StudyCardProps, work: &TaskHandle<T>, current: bool
 /// The task's progress bar and status message.
 fn status<T: Task>(work: &TaskHandle<T>, current: bool) -> Html {
     let task = work.task.borrow();
-    let (done, all) = task.runs();
+    let (done, total) = task.runs();
     let message = if work.is_loading && !task.is_over() {
         "Loading the analysis tools\u{2026}".to_owned()
     } else {
@@ -210,7 +210,7 @@ fn status<T: Task>(work: &TaskHandle<T>, current: bool) -> Html {
     html! {
         <>
             if !task.is_over() {
-                <progress aria-label="Completed runs" max={all.to_string()} value={done.to_string()} />
+                <progress aria-label="Completed runs" max={total.to_string()} value={done.to_string()} />
             }
             <span class={classes!("says", (!current).then_some("earlier"))} role="status">{ message }</span>
         </>

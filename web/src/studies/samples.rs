@@ -46,12 +46,12 @@ impl Samples {
     fn queue_missing_runs(&mut self) {
         let seeds = self.answers.first().map_or(0, Vec::len) as u32;
         let designs = 0..self.designs() as u32;
-        let all =
+        let run_ids =
             (1..=seeds).flat_map(|seed| designs.clone().map(move |design| RunId { design, seed }));
         let is_missing = |run_id: &RunId| {
             self.answers[run_id.design as usize][run_id.seed as usize - 1].is_none()
         };
-        self.waiting = all.rev().filter(is_missing).collect();
+        self.waiting = run_ids.rev().filter(is_missing).collect();
         self.done = self.all() - self.waiting.len();
     }
 
@@ -89,7 +89,7 @@ impl Samples {
     pub(crate) fn metric(&self) -> Option<&Metric> {
         let answers = self.first()?;
         let find =
-            |wanted: &dyn Fn(&Metric) -> bool| answers.metrics.iter().find(|one| wanted(one));
+            |wanted: &dyn Fn(&Metric) -> bool| answers.metrics.iter().find(|metric| wanted(metric));
         let chosen = find(&|metric| Some(&metric.id) == self.chosen.as_ref());
         let judged = || find(&|metric| !Limit::on(&metric.id, answers).is_empty());
         chosen.or_else(judged).or(answers.metrics.first())
@@ -116,8 +116,8 @@ impl Samples {
 
     /// Number of runs that reached a limit before their end.
     pub(crate) fn truncated(&self) -> usize {
-        let all = self.answers.iter().flatten().flatten();
-        all.filter(|answers| answers.is_truncated()).count()
+        let results = self.answers.iter().flatten().flatten();
+        results.filter(|answers| answers.is_truncated()).count()
     }
 
     /// Each design's results on the seeds that all designs have completed.
@@ -172,10 +172,10 @@ impl Task for Samples {
     }
 
     fn status(&self, current: bool) -> String {
-        let all = self.all();
-        let runs = if all == 1 { "run" } else { "runs" };
-        let ended = if self.done < all {
-            format!(" after {} of {all} {runs}", self.done)
+        let total = self.all();
+        let runs = if total == 1 { "run" } else { "runs" };
+        let ended = if self.done < total {
+            format!(" after {} of {total} {runs}", self.done)
         } else {
             String::new()
         };
@@ -187,8 +187,8 @@ impl Task for Samples {
                 )
             }
             None if self.cancelled => format!("Cancelled{ended}."),
-            None if self.is_over() => format!("Finished {all} {runs}."),
-            None => format!("{all} {runs} in progress."),
+            None if self.is_over() => format!("Finished {total} {runs}."),
+            None => format!("{total} {runs} in progress."),
         }
     }
 
@@ -261,14 +261,14 @@ mod tests {
         let values = |samples: &Samples, id: &str| -> Vec<_> {
             samples.of(0).map(|answers| answers.value(id)).collect()
         };
-        let mut all = Samples::new(designs.clone(), 3);
+        let mut unfiltered = Samples::new(designs.clone(), 3);
         let mut sweep = Samples::new(designs, 3).for_one_metric(Some("p50".to_owned()));
-        assert_eq!((complete(&mut all), complete(&mut sweep)), (3, 3));
-        assert_eq!(values(&sweep, "p50"), values(&all, "p50"));
+        assert_eq!((complete(&mut unfiltered), complete(&mut sweep)), (3, 3));
+        assert_eq!(values(&sweep, "p50"), values(&unfiltered, "p50"));
         assert_eq!(values(&sweep, "offered")[1..], [None, None]);
         sweep.choose_metric("offered");
         assert_eq!(complete(&mut sweep), 2);
-        assert_eq!(values(&sweep, "offered"), values(&all, "offered"));
+        assert_eq!(values(&sweep, "offered"), values(&unfiltered, "offered"));
     }
 
     #[test]

@@ -17,12 +17,12 @@ const MAX_AXIS_VALUES: u32 = 7;
 impl Study {
     /// The designs to check: the baseline, if any, then the study's design.
     pub(crate) fn designs(&self) -> Vec<DesignVariant> {
-        let all = self.baseline.iter().chain([&self.design]);
+        let designs = self.baseline.iter().chain([&self.design]);
         let variant = |design: &Shared<Design>| DesignVariant {
             scenario: design.text().to_owned(),
             set: Vec::new(),
         };
-        all.map(variant).collect()
+        designs.map(variant).collect()
     }
 
     /// The query for the links to these designs.
@@ -66,22 +66,22 @@ impl Study {
 
 /// The sliders of a scenario: its own, then the standard ones.
 pub(crate) fn sliders(design: &Design) -> Vec<ControlState> {
-    let mut all = design.controls.clone();
+    let mut controls = design.controls.clone();
     let standard = design.standard.iter();
-    all.extend(
+    controls.extend(
         standard
-            .filter(|one| !design.controls.contains(one))
+            .filter(|slider| !design.controls.contains(slider))
             .cloned(),
     );
-    all.retain(|control| matches!(control.editor, Editor::Slider { .. }));
-    all
+    controls.retain(|control| matches!(control.editor, Editor::Slider { .. }));
+    controls
 }
 
 /// A control over its range.
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Sweep {
     pub control: ControlState,
-    /// Its values, as typed.
+    /// The swept values, as text.
     pub values: Vec<String>,
     /// Positions of the values on the slider.
     positions: Vec<u32>,
@@ -96,8 +96,8 @@ impl Sweep {
 
     fn of(design: &Design, range: &Range, max_values: u32) -> Option<Self> {
         let name = range.control.as_deref();
-        let mut all = sliders(design).into_iter();
-        let control = all.find(|control| name.is_none_or(|name| control.name == name))?;
+        let mut candidates = sliders(design).into_iter();
+        let control = candidates.find(|control| name.is_none_or(|name| control.name == name))?;
         let Editor::Slider {
             kind,
             min,
@@ -119,7 +119,7 @@ impl Sweep {
         let positions: Vec<_> = (0..=steps).map(|step| step * last / steps).collect();
         let values = positions.iter();
         let values: Vec<_> = values
-            .map(|place| kind.print(scale.value(*place)))
+            .map(|position| kind.print(scale.value(*position)))
             .collect();
         Some(Self {
             control,
@@ -157,13 +157,13 @@ impl Sweep {
 
     /// Fractional index of the design's value: 1.5 is midway between the second and third values.
     pub(crate) fn place(&self, design: &Design) -> Option<f64> {
-        let mut all = sliders(design).into_iter();
-        let control = all.find(|control| control.name == self.control.name)?;
+        let mut candidates = sliders(design).into_iter();
+        let control = candidates.find(|control| control.name == self.control.name)?;
         let Editor::Slider { magnitude, .. } = control.editor else {
             return None;
         };
         let position = self.scale.position(magnitude?);
-        let after = self.positions.partition_point(|place| *place < position);
+        let after = self.positions.partition_point(|swept| *swept < position);
         let (to, from) = (self.positions.get(after)?, after.checked_sub(1));
         let Some(from) = from else { return Some(0.0) };
         let start = self.positions[from];

@@ -45,13 +45,13 @@ pub(crate) fn Sweep(props: &StudyCardProps) -> Html {
     let (work, choose_metric) = use_sweep(study.number, runs, current);
     let samples = work.task.borrow();
     let first = samples.first();
-    let place = use_scroll_into_view(study.number, first.is_some());
+    let card_ref = use_scroll_into_view(study.number, first.is_some());
     let Some(swept) = &*swept else {
-        return html! { <p class="hint" ref={place}>{ "A sweep varies a parameter that has a slider, but this scenario has no sliders. Select a node or call in the diagram to edit its parameters." }</p> };
+        return html! { <p class="hint" ref={card_ref}>{ "A sweep varies a parameter that has a slider, but this scenario has no sliders. Select a node or call in the diagram to edit its parameters." }</p> };
     };
     let metric = samples.metric();
     html! {
-        <div ref={place}>
+        <div ref={card_ref}>
             <div class="tools">
                 { choice("Control", &swept.control.name, controls(props), &{
                     let dispatch = props.dispatch.clone();
@@ -101,14 +101,17 @@ pub(crate) fn use_sweep(
 }
 
 pub(crate) fn metrics(answers: &Answers) -> Vec<(String, String)> {
-    let all = answers.metrics.iter();
-    all.map(|metric| (metric.id.clone(), metric.name.clone()))
+    let metrics = answers.metrics.iter();
+    metrics
+        .map(|metric| (metric.id.clone(), metric.name.clone()))
         .collect()
 }
 
 pub(crate) fn controls(props: &StudyCardProps) -> Vec<(String, String)> {
-    let all = sliders(&props.design).into_iter();
-    all.map(|control| (control.name, control.label)).collect()
+    let controls = sliders(&props.design).into_iter();
+    controls
+        .map(|control| (control.name, control.label))
+        .collect()
 }
 
 /// One sentence per SLO on where it passes. A mean within the bound is no pass if one of its runs is inconclusive.
@@ -117,7 +120,7 @@ fn findings(samples: &Samples, values: &[String], id: &str, limits: &[Limit]) ->
         let mut means = means(samples, id);
         for (design, mean) in means.iter_mut().enumerate() {
             let is_open = samples.of(design).any(|run| limit.is_inconclusive(run));
-            mean.take_if(|own| is_open && limit.holds(own.mean));
+            mean.take_if(|estimate| is_open && limit.holds(estimate.mean));
         }
         limit.says(values, &means)
     };
@@ -144,9 +147,9 @@ fn RangeFields(props: &RangeFieldsProps) -> Html {
         let dispatch = props.dispatch.clone();
         move |range| dispatch.dispatch(Action::Study(Some(Topic::Sweep(range))))
     };
-    let end = |place: usize, label: &'static str| {
+    let end = |side: usize, label: &'static str| {
         let values = &props.swept.values;
-        let own = if place == 0 {
+        let default_bound = if side == 0 {
             values.first()
         } else {
             values.last()
@@ -159,12 +162,12 @@ fn RangeFields(props: &RangeFieldsProps) -> Html {
             if problem.is_none() {
                 let mut range = range.clone();
                 range.control = Some(swept.control.name.clone());
-                range.ends[place] = Some(text);
+                range.ends[side] = Some(text);
                 ask(range);
             }
             refused.set(problem);
         };
-        html! { <label>{ label }{ " " }<input type="text" size="7" value={own.cloned()} {onchange} /></label> }
+        html! { <label>{ label }{ " " }<input type="text" size="7" value={default_bound.cloned()} {onchange} /></label> }
     };
     let choose = {
         let (ask, range) = (ask.clone(), props.range.clone());
@@ -257,7 +260,7 @@ struct SweepChartProps {
 
 #[component]
 fn SweepChart(props: &SweepChartProps) -> Html {
-    let (place, (width, _)) = use_size();
+    let (node_ref, (width, _)) = use_size();
     let values = &props.swept.values;
     let sweep = chart::Sweep {
         metric: &props.metric.name,
@@ -278,7 +281,7 @@ fn SweepChart(props: &SweepChartProps) -> Html {
     });
     html! {
         <>
-            <div class="course" ref={place} {onclick} {onkeydown}>
+            <div class="course" ref={node_ref} {onclick} {onkeydown}>
                 if width > 0.0 {
                     { scene::draw(&chart::sweep(&sweep, width, HEIGHT), Vec::new()) }
                 }

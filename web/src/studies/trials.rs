@@ -120,8 +120,8 @@ impl Task for Trials {
     }
 
     fn runs(&self) -> (usize, usize) {
-        let (done, all) = self.report.steps;
-        (done as usize, all as usize)
+        let (done, total) = self.report.steps;
+        (done as usize, total as usize)
     }
 }
 
@@ -162,8 +162,9 @@ mod tests {
         });
         let mut samplers: Vec<_> = (0..samplers).map(|_| Sampler::default()).collect();
         while !trials.is_over() {
-            let all = samplers.iter_mut().enumerate();
-            let done = all.filter_map(|(place, sampler)| sampler.execute(trials.next(place == 0)?));
+            let workers = samplers.iter_mut().enumerate();
+            let done =
+                workers.filter_map(|(index, sampler)| sampler.execute(trials.next(index == 0)?));
             let done: Vec<_> = done.collect();
             assert!(!done.is_empty(), "all wait for each other");
             done.into_iter().rev().for_each(|done| trials.take(done));
@@ -172,10 +173,11 @@ mod tests {
     }
 
     #[test]
-    fn any_number_of_samplers_finds_the_same() {
-        let [one, four] = [1, 4].map(|samplers| searched("availability >= 99%", samplers).report);
-        assert_eq!(one, four);
-        assert_eq!(one.found.unwrap().faults.len(), 1);
+    fn a_search_result_is_independent_of_the_worker_count() {
+        let [serial, parallel] =
+            [1, 4].map(|samplers| searched("availability >= 99%", samplers).report);
+        assert_eq!(serial, parallel);
+        assert_eq!(serial.found.unwrap().faults.len(), 1);
     }
 
     #[test]
@@ -194,10 +196,10 @@ mod tests {
             pass_percent: 100,
             minimize: "cost".to_owned(),
         });
-        let [one, four] =
+        let [serial, parallel] =
             [1, 4].map(|samplers| run_experiment(scenario, kind.clone(), samplers).report);
-        assert_eq!(one, four);
-        let outcome = one.optimum.unwrap().outcome;
+        assert_eq!(serial, parallel);
+        let outcome = serial.optimum.unwrap().outcome;
         assert_eq!(outcome.designs.len(), 12);
         assert_eq!(outcome.winner.unwrap().passed, 40);
     }

@@ -21,9 +21,9 @@ pub(crate) fn move_focus(event: &KeyboardEvent, parts: &str) {
         let part = parts.item(index);
         part.and_then(|node| node.dyn_into::<Element>().ok())
     };
-    let here = (0..parts.length()).find(|index| part(*index) == active);
-    let Some(here) = here else { return };
-    let next = (i64::from(here) + step).rem_euclid(i64::from(parts.length())) as u32;
+    let focused = (0..parts.length()).find(|index| part(*index) == active);
+    let Some(focused) = focused else { return };
+    let next = (i64::from(focused) + step).rem_euclid(i64::from(parts.length())) as u32;
     if let Some(next) = part(next).and_then(|part| part.dyn_into::<SvgElement>().ok()) {
         event.prevent_default();
         // Cannot fail for a visible element.

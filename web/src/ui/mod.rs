@@ -67,7 +67,7 @@ pub(crate) fn round_time(seconds: f64, duration: f64) -> f64 {
 pub(crate) fn choice(
     label: &'static str,
     chosen: &str,
-    all: Vec<(String, String)>,
+    options: Vec<(String, String)>,
     choose: &Callback<String>,
 ) -> Html {
     let onchange = choose.reform(|event: Event| self::chosen(&event));
@@ -75,7 +75,7 @@ pub(crate) fn choice(
         <label>
             { label }{ " " }
             <select aria-label={label} {onchange}>
-                { for all.into_iter().map(|(name, shown)| html! {
+                { for options.into_iter().map(|(name, shown)| html! {
                     <option key={name.clone()} value={name.clone()} selected={name == chosen}>{ shown }</option>
                 }) }
             </select>

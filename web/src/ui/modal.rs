@@ -17,7 +17,7 @@ pub(crate) fn Modal(props: &ModalProps) -> Html {
     let dialog = use_node_ref();
     use_effect_with(dialog.clone(), |dialog| {
         if let Some(dialog) = dialog.cast::<HtmlDialogElement>() {
-            // It fails only for a dialog that is open already.
+            // Fails only if the dialog is already open.
             let _ = dialog.show_modal();
         }
     });

@@ -16,8 +16,8 @@ pub(crate) fn on(event: &MouseEvent, attribute: &str) -> Option<String> {
 
 /// The pointer's x offset in the matching element, and that element's width, in pixels.
 pub(crate) fn across(event: &MouseEvent, selector: &str) -> Option<(f64, f64)> {
-    let place = part(event, selector)?.get_bounding_client_rect();
-    Some((f64::from(event.client_x()) - place.left(), place.width()))
+    let bounds = part(event, selector)?.get_bounding_client_rect();
+    Some((f64::from(event.client_x()) - bounds.left(), bounds.width()))
 }
 
 /// Captures the pointer for the matching element.

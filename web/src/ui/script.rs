@@ -18,7 +18,7 @@ pub(crate) fn use_script(name: &'static str) -> bool {
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct LoadFailureProps {
-    /// The subject of the sentence.
+    /// The feature's name in the error message.
     pub feature: &'static str,
 }
 

@@ -6,7 +6,7 @@ use netsplit_session::session::Design;
 /// `Orders → Stock: retry attempts` for `calls.orders->stock.retry.attempts`.
 pub(crate) fn setting_name(design: &Design, path: &str) -> String {
     let label = |name: &str| {
-        let node = design.nodes.iter().find(|(own, _)| own == name);
+        let node = design.nodes.iter().find(|(key, _)| key == name);
         node.map_or(name, |(_, label)| label).to_owned()
     };
     let words = |keys: &str| keys.replace(['.', '_'], " ");

@@ -56,7 +56,7 @@ pub(crate) fn use_visibility(node_ref: &NodeRef) -> bool {
 
 /// True while any part of the element is in view, and its tab is in front.
 #[hook]
-pub(crate) fn use_sight(node_ref: &NodeRef) -> bool {
+pub(crate) fn use_is_on_screen(node_ref: &NodeRef) -> bool {
     let is_in_viewport = use_visibility(node_ref);
     let is_hidden = use_state_eq(|| browser::document().hidden());
     let set_hidden = is_hidden.setter();

@@ -14,7 +14,7 @@ use super::program;
 use super::protocol::field;
 
 /// Seconds of silence after which a watched worker has failed.
-const TIMEOUT: u32 = 10;
+const TIMEOUT_SECONDS: u32 = 10;
 
 /// A kind of worker, and the types of its messages.
 pub(crate) trait Service: 'static {
@@ -52,7 +52,7 @@ impl Failure {
             Self::Blocked => "the browser blocked its Web Worker".to_owned(),
             Self::NotLoaded => not_loaded,
             Self::Crashed => "its worker crashed".to_owned(),
-            Self::TimedOut => format!("its worker did not respond for {TIMEOUT} seconds"),
+            Self::TimedOut => format!("its worker did not respond for {TIMEOUT_SECONDS} seconds"),
             Self::Reported(message) => message.clone(),
         }
     }
@@ -94,7 +94,7 @@ impl<S: Service> Client<S> {
             worker: RefCell::default(),
             program: S::program(),
             backlog: RefCell::new(Some(Vec::new())),
-            silence: Cell::default(),
+            silent_ticks: Cell::default(),
             has_retried: Cell::default(),
             notify,
         });
@@ -116,10 +116,10 @@ impl<S: Service> Client<S> {
         self.connection.backlog.borrow().is_none()
     }
 
-    /// Says whether a response is due. If so, a silent worker times out.
+    /// Sets whether a response is expected. If so, a silent worker times out.
     pub(crate) fn watch(&self, is_due: bool) {
-        let silence = &self.connection.silence;
-        silence.set(is_due.then(|| silence.get().unwrap_or(0)));
+        let silent_ticks = &self.connection.silent_ticks;
+        silent_ticks.set(is_due.then(|| silent_ticks.get().unwrap_or(0)));
     }
 }
 
@@ -136,7 +136,7 @@ struct Connection {
     /// The requests that wait for the worker to start; `None` once it is ready.
     backlog: RefCell<Option<Vec<JsValue>>>,
     /// Watchdog ticks since the last message, if a response is due. Unlike a clock, they stop while the browser is suspended.
-    silence: Cell<Option<u32>>,
+    silent_ticks: Cell<Option<u32>>,
     has_retried: Cell<bool>,
     notify: Box<dyn Fn(Event<JsValue>)>,
 }
@@ -146,12 +146,14 @@ impl Connection {
         let weak = Rc::downgrade(self);
         let Some(worker) = worker.or_else(program::spawn) else {
             return spawn_local(async move {
-                weak.upgrade().inspect(|own| own.fail(Failure::Blocked));
+                weak.upgrade()
+                    .inspect(|connection| connection.fail(Failure::Blocked));
             });
         };
         let listener = Closure::<dyn Fn(_)>::new(move |event: web_sys::Event| {
             event.prevent_default();
-            weak.upgrade().inspect(|own| own.receive(&event));
+            weak.upgrade()
+                .inspect(|connection| connection.receive(&event));
         });
         let listener = listener.into_js_value();
         worker.set_onmessage(Some(listener.unchecked_ref()));
@@ -171,7 +173,7 @@ impl Connection {
     }
 
     fn receive(&self, event: &web_sys::Event) {
-        self.silence.set(self.silence.get().and(Some(0)));
+        self.silent_ticks.set(self.silent_ticks.get().and(Some(0)));
         let message = event.dyn_ref().map(MessageEvent::data).unwrap_or_default();
         if let Some(response) = field(&message, "response") {
             (self.notify)(Event::Response(response));
@@ -191,8 +193,9 @@ impl Connection {
     }
 
     fn check(self: &Rc<Self>) {
-        self.silence.set(self.silence.get().map(|ticks| ticks + 1));
-        if self.silence.get() <= Some(TIMEOUT) {
+        self.silent_ticks
+            .set(self.silent_ticks.get().map(|ticks| ticks + 1));
+        if self.silent_ticks.get() <= Some(TIMEOUT_SECONDS) {
             return;
         }
         if self.backlog.borrow().is_none() || self.has_retried.replace(true) {
@@ -200,7 +203,7 @@ impl Connection {
         }
         // The download of its script may have stalled. It has received no request, so another worker can take over.
         self.terminate();
-        self.silence.set(Some(0));
+        self.silent_ticks.set(Some(0));
         self.attach(None);
     }
 
@@ -210,7 +213,7 @@ impl Connection {
     }
 
     fn terminate(&self) {
-        self.silence.set(None);
+        self.silent_ticks.set(None);
         if let Some(worker) = self.worker.take() {
             worker.set_onmessage(None);
             worker.set_onerror(None);

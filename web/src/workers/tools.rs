@@ -94,7 +94,7 @@ fn receive(requests: &RefCell<Requests>, name: &str, event: Event<JsValue>) {
                 .borrow()
                 .open
                 .front()
-                .and_then(|one| one.progress.clone());
+                .and_then(|request| request.progress.clone());
             progress.inspect(|progress| call(progress, &value));
         }
         Event::Response(value) => {

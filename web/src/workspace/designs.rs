@@ -14,14 +14,14 @@ use crate::ui::modal::Modal;
 use crate::ui::script::{LoadFailure, use_script};
 
 /// The largest scenario that fits in a link, in bytes.
-const MAX_LINKED: usize = 1_000_000;
+const MAX_LINK_BYTES: usize = 1_000_000;
 
 /// The element that saves the design. It connects as soon as the workspace opens, so that the first edit is written at once.
 pub(crate) fn autosave(state: &State) -> Html {
     let origin = state.settings.origin();
     // A design is complete only after all steps that open it.
     let is_open = !state.edits.is_opening();
-    let design = (is_open && state.is_own_design()).then(|| {
+    let design = (is_open && state.is_user_design()).then(|| {
         let (version, checkpoints) = (origin.version.borrow().clone(), state.workspace.checkpoints());
         json!({ "opening": origin.number, "version": version, "checkpoints": checkpoints, "isEditing": state.workspace.is_open(), "content": state.content() }).to_string()
     });
@@ -53,7 +53,7 @@ pub(crate) fn use_resume(state: &Handle, is_enabled: bool) {
     let (state, number) = (state.clone(), state.settings.origin().number);
     use_effect_with(number, move |_| {
         let entry = address::entry_state();
-        if !is_enabled || state.is_own_design() || !entry.is_object() {
+        if !is_enabled || state.is_user_design() || !entry.is_object() {
             return;
         }
         // Undo has left the design that this entry names.
@@ -68,7 +68,7 @@ pub(crate) fn use_resume(state: &Handle, is_enabled: bool) {
             // The user may have opened or edited something during the download.
             let state = latest.borrow().clone();
             let is_untouched = state.settings.origin().number == number
-                && !state.is_own_design()
+                && !state.is_user_design()
                 && !state.edits.is_busy();
             if let Some(saved) = saved.filter(|_| is_untouched) {
                 let is_linked = state.design().text() == saved.scenario;
@@ -84,7 +84,7 @@ pub(crate) fn use_resume(state: &Handle, is_enabled: bool) {
 struct SavedDesign {
     scenario: String,
     ownership: Ownership,
-    /// The action that types its draft again.
+    /// The action that restores the saved draft.
     draft: Option<Action>,
 }
 
@@ -123,7 +123,7 @@ impl SavedDesign {
 /// Prefers a link, because that opens even if its settings conflict.
 fn source(text: String) -> Source {
     match read_json(text.as_bytes()) {
-        Ok(value) if text.len() <= MAX_LINKED => Source::Link {
+        Ok(value) if text.len() <= MAX_LINK_BYTES => Source::Link {
             query: String::new(),
             fragment: format!("s1={}", pack(&value)),
             lab: None,

@@ -48,33 +48,39 @@ pub(super) fn InlineField(props: &InlineFieldProps) -> Html {
             }
         },
     );
-    let (own, setter, before) = (props.clone(), texts.setter(), old.clone());
+    let (input_props, setter, before) = (props.clone(), texts.setter(), old.clone());
     let oninput = move |event: InputEvent| {
         setter.set(Some((before.clone(), typed(&event))));
-        own.set(typed(&event));
+        input_props.set(typed(&event));
     };
-    let (own, is_changed) = (props.clone(), old != value);
+    let (keydown_props, is_changed) = (props.clone(), old != value);
     let onkeydown = move |event: KeyboardEvent| {
         match event.key().as_str() {
             _ if event.is_composing() => return,
-            "Escape" if is_changed => own.set(old.clone()),
+            "Escape" if is_changed => keydown_props.set(old.clone()),
             "Escape" | "Enter" => {}
             _ => return,
         }
         let _ = event.target_unchecked_into::<HtmlInputElement>().blur();
     };
-    let own = props.clone();
+    let blur_props = props.clone();
     let onblur = move |_: FocusEvent| {
-        if let Some((earlier, _)) = texts.as_ref().filter(|_| own.path.starts_with("nodes.")) {
-            own.dispatch.dispatch(Action::Set {
-                name: format!("{}{NAMED}", own.path),
+        if let Some((earlier, _)) = texts
+            .as_ref()
+            .filter(|_| blur_props.path.starts_with("nodes."))
+        {
+            blur_props.dispatch.dispatch(Action::Set {
+                name: format!("{}{NAMED}", blur_props.path),
                 text: earlier.clone(),
                 dragging: false,
             });
         }
         texts.set(None);
-        own.dispatch.dispatch(Action::EndGesture);
-        own.on_close.as_ref().inspect(|on_close| on_close.emit(()));
+        blur_props.dispatch.dispatch(Action::EndGesture);
+        blur_props
+            .on_close
+            .as_ref()
+            .inspect(|on_close| on_close.emit(()));
     };
     html! {
         <input type="text" class="inline" ref={input} aria-label={props.label} placeholder={props.label} autocomplete="off"

@@ -16,7 +16,7 @@ use netsplit_session::editor::Edit;
 use yew::prelude::*;
 
 use crate::browser;
-use crate::evidence::notices::{STALE, refused};
+use crate::evidence::notices::{STALE_RESULTS_NOTICE, refused};
 use crate::store::{Action, Dispatch, Handle};
 use inline_field::InlineField;
 use palette::Palette;
@@ -46,7 +46,7 @@ pub(crate) fn draw(state: &Handle, results: Html) -> Html {
                 <div class="canvas-pane">
                     { canvas::draw(state) }
                     <div class="messages">
-                        if !state.workspace.shows_text() { { refused(state, STALE) } }
+                        if !state.workspace.shows_text() { { refused(state, STALE_RESULTS_NOTICE) } }
                         if !messages.is_empty() {
                             <ul class="caution" role="status">{ for messages.into_iter().map(|message| html! { <li>{ message }</li> }) }</ul>
                         }

@@ -30,7 +30,7 @@ pub(super) fn Palette(props: &PaletteProps) -> Html {
         let at = props
             .selection
             .as_ref()
-            .map(|one| one.node_or_call().to_owned());
+            .map(|selection| selection.node_or_call().to_owned());
         let add = Edit::Add {
             kind: part.kind.clone(),
             at,
@@ -40,7 +40,7 @@ pub(super) fn Palette(props: &PaletteProps) -> Html {
         let title = if disabled { lock::REASON } else { &part.says };
         html! {
             <button key={part.kind.clone()} type="button" data-kind={part.kind.clone()} {disabled} title={title.to_owned()} onclick={super::on_click(&props.dispatch, add)}>
-                { sign(&part.kind) }{ &part.title }
+                { kind_icon(&part.kind) }{ &part.title }
             </button>
         }
     };
@@ -56,7 +56,7 @@ pub(super) fn Palette(props: &PaletteProps) -> Html {
 }
 
 /// The diagram's icon for a node kind.
-fn sign(kind: &str) -> Html {
+fn kind_icon(kind: &str) -> Html {
     let path = outline(kind, Point { x: 0.0, y: 0.0 });
     html! { <svg class="icon" viewBox="-7 -7 14 14" width="14" height="14" aria-hidden="true"><path d={path} /></svg> }
 }

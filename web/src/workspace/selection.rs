@@ -37,7 +37,7 @@ pub(super) fn actions(state: &Handle) -> Html {
             }
         };
     }
-    let Some((_, label)) = state.design().nodes.iter().find(|(own, _)| *own == name) else {
+    let Some((_, label)) = state.design().nodes.iter().find(|(key, _)| *key == name) else {
         return Html::default();
     };
     let is_locked =

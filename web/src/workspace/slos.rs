@@ -16,10 +16,10 @@ pub(super) struct NewSloProps {
 #[component]
 pub(super) fn NewSlo(props: &NewSloProps) -> Html {
     let (field, dispatch) = (use_node_ref(), props.dispatch.clone());
-    let own = field.clone();
+    let submitted_field = field.clone();
     let onsubmit = move |event: SubmitEvent| {
         event.prevent_default();
-        if let Some(input) = own.cast::<HtmlInputElement>() {
+        if let Some(input) = submitted_field.cast::<HtmlInputElement>() {
             dispatch.dispatch(Action::Set {
                 name: NEW.to_owned(),
                 text: input.value(),

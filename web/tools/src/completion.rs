@@ -36,13 +36,17 @@ fn describe(document: &Value, path: &[String]) -> Value {
 /// Returns an item's help text: its description, valid range, default value and aliases.
 fn help(item: &Item<'_>) -> String {
     let mut sentences = vec![item.description.to_owned()];
-    if let Some(schema) = item.schemas.first().filter(|own| own["const"].is_null()) {
+    if let Some(schema) = item
+        .schemas
+        .first()
+        .filter(|schema| schema["const"].is_null())
+    {
         let is_optional = schema["anyOf"][1]["type"] == "null";
         let omitted = none_label(&item.path.join(".")).filter(|_| is_optional);
         let default = default(schema).or(omitted.map(str::to_owned));
         sentences.extend(default.map(|default| format!("Default: {default}.")));
-        if let all @ [_, _, ..] = spellings("", schema).as_slice() {
-            sentences.push(format!("Spellings: `{}`.", all.join("`, `")));
+        if let aliases @ [_, _, ..] = spellings("", schema).as_slice() {
+            sentences.push(format!("Spellings: `{}`.", aliases.join("`, `")));
         }
     }
     sentences.join(" ")
@@ -52,22 +56,22 @@ fn help(item: &Item<'_>) -> String {
 fn default(schema: &'static Value) -> Option<String> {
     let default = schema
         .get("default")
-        .filter(|own| !own.is_object() && !own.is_array() && *own != "")?;
+        .filter(|value| !value.is_object() && !value.is_array() && *value != "")?;
     let option = alternatives(schema)
         .into_iter()
-        .find(|own| own["const"] == *default);
+        .find(|option| option["const"] == *default);
     Some(spellings(&text(default), option.unwrap_or(&Value::Null))[0].to_owned())
 }
 
 fn keys(document: &Value, item: &Item<'_>) -> Vec<Value> {
-    let mut all = Vec::new();
+    let mut completions = Vec::new();
     let is_absent = |key: &str| item.value.get(key).is_none();
     for (key, property, is_required) in item.properties() {
         let spellings = schema::key_spellings(key, property);
         if spellings.iter().all(|key| is_absent(key)) && key != "$schema" {
             let detail = detail(property) + if is_required { " (required)" } else { "" };
             add(
-                &mut all,
+                &mut completions,
                 json!({ "label": spellings[0], "detail": detail, "help": help(&item.child(key)) }),
             );
         }
@@ -75,12 +79,12 @@ fn keys(document: &Value, item: &Item<'_>) -> Vec<Value> {
     for (name, detail) in names::keys(document, &item.path) {
         if is_absent(&name) {
             add(
-                &mut all,
+                &mut completions,
                 json!({ "label": name, "detail": detail, "help": item.description }),
             );
         }
     }
-    all
+    completions
 }
 
 /// The type of a value in a word, or an example.
@@ -96,9 +100,9 @@ fn detail(schema: &'static Value) -> String {
 }
 
 fn values(document: &Value, item: &Item<'_>) -> Vec<Value> {
-    let mut all = Vec::new();
+    let mut completions = Vec::new();
     let mut offer =
-        |label: &str, help: &str| add(&mut all, json!({ "label": label, "help": help }));
+        |label: &str, help: &str| add(&mut completions, json!({ "label": label, "help": help }));
     let forms = item.forms();
     for form in &forms {
         if let Some(word) = form["const"].as_str() {
@@ -123,12 +127,15 @@ fn values(document: &Value, item: &Item<'_>) -> Vec<Value> {
             "The current version.",
         );
     }
-    all
+    completions
 }
 
 /// Adds a completion unless its label is already there.
-fn add(all: &mut Vec<Value>, completion: Value) {
-    if all.iter().all(|own| own["label"] != completion["label"]) {
-        all.push(completion);
+fn add(completions: &mut Vec<Value>, completion: Value) {
+    if completions
+        .iter()
+        .all(|existing| existing["label"] != completion["label"])
+    {
+        completions.push(completion);
     }
 }

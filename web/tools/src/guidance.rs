@@ -1,6 +1,6 @@
-//! Advice on a scenario, and the way to a new one, for `static/guidance.js`: it asks in a worker of its own, since advice simulates.
+//! Design advice and the new-design guide, for `static/guidance.js`. Advice runs simulations, so it has a dedicated worker.
 //!
-//! Scenarios and answers are JSON, and so is what comes back.
+//! Arguments and results are JSON.
 
 use netsplit_core::experiment;
 use netsplit_core::guidance::advisor;
@@ -13,10 +13,10 @@ use netsplit_core::scenario::Document;
 use serde_json::{Value, json};
 use wasm_bindgen::prelude::wasm_bindgen;
 
-/// Events for a piece of advice: a few seconds in a browser.
-const EVENTS: f64 = 5e6;
+/// The event budget for measuring one piece of advice: a few seconds in a browser.
+const ADVICE_EVENTS: f64 = 5e6;
 
-/// Events for the search for one cure.
+/// The event budget for finding one fix.
 const SEARCH_EVENTS: f64 = 1e7;
 
 /// Calls `measure` with a simulator for as many seeds as a user will wait for, which may be none.
@@ -26,27 +26,29 @@ fn simulate(
 ) -> Result<String, String> {
     let measured = || {
         let document = Document::parse(scenario)?;
-        let seeds = guidance::affordable(&experiment::plan(&document)?, EVENTS);
+        let seeds = guidance::affordable(&experiment::plan(&document)?, ADVICE_EVENTS);
         let run = |jobs: &[Job]| jobs.iter().map(Job::run).collect();
         measure(&document, &Simulator::new(seeds, SEARCH_EVENTS, &run))
     };
-    told(measured())
+    to_json_result(measured())
 }
 
-/// The checks that a scenario does not pass, with causes and cures, and the advice on it, not yet measured.
+/// A scenario's failed checks with their causes and fixes, and its advice without measurements.
 ///
 /// # Errors
-/// What is wrong with the scenario.
+/// If the scenario is invalid.
 #[wasm_bindgen(skip_typescript)]
 pub fn advise(scenario: &str) -> Result<String, String> {
     simulate(scenario, |document, simulator| {
         let failures = guidance::diagnose(document, simulator)?.into_iter();
-        let failures: Value = failures.map(|one| failure(document, one)).collect();
+        let failures: Value = failures
+            .map(|diagnosis| failure(document, diagnosis))
+            .collect();
         let advice = advisor::grouped(document)?
             .into_iter()
             .map(|(first, alike)| {
                 let mut value = json!(first);
-                value["alike"] = alike.into_iter().map(|one| one.path).collect();
+                value["alike"] = alike.into_iter().map(|advice| advice.path).collect();
                 value
             });
         Ok(json!({
@@ -61,15 +63,15 @@ pub fn advise(scenario: &str) -> Result<String, String> {
 /// The measured effect of the advice at this index; `null` if there is no such advice.
 ///
 /// # Errors
-/// What is wrong with the scenario.
+/// If the scenario is invalid.
 #[wasm_bindgen(skip_typescript)]
-pub fn worth(scenario: &str, place: usize) -> Result<String, String> {
+pub fn worth(scenario: &str, index: usize) -> Result<String, String> {
     simulate(scenario, |document, simulator| {
         let advice = advisor::grouped(document)?;
         let assessed = advice
-            .get(place)
-            .map(|(one, _)| guidance::assess(document, one, simulator));
-        Ok(assessed.map_or(Value::Null, |one| assessment(document, one)))
+            .get(index)
+            .map(|(advice, _)| guidance::assess(document, advice, simulator));
+        Ok(assessed.map_or(Value::Null, |measured| assessment(document, measured)))
     })
 }
 
@@ -98,27 +100,27 @@ fn assessment(document: &Document, assessment: Assessment) -> Value {
         "rank": assessment.rating as u8,
         "benefit": assessment.benefit,
         "warning": assessment.warning,
-        "trials": assessment.trials.into_iter().map(shown).collect::<Value>(),
+        "trials": assessment.trials.into_iter().map(trial_json).collect::<Value>(),
     })
 }
 
-fn shown((trial, difference): (Trial, Difference)) -> Value {
+fn trial_json((trial, difference): (Trial, Difference)) -> Value {
     let [before, after] = trial.scenarios.map(|scenario| scenario.text());
     json!({ "says": difference.to_string(), "condition": difference.condition, "before": before, "after": after })
 }
 
-/// The questions, templates and needs.
+/// The questionnaire of the new-design guide, as JSON.
 #[wasm_bindgen(skip_typescript)]
 pub fn questions() -> String {
-    let mut all = guide::guide().write();
-    all["needs"] = json!(guide::NEEDS);
-    all.to_string()
+    let mut questionnaire = guide::guide().write();
+    questionnaire["needs"] = json!(guide::NEEDS);
+    questionnaire.to_string()
 }
 
-/// The decisions that answers lead to.
+/// The design decisions for the questionnaire's answers.
 ///
 /// # Errors
-/// What is wrong with the answers.
+/// If the answers are invalid.
 #[wasm_bindgen(skip_typescript)]
 pub fn decide(answers: &str) -> Result<String, String> {
     let guide = guide::guide();
@@ -126,29 +128,29 @@ pub fn decide(answers: &str) -> Result<String, String> {
         let answers = guide.complete(&answers)?;
         let decisions = guide.decide(&answers).into_iter();
         Ok(decisions
-            .map(|(topic, one)| json!({ "title": topic.title, "says": one.says, "because": one.because, "lab": one.lab }))
+            .map(|(topic, decision)| json!({ "title": topic.title, "says": decision.says, "because": decision.because, "lab": decision.lab }))
             .collect())
     });
-    told(decisions)
+    to_json_result(decisions)
 }
 
-/// The scenario that answers lead to.
+/// Generates a scenario from the questionnaire's answers.
 ///
 /// # Errors
-/// What is wrong with the answers.
+/// If the answers are invalid.
 #[wasm_bindgen(skip_typescript)]
 pub fn design(title: &str, answers: &str) -> Result<String, String> {
     let answers = read(answers);
     let design = answers.and_then(|answers| guidance::design(&guide::guide(), title, &answers));
-    told(design.map(|design| design.value().clone()))
+    to_json_result(design.map(|design| design.value().clone()))
 }
 
 fn read(answers: &str) -> Result<Answers, Issues> {
     serde_json::from_str(answers).map_err(|cause| Issue::whole(cause.to_string()).into())
 }
 
-/// A value as JSON, or what is wrong as text.
-fn told(found: Result<Value, Issues>) -> Result<String, String> {
+/// Serialises a value as JSON, or its errors as text.
+fn to_json_result(found: Result<Value, Issues>) -> Result<String, String> {
     let text = found.map(|value| value.to_string());
     text.map_err(|issues| issues.to_string())
 }

@@ -1,6 +1,6 @@
-//! Histories from elsewhere, for the page that judges them: `static/check/worker.js` asks in a worker of its own.
+//! Checks uploaded operation histories. `static/check/worker.js` calls it in a dedicated worker.
 //!
-//! Questions and answers are JSON, and so is the part of a history that is drawn.
+//! Options, results and the history excerpt to draw are JSON.
 
 use std::collections::BTreeSet;
 use std::fmt::Display;
@@ -22,27 +22,27 @@ use serde_json::{Value as Json, json};
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
-/// Judges a history. The question has the options of `netsplit check` by their names; one that is empty is as if it were not there.
-/// `begins` is called with the number of operations before they are judged.
+/// Checks a history. `question` holds the options of `netsplit check` by name; an empty option counts as absent.
+/// `begins` receives the number of operations before the check starts.
 ///
 /// # Errors
-/// The problem of the history or of the question, in a sentence.
+/// If the history or an option is invalid.
 #[wasm_bindgen(js_name = checkHistory, skip_typescript)]
 pub fn check_history(
     bytes: &Uint8Array,
     question: &str,
     begins: &Function,
 ) -> Result<String, String> {
-    let told = |count: usize| {
+    let report_count = |count: usize| {
         let _ = begins.call1(&JsValue::NULL, &(count as f64).into());
     };
-    answer(&bytes.to_vec(), question, told).map(|answer| answer.to_string())
+    answer(&bytes.to_vec(), question, report_count).map(|answer| answer.to_string())
 }
 
-/// Draws the part of a history that is in the answer, in pixels as wide as there is room.
+/// Draws the history excerpt of a result, `width` pixels wide.
 ///
 /// # Errors
-/// If it is not from an answer.
+/// If `part` is not an excerpt from [`check_history`].
 #[wasm_bindgen(js_name = drawHistory, skip_typescript)]
 pub fn draw_history(part: &str, width: f64) -> Result<String, String> {
     let part: Excerpt = serde_json::from_str(part).map_err(|cause| cause.to_string())?;
@@ -50,66 +50,66 @@ pub fn draw_history(part: &str, width: f64) -> Result<String, String> {
 }
 
 fn answer(bytes: &[u8], question: &str, begins: impl FnOnce(usize)) -> Result<Json, String> {
-    let asked = serde_json::from_str(question).map_err(|cause| cause.to_string())?;
+    let request = serde_json::from_str(question).map_err(|cause| cause.to_string())?;
     let text = input::decode(bytes).map_err(|refusal| refusal.problem)?;
     let report = judge::check(
         text.as_bytes(),
-        &read(&asked)?,
-        option(&asked, "consistency")?,
+        &read(&request)?,
+        option(&request, "consistency")?,
         begins,
     );
     let report = report.map_err(|issue| issue.to_string())?;
-    let judged = &report.judged;
-    let rows = evidence::rows(judged).into_iter();
+    let checked = &report.judged;
+    let rows = evidence::rows(checked).into_iter();
     let rows: Vec<Json> = rows
         .map(|row| json!({ "cells": row.cells, "last": row.is_last }))
         .collect();
-    let mut answer = match judged {
-        Judged::Keys(judged) => json!({
-            "says": capital(after_colon(&judged.finding.says)),
-            "counts": counts_of_keys(&judged.history),
-            "remarks": evidence::remarks(judged),
-            "minimal": judged.finding.violation.as_ref().is_none_or(|violation| violation.minimal),
+    let mut answer = match checked {
+        Judged::Keys(checked) => json!({
+            "says": capital(after_colon(&checked.finding.says)),
+            "counts": counts_of_keys(&checked.history),
+            "remarks": evidence::remarks(checked),
+            "minimal": checked.finding.violation.as_ref().is_none_or(|violation| violation.minimal),
         }),
-        Judged::Workload(judged) => of_workload(judged),
+        Judged::Workload(checked) => workload_json(checked),
     };
-    answer["holds"] = match judged.holds() {
+    answer["holds"] = match checked.holds() {
         Holds::Yes => true.into(),
         Holds::No => false.into(),
         Holds::Undecided => Json::Null,
     };
     answer["verdict"] = verdict(&report).into();
     answer["anomalies"] = report.anomalies.as_slice().into();
-    answer["model"] = judged.judge().name().into();
+    answer["model"] = checked.judge().name().into();
     answer["headings"] = HEADINGS.as_slice().into();
     answer["rows"] = rows.into();
-    answer["part"] = json!(views::excerpt(judged));
+    answer["part"] = json!(views::excerpt(checked));
     Ok(answer)
 }
 
-/// An option of the question.
-fn option<T>(asked: &Json, name: &str) -> Result<Option<T>, String>
+/// Parses one option; `None` if it is absent or empty.
+fn option<T>(request: &Json, name: &str) -> Result<Option<T>, String>
 where
     T: FromStr<Err: Display>,
 {
-    let text = asked[name].as_str().filter(|text| !text.is_empty());
+    let text = request[name].as_str().filter(|text| !text.is_empty());
     let option = text.map(str::parse).transpose();
     option.map_err(|problem| format!("{name}: {problem}"))
 }
 
-fn read(asked: &Json) -> Result<Question, String> {
+fn read(request: &Json) -> Result<Question, String> {
     let usual = Options::default();
     Ok(Question {
-        judge: option(asked, "model")?,
+        judge: option(request, "model")?,
         consistency: None,
         reading: ReadOptions {
-            keys: option(asked, "keys")?.unwrap_or_default(),
-            read_value: option(asked, "read-value")?,
+            keys: option(request, "keys")?.unwrap_or_default(),
+            read_value: option(request, "read-value")?,
         },
         options: Options {
-            initial: option(asked, "initial")?.unwrap_or(usual.initial),
-            nil: option(asked, "nil")?.unwrap_or(usual.nil),
-            failed_cas: option(asked, "failed-cas")?.unwrap_or(usual.failed_cas),
+            initial: option(request, "initial")?.unwrap_or(usual.initial),
+            nil: option(request, "nil")?.unwrap_or(usual.nil),
+            failed_cas: option(request, "failed-cas")?.unwrap_or(usual.failed_cas),
             ..Options::default()
         },
     })
@@ -117,16 +117,16 @@ fn read(asked: &Json) -> Result<Question, String> {
 
 /// The verdict in a few words.
 fn verdict(report: &Report) -> String {
-    let judged = &report.judged;
-    let holds = match judged.holds() {
+    let checked = &report.judged;
+    let holds = match checked.holds() {
         Holds::Yes => true,
         Holds::No => false,
         Holds::Undecided => return "Inconclusive".to_owned(),
     };
     let of_two = |well: &str, badly: &str| if holds { well } else { badly }.to_owned();
-    match judged {
-        Judged::Keys(judged) => judged.guarantee.verdict(holds).to_owned(),
-        Judged::Workload(judged) => match judged.workload {
+    match checked {
+        Judged::Keys(checked) => checked.guarantee.verdict(holds).to_owned(),
+        Judged::Workload(checked) => match checked.workload {
             Workload::ListAppend | Workload::RwRegister => {
                 let level = report.level.unwrap_or_default().name().replace('-', " ");
                 of_two(&capital(&level), &format!("Not {level}"))
@@ -143,36 +143,39 @@ fn verdict(report: &Report) -> String {
     }
 }
 
-fn of_workload(judged: &JudgedWorkload) -> Json {
-    let found = &judged.judgement;
-    let circle = found.evidence.first().map(|fault| &fault.circle);
-    let circle = circle.into_iter().flatten();
-    let circle: Vec<Json> = circle
+fn workload_json(checked: &JudgedWorkload) -> Json {
+    let found = &checked.judgement;
+    let cycle = found.evidence.first().map(|fault| &fault.circle);
+    let cycle = cycle.into_iter().flatten();
+    let cycle: Vec<Json> = cycle
         .map(|link| json!({ "code": link.code, "says": link.says }))
         .collect();
     let mut faults = found.evidence.iter().map(|fault| fault.says.as_str());
-    let is_transactional = matches!(judged.workload, Workload::ListAppend | Workload::RwRegister);
+    let is_transactional = matches!(
+        checked.workload,
+        Workload::ListAppend | Workload::RwRegister
+    );
     let well = if found.holds == Holds::Yes && is_transactional {
         "Every read is valid, and the writes can be ordered without any dependency cycle that the isolation level forbids."
     } else {
         &found.says
     };
     let first = faults.next().unwrap_or(well);
-    // The sentences of a circle are listed: what stands before them is its name.
+    // The anomaly's name precedes the list of the cycle's edges.
     let name = first.split_once(':').map_or(first, |(name, _)| name);
-    // What follows them qualifies the cycle: it is cut short, or assumes an order of writes.
-    let last = circle.last().and_then(|link| link["says"].as_str());
+    // Text after the edges qualifies the cycle: it is truncated, or assumes a write order.
+    let last = cycle.last().and_then(|link| link["says"].as_str());
     let remark = last.and_then(|last| first.rsplit_once(last));
     let remark = remark.map_or("", |(_, remark)| remark);
     json!({
-        "says": match circle.len() {
+        "says": match cycle.len() {
             0 => first.to_owned(),
             1 => format!("{name}."),
             _ => format!("{name}: these transactions form a forbidden dependency cycle.{remark}"),
         },
-        "circle": circle,
+        "circle": cycle,
         "others": faults.collect::<Vec<_>>(),
-        "counts": counts_of_workload(judged),
+        "counts": counts_of_workload(checked),
         "minimal": true,
     })
 }
@@ -188,9 +191,9 @@ fn counts_of_keys(history: &History) -> [usize; 4] {
     ]
 }
 
-/// The same of a workload; its keys are those of transactions.
-fn counts_of_workload(judged: &JudgedWorkload) -> [usize; 4] {
-    let steps = &judged.steps;
+/// The counts for a workload, whose keys are those that its transactions access.
+fn counts_of_workload(checked: &JudgedWorkload) -> [usize; 4] {
+    let steps = &checked.steps;
     let processes: BTreeSet<&str> = steps.iter().map(|step| step.process.as_str()).collect();
     let transactions = steps.iter().filter(|step| step.function == "txn");
     let parts = transactions.flat_map(|step| step.asked.list().unwrap_or_default());
@@ -221,7 +224,7 @@ mod tests {
         {:process 1, :type :invoke, :f :write, :value 3}";
 
     #[test]
-    fn an_answer_says_all_that_the_page_shows() {
+    fn the_response_has_every_field_that_the_page_shows() {
         let found = asked(STALE, "{}").unwrap();
         assert_eq!(found["verdict"], "Not linearizable");
         assert_eq!(found["holds"], false);
@@ -259,14 +262,15 @@ mod tests {
     }
 
     #[test]
-    fn a_circle_is_told_by_its_name_and_its_dependencies() {
+    fn a_cycle_is_reported_with_its_anomaly_and_dependencies() {
         let transactions = [
             "[[:r x []] [:append y 1]]",
             "[[:r y []] [:append x 2]]",
             "[[:r x [2]] [:r y [1]]]",
         ];
-        let events = transactions.iter().map(|told| {
-            let event = |kind| format!("{{:process 0, :type :{kind}, :f :txn, :value {told}}}\n");
+        let events = transactions.iter().map(|transaction| {
+            let event =
+                |kind| format!("{{:process 0, :type :{kind}, :f :txn, :value {transaction}}}\n");
             event("invoke") + &event("ok")
         });
         let text: String = events.collect();

@@ -1,4 +1,4 @@
-//! Files from elsewhere: scenarios in YAML, product configuration and measured latencies. `static/import-form.js` shows the readings.
+//! Imports YAML scenarios, product configuration and measured latencies. `static/import-form.js` shows the results.
 //!
 //! Options are a JSON object with the flags of the CLI as keys. An empty option counts as absent.
 
@@ -25,7 +25,7 @@ pub fn convert_scenario(bytes: &[u8]) -> Result<String, String> {
 /// The text of a file in any encoding.
 ///
 /// # Errors
-/// A sentence, if the file is not text.
+/// If the file is not text.
 #[wasm_bindgen(js_name = decodeFile, skip_typescript)]
 pub fn decode_file(bytes: &[u8]) -> Result<String, String> {
     input::decode(bytes).map_err(|refusal| refusal.problem)

@@ -18,29 +18,29 @@ pub fn defaults(call: &str) -> String {
             "about": about(&policy.product, &policy.version, &policy.about, &policy.not_modelled),
         })
     };
-    let all: Value = products::policies().into_iter().map(of).collect();
-    all.to_string()
+    let defaults: Value = products::policies().into_iter().map(of).collect();
+    defaults.to_string()
 }
 
 /// The products' defaults for a node of a scenario, in the form of [`defaults`] with `partial: true`.
 #[wasm_bindgen(js_name = nodeDefaults, skip_typescript)]
 pub fn node_defaults(node: &str, scenario: &str) -> String {
     let scenario = read_json(scenario.as_bytes()).unwrap_or_default();
-    let mut all = Vec::new();
-    for own in products::node_defaults() {
-        let text = own.value.as_str().map(str::to_owned);
-        let text = text.unwrap_or_else(|| own.value.to_string());
-        for path in own.paths(&scenario["nodes"][node]) {
-            all.push(json!({
-                "product": own.product,
+    let mut defaults = Vec::new();
+    for preset in products::node_defaults() {
+        let text = preset.value.as_str().map(str::to_owned);
+        let text = text.unwrap_or_else(|| preset.value.to_string());
+        for path in preset.paths(&scenario["nodes"][node]) {
+            defaults.push(json!({
+                "product": preset.product,
                 "path": format!("nodes.{node}.{path}"),
                 "text": text,
-                "about": about(&own.product, &own.version, &own.about, &own.not_modelled),
+                "about": about(&preset.product, &preset.version, &preset.about, &preset.not_modelled),
                 "partial": true,
             }));
         }
     }
-    Value::from(all).to_string()
+    Value::from(defaults).to_string()
 }
 
 fn about(product: &str, version: &str, about: &str, not_modelled: &[String]) -> String {
@@ -52,31 +52,31 @@ fn about(product: &str, version: &str, about: &str, not_modelled: &[String]) -> 
     }
 }
 
-/// Products whose configuration is exported: for each the word that [`exported`] takes, and its name.
+/// The export formats: for each, the id that [`exported`] takes and the product's name.
 #[wasm_bindgen(skip_typescript)]
 pub fn formats() -> Vec<String> {
-    let all = Format::ALL.iter();
-    let both = all.flat_map(|(word, format)| [*word, format.name()]);
+    let formats = Format::ALL.iter();
+    let both = formats.flat_map(|(word, format)| [*word, format.name()]);
     both.map(str::to_owned).collect()
 }
 
 /// Products whose configuration is imported, in the same form as [`formats`].
 #[wasm_bindgen(js_name = importFormats, skip_typescript)]
 pub fn import_formats() -> Vec<String> {
-    let all = ImportFormat::all().into_iter();
-    let both = all.flat_map(|(word, format)| [word, format.name()]);
+    let formats = ImportFormat::all().into_iter();
+    let both = formats.flat_map(|(word, format)| [word, format.name()]);
     both.map(str::to_owned).collect()
 }
 
-/// The policies of one call of a scenario as configuration; remarks follow.
+/// Exports one call's policies as product configuration, followed by remarks.
 ///
 /// # Errors
-/// A sentence, if the product is not known or the scenario is invalid.
+/// If the product is not known or the scenario is invalid.
 #[wasm_bindgen(skip_typescript)]
 pub fn exported(name: &str, scenario: &str, format: &str) -> Result<Vec<String>, String> {
     let format = format.parse()?;
-    let made = Document::parse(scenario)
-        .and_then(|own| export_selected(&own, format, &|call| call == name));
-    let made = made.map_err(|issues| issues.to_string())?;
-    Ok([vec![made.text], made.notes].concat())
+    let export = Document::parse(scenario)
+        .and_then(|document| export_selected(&document, format, &|call| call == name));
+    let export = export.map_err(|issues| issues.to_string())?;
+    Ok([vec![export.text], export.notes].concat())
 }

@@ -8,7 +8,7 @@ use wasm_bindgen::prelude::wasm_bindgen;
 /// Edits `text` so that it parses to the scenario `after_json`. Its comments, key order and format stay.
 ///
 /// # Errors
-/// A sentence, if either argument does not parse or the edit cannot be made in place.
+/// If either argument does not parse or the edit cannot be made in place.
 #[wasm_bindgen(js_name = updateSource, skip_typescript)]
 pub fn update_source(text: &str, after_json: &str) -> Result<String, String> {
     input::update_source(text, &document(after_json)?).map_err(|refusal| refusal.problem)
@@ -17,7 +17,7 @@ pub fn update_source(text: &str, after_json: &str) -> Result<String, String> {
 /// A scenario as compact YAML.
 ///
 /// # Errors
-/// A sentence, if `json` does not parse.
+/// If `json` does not parse.
 #[wasm_bindgen(js_name = printSource, skip_typescript)]
 pub fn print_source(json: &str) -> Result<String, String> {
     Ok(input::print_source(&document(json)?))
@@ -26,7 +26,7 @@ pub fn print_source(json: &str) -> Result<String, String> {
 /// For a JSON array of issue paths, a JSON array of `[from, to]` offsets in UTF-16 code units. See [`input::locate_paths`].
 ///
 /// # Errors
-/// A sentence, if `paths_json` is not an array of strings.
+/// If `paths_json` is not an array of strings.
 #[wasm_bindgen(js_name = locateIssues, skip_typescript)]
 pub fn locate_issues(text: &str, paths_json: &str) -> Result<String, String> {
     let paths: Vec<String> = serde_json::from_str(paths_json).map_err(|error| error.to_string())?;

@@ -14,7 +14,7 @@ use wasm_bindgen::prelude::wasm_bindgen;
 /// once, then `{rank, fix}` for each of the worst findings.
 ///
 /// # Errors
-/// The problems of the scenario.
+/// If the scenario is invalid.
 #[wasm_bindgen(js_name = stressTest, skip_typescript)]
 pub fn stress_test(scenario: &str, post: &Function) -> Result<(), String> {
     let post = |message: Value| drop(post.call1(&JsValue::NULL, &message.to_string().into()));

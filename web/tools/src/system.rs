@@ -78,7 +78,7 @@ impl Read for Chunks<'_> {
 fn describe(model: &Model, width: f64) -> Value {
     let mut value = json!(model.report);
     let entries = model.report.entries.iter();
-    value["entries"] = entries.map(|one| entry(one, width)).collect();
+    value["entries"] = entries.map(|fit| entry(fit, width)).collect();
     value["coverage"] = model.report.coverage().into();
     value["scenario"] = model.document.text().into();
     value

@@ -114,7 +114,7 @@ pub(crate) trait Reporting {
     fn next_job(&mut self) -> Option<(TrialNumber, Job)>;
     /// Takes the result of [`Job::run`].
     fn accept(&mut self, number: TrialNumber, result: &Packed);
-    /// Its stage, its steps and its outcome so far.
+    /// The experiment's stage, progress and outcome so far.
     fn report(&self) -> Report;
 }
 

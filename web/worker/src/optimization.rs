@@ -29,7 +29,7 @@ impl Over {
     /// Parses it as the CLI does.
     ///
     /// # Errors
-    /// What was expected, under the argument that was found.
+    /// If the values cannot be parsed. The error names the argument.
     pub fn axis(&self) -> Result<Axis, Issue> {
         let path = self.argument();
         Axis::parse(&path).map_err(|problem| Issue { path, problem })
@@ -87,10 +87,11 @@ impl Optimization {
         let slos = scenario.objectives.iter();
         let label = |Axis { name, .. }: &Axis| {
             let mut controls = scenario.controls.iter();
-            let own = controls.find(|own| {
-                own.name == *name || own.also.is_empty() && own.path.as_ref() == Some(name)
+            let control = controls.find(|control| {
+                control.name == *name
+                    || control.also.is_empty() && control.path.as_ref() == Some(name)
             });
-            own.map_or(name, |own| &own.label).clone()
+            control.map_or(name, |control| &control.label).clone()
         };
         Ok(Self {
             labels: space.axes().iter().map(label).collect(),

@@ -22,9 +22,9 @@ pub struct DesignVariant {
 /// A message to a sampler.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum SamplerRequest {
-    /// The designs that it will run.
+    /// The designs that later requests refer to.
     Plan(Vec<DesignVariant>),
-    /// A run of one of them. With a metric id, it computes only that metric and those of the SLOs.
+    /// Runs one design. With a metric id, computes only that metric and those of the SLOs.
     Run(RunId, Option<String>),
     /// A trial of an experiment.
     Trial(TrialNumber, Packed),

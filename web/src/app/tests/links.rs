@@ -17,14 +17,14 @@ fn settled(state: Rc<State>) -> Rc<State> {
 fn visit(address: &str) -> Rc<State> {
     let link = Link::follow(address).unwrap_or_else(|issues| panic!("{address}: {issues}"));
     let preferences = Preferences {
-        calm: true,
+        simple: true,
         ..Preferences::default()
     };
     let environment = Environment {
         preferences,
         ..Environment::default()
     };
-    settled(Rc::new(State::start(&Opened::of(&link).unwrap(), environment)).served())
+    settled(Rc::new(State::start(&Opened::of(&link).unwrap(), environment)).process_requests())
 }
 
 /// The page of the recipient, after checking that it tells the same story.
@@ -51,7 +51,7 @@ fn received(sender: &Rc<State>) -> Rc<State> {
 }
 
 #[test]
-fn a_change_arrives_with_the_run_before_it() {
+fn a_shared_link_includes_the_run_before_the_change() {
     let whole = Link::to(read(opened().design())).address();
     for start in ["?lab=start", "?lab=start&step=1", &whole] {
         let fault = json!({ "fault": "crash", "target": "db" }).to_string();
@@ -62,9 +62,9 @@ fn a_change_arrives_with_the_run_before_it() {
         ] {
             let sender = settled(visit(start).after(action));
             let recipient = received(&sender);
-            assert!(recipient.view.is_calm() && recipient.view.has_acted());
+            assert!(recipient.view.is_simple() && recipient.view.has_acted());
             assert!(recipient.comparison.reference().is_some());
-            assert!(!sender.is_own_design(), "using a link saves no design");
+            assert!(!sender.is_user_design(), "using a link saves no design");
         }
     }
 }
@@ -72,9 +72,9 @@ fn a_change_arrives_with_the_run_before_it() {
 #[test]
 fn only_the_choice_of_explore_opens_it_for_the_recipient() {
     let selected = visit("?lab=start").after(Action::Select(Some(Selection::named("app"))));
-    assert!(!selected.view.is_calm() && received(&selected).view.is_calm());
+    assert!(!selected.view.is_simple() && received(&selected).view.is_simple());
     let exploring = selected.after(Action::Explore(true));
-    assert!(!received(&exploring).view.is_calm());
+    assert!(!received(&exploring).view.is_simple());
     let pinned = settled(
         exploring
             .after(Action::Pin)
@@ -84,7 +84,7 @@ fn only_the_choice_of_explore_opens_it_for_the_recipient() {
     assert!(
         received(&pinned.after(Action::Explore(false)))
             .view
-            .is_calm()
+            .is_simple()
     );
 }
 
@@ -105,7 +105,7 @@ fn a_step_is_compared_with_the_run_before_its_move_however_it_is_reached() {
 }
 
 #[test]
-fn a_setting_beside_a_step_is_kept() {
+fn a_link_keeps_settings_that_its_step_does_not_set() {
     let state = visit("?lab=start&step=1&rate=600/s");
     assert_eq!(
         [value(&state, "attempts"), value(&state, "rate")],
@@ -116,7 +116,7 @@ fn a_setting_beside_a_step_is_kept() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn every_step_arrives_as_it_was_sent_waiting_or_done() {
+fn a_link_restores_every_step_whether_waiting_or_done() {
     for preset in netsplit_model::presets::all() {
         let lab = visit(&format!("?lab={}", preset.id));
         for step in (0..lab.outline().tries.len() as u32).map(Step::Try) {

@@ -25,17 +25,17 @@ use crate::studies::state::Sweep;
 use crate::workers::reader::queries::Query;
 
 /// Drives the reducer with a synchronous worker.
-trait Served {
+trait SyncWorker {
     fn after(self, action: Action) -> Self;
-    fn served(self) -> Self;
+    fn process_requests(self) -> Self;
 }
 
-impl Served for Rc<State> {
+impl SyncWorker for Rc<State> {
     fn after(self, action: Action) -> Self {
-        self.reduce(action).served()
+        self.reduce(action).process_requests()
     }
 
-    fn served(self) -> Self {
+    fn process_requests(self) -> Self {
         match self.edits.request(&self.settings) {
             Some(question) => self.after(Action::Received(Box::new(
                 question.answer(&Documents::default()),
@@ -118,7 +118,7 @@ fn a_drag_is_one_step_of_undo() {
 }
 
 #[test]
-fn every_edit_is_a_new_run_and_the_same_value_is_none() {
+fn an_edit_starts_a_run_only_if_the_value_changes() {
     let state = opened();
     let first = state.runs.newest();
     let state = state.after(set("rate", "200/s", false));
@@ -141,7 +141,7 @@ fn a_refused_value_changes_nothing_and_is_explained() {
 }
 
 #[test]
-fn an_intervention_happens_at_the_cursor_and_undo_takes_it_back() {
+fn a_fault_is_injected_at_the_cursor_and_can_be_undone() {
     let state = opened().after(Action::Seek(3.25));
     let before = read(state.design()).text();
     let state = state.after(Action::InjectFault(
@@ -170,7 +170,7 @@ fn reset_returns_to_the_original() {
 }
 
 #[test]
-fn the_picture_is_of_the_run_that_is_shown() {
+fn frames_of_other_runs_are_ignored() {
     let state = opened();
     let state = state.after(ran(1, 2.0));
     assert!(state.runs.is_current());
@@ -205,7 +205,7 @@ fn invalid_settings_keep_the_previous_results() {
 }
 
 #[test]
-fn playing_ends_at_the_end_and_starts_again_from_the_start() {
+fn playback_stops_at_the_end_and_restarts_from_zero() {
     let state = opened().after(ran(1, 2.0)).after(Action::Play(true));
     let last = Frame {
         at: 30.0,
@@ -291,7 +291,7 @@ fn a_link_restores_the_baseline() {
 }
 
 #[test]
-fn names_of_compared_runs_travel_in_the_link_and_change_places_with_them() {
+fn run_names_are_kept_in_links_and_swap_with_their_runs() {
     let state = opened().after(ran(1, 2.0)).after(Action::Pin);
     let state = state.after(set("rate", "200/s", false)).after(ran(2, 2.0));
     let state = state.after(Action::Name(0, " Quiet ".to_owned()));
@@ -381,7 +381,7 @@ fn with_other_tries(query: &str) -> Rc<State> {
 }
 
 #[test]
-fn a_try_that_only_looks_runs_nothing() {
+fn a_view_only_step_starts_no_run() {
     let state = with_other_tries("");
     let run = state.runs.newest();
     let state = state.after(Action::Step(Step::Try(0)));
@@ -591,7 +591,7 @@ fn a_link_is_offered_only_once_it_has_the_latest_change() {
     };
     let waiting = linked(opened()).reduce(set("attempts", "3", false));
     assert!(!waiting.links().are_current());
-    let changed = linked(waiting.served());
+    let changed = linked(waiting.process_requests());
     assert!(changed.links().address_bar().contains("attempts=3"));
     let run = changed.runs.newest();
     let pinned = linked(changed.after(ran(run, 0.0)).after(Action::Pin));

@@ -112,11 +112,15 @@ fn the_slider_of_a_part_adds_edits_and_removes_one_fault() {
     ] {
         let name = slider.control(part, &FaultList::default()).name;
         let mut state = opened();
-        let own = state.design().faults;
+        let initial_faults = state.design().faults;
         for (value, added) in values.into_iter().zip([1, 1, 0]) {
             state = state.after(set(&name, value, true));
             let control = slider.control(part, &FaultList::of(state.design()));
-            assert_eq!(state.design().faults, own + added, "{name}={value}");
+            assert_eq!(
+                state.design().faults,
+                initial_faults + added,
+                "{name}={value}"
+            );
             assert_eq!(control.is_changed(), added == 1);
             assert!(added == 0 || control.text == value, "{}", control.text);
             netsplit_analysis::experiment::plan(&read(state.design())).unwrap();
@@ -128,7 +132,7 @@ fn the_slider_of_a_part_adds_edits_and_removes_one_fault() {
     }
 }
 
-fn judged(run: u32, want: &str) -> Action {
+fn run_with_slo(run: u32, want: &str) -> Action {
     let objective = ObjectiveResult {
         want: want.to_owned(),
         holds: Holds::Yes,
@@ -153,7 +157,7 @@ fn an_slo_stays_open_when_edited_and_an_invalid_one_changes_nothing() {
         badge: "want p99 <= 1s".to_owned(),
         evidence: None,
     };
-    let state = opened().after(judged(1, "p99 <= 1s"));
+    let state = opened().after(run_with_slo(1, "p99 <= 1s"));
     let state = state.after(Action::Evidence(EvidenceAction::Verdict(Some(proof))));
     let state = state.after(set(PATH, "happiness >= 3", false));
     let entry = FieldInput::find(state.edits.entries(), PATH).unwrap();
@@ -161,7 +165,7 @@ fn an_slo_stays_open_when_edited_and_an_invalid_one_changes_nothing() {
     assert!(!state.settings.is_changed());
     let state = state.after(set(PATH, "p99 <= 2s", false));
     assert_eq!(read(state.design()).get(PATH).unwrap(), "p99 <= 2s");
-    let state = state.after(judged(2, "p99 <= 2s"));
+    let state = state.after(run_with_slo(2, "p99 <= 2s"));
     assert_eq!(
         state.panel.evidence().proof.as_ref().unwrap().id(),
         "p99 <= 2s"
@@ -208,7 +212,7 @@ fn only_a_visible_paused_page_prefetches() {
 }
 
 #[test]
-fn a_short_hint_is_the_start_of_a_long_one() {
+fn a_smaller_prefetch_limit_gives_a_prefix_of_the_hint() {
     let state = opened().after(ran(1, 0.0));
     let mut long = hint(&state, true, 48);
     assert!((4..=48).contains(&long.changes.len()));

@@ -49,8 +49,8 @@ fn the_latest_text_is_saved_before_the_worker_has_checked_it() {
         .reduce(write("{"))
         .reduce(write("{}"))
         .reduce(syntax_error);
-    assert!(state.is_own_design() && state.content()["draft"] == "v: [");
-    assert_eq!(state.served().issues().to_string(), "line 1");
+    assert!(state.is_user_design() && state.content()["draft"] == "v: [");
+    assert_eq!(state.process_requests().issues().to_string(), "line 1");
 }
 
 #[test]
@@ -58,8 +58,8 @@ fn a_lab_is_saved_only_after_an_edit_in_the_workspace() {
     let state = opened()
         .after(set("rate", "20/s", false))
         .after(Action::Editor(true));
-    assert!(!state.is_own_design());
-    assert!(state.after(set("rate", "30/s", false)).is_own_design());
+    assert!(!state.is_user_design());
+    assert!(state.after(set("rate", "30/s", false)).is_user_design());
 }
 
 #[test]
@@ -74,6 +74,6 @@ fn a_refused_file_does_not_become_the_text_of_the_open_design() {
         !opened()
             .reduce(open)
             .after(Action::SetOwnership(ownership))
-            .is_own_design()
+            .is_user_design()
     );
 }

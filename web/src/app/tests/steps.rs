@@ -4,7 +4,7 @@ use super::*;
 use crate::store::target::Target;
 
 #[test]
-fn steps_keep_their_order_while_the_worker_is_busy() {
+fn queued_changes_keep_their_order_while_the_worker_is_busy() {
     let steps = || {
         [
             set("rate", "200/s", false),
@@ -17,8 +17,8 @@ fn steps_keep_their_order_while_the_worker_is_busy() {
     let slow = steps().into_iter().fold(opened(), Reducible::reduce);
     assert!(slow.edits.is_busy() && !slow.settings.is_changed());
     let (slow, quick) = (
-        slow.served(),
-        steps().into_iter().fold(opened(), Served::after),
+        slow.process_requests(),
+        steps().into_iter().fold(opened(), SyncWorker::after),
     );
     assert_eq!(
         (slow.design().text(), slow.seed()),
@@ -51,7 +51,7 @@ fn a_slider_that_is_faster_than_the_worker_shows_its_last_value_and_skips_others
             .text,
         "500/s"
     );
-    let state = state.served();
+    let state = state.process_requests();
     assert_eq!(
         (value(&state, "rate").as_str(), state.edits.sent()),
         ("500/s", 2)
@@ -100,7 +100,7 @@ fn a_heavy_scenario_runs_shortened_until_the_drag_ends() {
 }
 
 #[test]
-fn a_file_opens_or_says_why_not() {
+fn opening_a_file_succeeds_or_reports_an_error() {
     let file = |text: &str| {
         let (name, text) = ("mine.json".to_owned(), text.to_owned());
         opened().after(Action::Open(Source::File { name, text }, HistoryMode::Push))
@@ -117,13 +117,14 @@ fn a_file_opens_or_says_why_not() {
 }
 
 #[test]
-fn every_lab_reaches_the_page_as_the_worker_has_read_it() {
+fn every_lab_survives_the_transfer_from_the_worker() {
     for preset in netsplit_model::presets::all() {
         let sent = Opened::of(&Link::open(&format!("lab={}", preset.id), "")).unwrap();
-        let came: Opened = postcard::from_bytes(&postcard::to_allocvec(&sent).unwrap()).unwrap();
-        assert_eq!(came.original.controls, sent.original.controls);
-        assert_eq!(came.original.outline, sent.original.outline);
-        assert_eq!(read(&came.original), preset.document());
+        let received: Opened =
+            postcard::from_bytes(&postcard::to_allocvec(&sent).unwrap()).unwrap();
+        assert_eq!(received.original.controls, sent.original.controls);
+        assert_eq!(received.original.outline, sent.original.outline);
+        assert_eq!(read(&received.original), preset.document());
     }
 }
 
@@ -135,24 +136,26 @@ fn a_step_waits_for_the_reader_to_reach_its_design() {
         for step in (0..lab.outline().tries.len() as u32).map(Step::Try) {
             let done = Rc::clone(&lab).after(Action::Step(step));
             let state = Rc::clone(&lab).after(Action::Approach(step));
-            let place = format!("{} {step:?}", preset.id);
+            let context = format!("{} {step:?}", preset.id);
             assert!(
                 state.errors.problems().is_empty() && !done.settings.is_waiting(),
-                "{place}: {:?}",
+                "{context}: {:?}",
                 state.errors
             );
             steps += 1;
             waiting += usize::from(state.settings.is_waiting());
             let state = match state.target() {
-                Some(Target::Control(own)) => state.after(set(&own.name, &own.text, false)),
+                Some(Target::Control(control)) => {
+                    state.after(set(&control.name, &control.text, false))
+                }
                 Some(Target::Part(_)) => continue,
                 None => state,
             };
-            assert!(state.target().is_none(), "{place}");
+            assert!(state.target().is_none(), "{context}");
             assert_eq!(
                 read(state.design()).scenario(),
                 read(done.design()).scenario(),
-                "{place}"
+                "{context}"
             );
         }
     }

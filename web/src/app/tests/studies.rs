@@ -31,7 +31,7 @@ fn a_check_is_current_until_either_design_changes() {
 }
 
 #[test]
-fn a_sweep_stays_true_while_only_its_control_moves() {
+fn a_sweep_stays_current_if_only_the_swept_control_changes() {
     let state = opened().after(Action::Study(Some(Topic::Sweep(Range::default()))));
     let of = |name: &str| Range {
         control: Some(name.to_owned()),

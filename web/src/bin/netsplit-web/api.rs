@@ -16,7 +16,7 @@ use wasm_bindgen::{JsCast, JsValue};
 const OPTIONS: [&str; 3] = ["seed", "set", "sample"];
 
 /// Runs a scenario to its end: an object, JSON text, the name of a lab, or a link. Options are a `seed`; `set`: values of
-/// controls or paths, by name; and `sample`: one request in so many is kept.
+/// controls or paths, by name; and `sample`: keeps one request in every `sample`.
 ///
 /// `labs` maps lab ids to scenario JSON, and `revisions` does the same for the file names of lab revisions.
 ///
@@ -30,8 +30,10 @@ pub fn run(
     revisions: &Map,
 ) -> Result<JsValue, JsValue> {
     let summary = summary(scenario, options, Catalog { labs, revisions });
-    let summary = summary.map_err(|issues| positioned(scenario, issues));
-    Ok(shown(&summary.map_err(|issues| thrown(&issues))?))
+    let summary = summary.map_err(|issues| with_positions(scenario, issues));
+    Ok(summary_to_js(
+        &summary.map_err(|issues| scenario_error(&issues))?,
+    ))
 }
 
 /// True if a string for [`run`] is a scenario in YAML, which `netsplit.js` converts first.
@@ -48,14 +50,14 @@ pub fn is_yaml(text: &str) -> bool {
 #[wasm_bindgen(skip_typescript)]
 pub fn parse(link: &JsValue, labs: &Map, revisions: &Map) -> Result<JsValue, JsValue> {
     let link = match link.as_string() {
-        Some(text) => follow(&text, Catalog { labs, revisions }),
-        None => Err(refused(
+        Some(text) => resolve_link(&text, Catalog { labs, revisions }),
+        None => Err(invalid_value(
             "link",
             link,
             "a string such as \"?lab=start&seed=7\"",
         )),
     };
-    parsed(link.map_err(|issues| thrown(&issues))?)
+    parsed(link.map_err(|issues| scenario_error(&issues))?)
 }
 
 /// The labs and lab revisions that `netsplit.js` loads at import.
@@ -116,10 +118,10 @@ fn summary(scenario: &JsValue, options: &JsValue, catalog: Catalog<'_>) -> Resul
     let mut link = open(scenario, catalog)?;
     let mut sample = None;
     if let Some(options) = options_of(options)? {
-        if let Some(seed) = given(&options, "seed") {
+        if let Some(seed) = get_option(&options, "seed") {
             link.seed = seed_of(&seed)?;
         }
-        if let Some(of) = given(&options, "sample") {
+        if let Some(of) = get_option(&options, "sample") {
             sample = Some(sample_of(&of)?);
         }
         scenario::change(&mut link.document, &settings(&options)?)?;
@@ -132,12 +134,12 @@ fn summary(scenario: &JsValue, options: &JsValue, catalog: Catalog<'_>) -> Resul
 }
 
 /// Adds the line and column to the issues that a scenario text has by itself, whatever the options.
-fn positioned(scenario: &JsValue, issues: Issues) -> Issues {
+fn with_positions(scenario: &JsValue, issues: Issues) -> Issues {
     let Some(text) = scenario.as_string().filter(|text| is_json(text)) else {
         return issues;
     };
     match Document::parse(&text).and_then(|document| experiment::plan(&document)) {
-        Err(own) if own == issues => scenario::located(&text, issues),
+        Err(text_issues) if text_issues == issues => scenario::located(&text, issues),
         _ => issues,
     }
 }
@@ -150,7 +152,7 @@ fn open(scenario: &JsValue, catalog: Catalog<'_>) -> Result<Link, Issues> {
     if is_json(&text) {
         Document::parse(&text).map(Link::to)
     } else if Link::is_meant(&text) {
-        follow(&text, catalog)
+        resolve_link(&text, catalog)
     } else {
         let found = catalog.lab(&text).map_err(Issue::whole)?;
         let query = format!("lab={text}");
@@ -165,7 +167,7 @@ fn is_json(text: &str) -> bool {
 }
 
 /// A whole link, with its lab and the revisions that it may need.
-fn follow(text: &str, catalog: Catalog<'_>) -> Result<Link, Issues> {
+fn resolve_link(text: &str, catalog: Catalog<'_>) -> Result<Link, Issues> {
     let (query, fragment) = Link::parts(text);
     let mut revisions = Vec::new();
     for revision in Link::revisions_of(query, fragment) {
@@ -179,7 +181,7 @@ fn json(scenario: &JsValue) -> Result<String, Issues> {
     let text = JSON::stringify(scenario)
         .ok()
         .and_then(|text| text.as_string());
-    text.ok_or_else(|| refused("scenario", scenario, allowed))
+    text.ok_or_else(|| invalid_value("scenario", scenario, allowed))
 }
 
 fn options_of(options: &JsValue) -> Result<Option<Object>, Issues> {
@@ -187,13 +189,13 @@ fn options_of(options: &JsValue) -> Result<Option<Object>, Issues> {
         return Ok(None);
     }
     let allowed = "an object with seed, set or sample";
-    let object = object(options).ok_or_else(|| refused("options", options, allowed))?;
+    let object = object(options).ok_or_else(|| invalid_value("options", options, allowed))?;
     for name in Object::keys(&object)
         .iter()
         .filter_map(|name| name.as_string())
     {
         if !OPTIONS.contains(&name.as_str()) {
-            return Err(refused(
+            return Err(invalid_value(
                 "options",
                 &name.into(),
                 "the key seed, set or sample",
@@ -208,48 +210,50 @@ fn object(value: &JsValue) -> Option<Object> {
     is_plain.then(|| value.unchecked_ref::<Object>().clone())
 }
 
-fn given(options: &Object, name: &str) -> Option<JsValue> {
+fn get_option(options: &Object, name: &str) -> Option<JsValue> {
     let value = Reflect::get(options, &name.into()).ok()?;
     (!value.is_undefined()).then_some(value)
 }
 
-fn whole(value: &JsValue) -> Option<u32> {
+fn as_u32(value: &JsValue) -> Option<u32> {
     let number = value.as_f64()?;
     (number == f64::from(number as u32)).then_some(number as u32)
 }
 
 fn seed_of(value: &JsValue) -> Result<u32, Issues> {
-    whole(value).ok_or_else(|| refused("options.seed", value, "an unsigned 32-bit integer"))
+    as_u32(value).ok_or_else(|| invalid_value("options.seed", value, "an unsigned 32-bit integer"))
 }
 
 fn sample_of(value: &JsValue) -> Result<u32, Issues> {
     let allowed = "an unsigned 32-bit integer of at least 1";
-    let sample = whole(value).filter(|of| *of > 0);
-    sample.ok_or_else(|| refused("options.sample", value, allowed))
+    let sample = as_u32(value).filter(|of| *of > 0);
+    sample.ok_or_else(|| invalid_value("options.sample", value, allowed))
 }
 
 /// The entries of `options.set`, with each value converted to text.
 fn settings(options: &Object) -> Result<Vec<(String, String)>, Issues> {
-    let Some(all) = given(options, "set") else {
+    let Some(assignments) = get_option(options, "set") else {
         return Ok(Vec::new());
     };
     let allowed = "an object that maps control names or paths to values";
-    let all = object(&all).ok_or_else(|| refused("options.set", &all, allowed))?;
+    let assignments =
+        object(&assignments).ok_or_else(|| invalid_value("options.set", &assignments, allowed))?;
     let entry = |name: JsValue| {
-        let value = Reflect::get(&all, &name).unwrap_or_default();
+        let value = Reflect::get(&assignments, &name).unwrap_or_default();
         let name = name.as_string().unwrap_or_default();
         let text = value
             .as_string()
             .or_else(|| value.as_f64().map(|number| number.to_string()))
             .or_else(|| value.as_bool().map(|flag| flag.to_string()));
         let allowed = "a string, a number or a boolean";
-        let text = text.ok_or_else(|| refused(&format!("options.set.{name}"), &value, allowed))?;
+        let text =
+            text.ok_or_else(|| invalid_value(&format!("options.set.{name}"), &value, allowed))?;
         Ok((name, text))
     };
-    Object::keys(&all).iter().map(entry).collect()
+    Object::keys(&assignments).iter().map(entry).collect()
 }
 
-fn refused(path: &str, found: &JsValue, allowed: &str) -> Issues {
+fn invalid_value(path: &str, found: &JsValue, allowed: &str) -> Issues {
     let found = found.as_string().map_or_else(
         || found.js_typeof().as_string().unwrap_or_default(),
         |text| format!("\"{text}\""),
@@ -263,7 +267,7 @@ fn refused(path: &str, found: &JsValue, allowed: &str) -> Issues {
 }
 
 /// Converts a summary to an object. Chart values become arrays, with `null` for missing measurements.
-fn shown(summary: &Summary) -> JsValue {
+fn summary_to_js(summary: &Summary) -> JsValue {
     let object = plain(summary);
     let charts = list(&object, "charts");
     for (chart, drawn) in summary.charts.iter().zip(charts.iter()) {
@@ -289,7 +293,7 @@ fn values(line: &Line) -> Array {
 }
 
 /// Builds a `ScenarioError` that lists the issues in its message and in its `issues` property.
-pub(crate) fn thrown(issues: &Issues) -> JsValue {
+pub(crate) fn scenario_error(issues: &Issues) -> JsValue {
     let error = Error::new(&issues.to_string());
     error.set_name("ScenarioError");
     set(&error, "issues", &plain(&issues.0));

@@ -35,7 +35,7 @@ fn resolve(
         }
         (_, source, _) => block.resolve(&source.unwrap_or_default())?,
     };
-    let design = |one: &Variant| json!([one.name, one.settings, one.fixed]);
+    let design = |variant: &Variant| json!([variant.name, variant.settings, variant.fixed]);
     Ok(json!({
         "link": resolved.link.address(),
         "title": resolved.title,

@@ -9,7 +9,7 @@ use serde::Serialize;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
-use crate::api::thrown;
+use crate::api::scenario_error;
 
 /// The references of a topic.
 #[wasm_bindgen(skip_typescript)]
@@ -58,7 +58,7 @@ impl References {
     pub fn new(text: &str) -> Result<Self, JsValue> {
         Topic::parse(text)
             .map(Self)
-            .map_err(|issues| thrown(&issues))
+            .map_err(|issues| scenario_error(&issues))
     }
 
     /// Contents of the topic, before anything was run.
@@ -72,7 +72,7 @@ impl References {
         Ok(plain(&Contents {
             title: &self.0.title,
             about: &self.0.about,
-            references: references.map_err(|issues| thrown(&issues))?,
+            references: references.map_err(|issues| scenario_error(&issues))?,
         }))
     }
 
@@ -84,7 +84,7 @@ impl References {
         let sample = self
             .reference(reference)
             .and_then(|reference| self.0.sample(reference, run))
-            .map_err(|issues| thrown(&issues))?;
+            .map_err(|issues| scenario_error(&issues))?;
         Ok(Float64Array::from(sample.as_slice()))
     }
 
@@ -95,14 +95,14 @@ impl References {
     pub fn rows(&self, reference: u32, samples: &[f64]) -> Result<JsValue, JsValue> {
         let reference = self
             .reference(reference)
-            .map_err(|issues| thrown(&issues))?;
+            .map_err(|issues| scenario_error(&issues))?;
         let figures = reference.figures.len();
         if samples.is_empty() || !samples.len().is_multiple_of(figures.max(1)) {
             let problem = format!(
                 "expected a positive multiple of {figures} as the number of samples, found {}",
                 samples.len()
             );
-            return Err(thrown(&Issue::whole(problem).into()));
+            return Err(scenario_error(&Issue::whole(problem).into()));
         }
         let runs: Vec<_> = samples.chunks(figures).map(<[f64]>::to_vec).collect();
         let rows = reference.rows(&runs).into_iter();

@@ -25,7 +25,7 @@ pub(super) fn axes(
     let axis = |state: &ControlState| {
         controls
             .iter()
-            .find(|own| own.name == state.name && is_policy(own))?;
+            .find(|control| control.name == state.name && is_policy(control))?;
         let mut values = Vec::new();
         for value in std::iter::once(state.text.clone()).chain(alternatives(state)) {
             if !values.contains(&value)

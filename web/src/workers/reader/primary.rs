@@ -26,8 +26,8 @@ pub(super) fn take(
         }
     }
     for (call, ends) in calls.iter().take(MAX_PER_KEY) {
-        let all = parameters(document, original, &format!("calls.{call}"));
-        let timeout = all
+        let call_parameters = parameters(document, original, &format!("calls.{call}"));
+        let timeout = call_parameters
             .into_iter()
             .find(|state| label(state, "timeout").is_some());
         let label = format!("Timeout ({})", ends.replace("->", " \u{2192} "));

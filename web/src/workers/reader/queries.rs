@@ -80,14 +80,14 @@ impl Query for PathControls {
     type Answer = Vec<ControlState>;
 
     fn answer(&self, documents: &Documents) -> Result<Self::Answer, Issues> {
-        let (now, then) = (
+        let (now, original) = (
             documents.read(&self.scenario)?,
             documents.read(&self.original)?,
         );
         Ok(self
             .paths
             .iter()
-            .filter_map(|path| path_control(&now, &then, path))
+            .filter_map(|path| path_control(&now, &original, path))
             .collect())
     }
 }
@@ -109,18 +109,21 @@ impl Query for Parameters {
     type Answer = Listing;
 
     fn answer(&self, documents: &Documents) -> Result<Self::Answer, Issues> {
-        let (now, then) = (
+        let (now, original) = (
             documents.read(&self.scenario)?,
             documents.read(&self.original)?,
         );
-        let groups = self.paths.iter().map(|path| parameters(&now, &then, path));
+        let groups = self
+            .paths
+            .iter()
+            .map(|path| parameters(&now, &original, path));
         let controls = now.get("controls").and_then(Value::as_array);
         let paths = controls
             .into_iter()
             .flatten()
             .map(|control| &control["path"]);
         let mut groups: Vec<_> = groups.filter(|group| !group.is_empty()).collect();
-        let primary = primary::take(&mut groups, &self.calls, &now, &then);
+        let primary = primary::take(&mut groups, &self.calls, &now, &original);
         let source = |state: &ControlState| {
             let mark = provenance(&now, &state.name)?.write();
             Some((state.name.clone(), mark.as_str()?.to_owned()))
@@ -253,9 +256,9 @@ impl Query for NodeZones {
             let edited = edit(&document, &Edit::Zone { node, zone });
             !edited.is_ok_and(|edited| document.check_solution(&edited.document).is_ok())
         };
-        let all = zones.all.iter().map(|(zone, _)| zone).chain([&zones.next]);
+        let candidates = zones.all.iter().map(|(zone, _)| zone).chain([&zones.next]);
         let is_challenge = document.challenge_seeds().is_some();
-        let refused = all
+        let refused = candidates
             .filter(|_| is_challenge)
             .filter(is_refused)
             .cloned()
@@ -314,11 +317,11 @@ impl Query for Differences {
         let (a, b) = (a?, b?);
         let back = differences(&b, &a).unwrap_or_default();
         let both = |(path, now)| {
-            let (_, then) = back.iter().find(|(other, _)| *other == path)?;
-            Some((path, [then.clone(), now]))
+            let (_, before) = back.iter().find(|(other, _)| *other == path)?;
+            Some((path, [before.clone(), now]))
         };
-        let there = differences(&a, &b).unwrap_or_default();
-        Ok(there.into_iter().filter_map(both).collect())
+        let forward = differences(&a, &b).unwrap_or_default();
+        Ok(forward.into_iter().filter_map(both).collect())
     }
 }
 

@@ -28,10 +28,16 @@ fn parameters_include_their_original_values() {
         .primary
         .iter()
         .chain(&listing.groups[0])
-        .filter(|one| one.is_changed());
-    let changed: Vec<_> = changed.map(|one| [&one.original, &one.text]).collect();
+        .filter(|control| control.is_changed());
+    let changed: Vec<_> = changed
+        .map(|control| [&control.original, &control.text])
+        .collect();
     assert_eq!(changed, [["5", "7"]]);
-    let first: Vec<_> = listing.primary.iter().map(|one| &one.label).collect();
+    let first: Vec<_> = listing
+        .primary
+        .iter()
+        .map(|control| &control.label)
+        .collect();
     assert_eq!(
         first,
         ["Replicas", "Service time", "Timeout (A \u{2192} B)"]
@@ -55,8 +61,8 @@ fn fault_options_cover_each_duration_and_need_a_valid_scenario() {
         durations: vec![Some("9s".to_owned()), None],
         scenario,
     };
-    let all = answer(of(with_replicas("3")));
-    let crash = all.iter().find(|one| one.name == "Crash").unwrap();
+    let options = answer(of(with_replicas("3")));
+    let crash = options.iter().find(|fault| fault.name == "Crash").unwrap();
     assert!(crash.faults[0].contains(r#""lasts":"9s""#));
     assert!(crash.faults[1].contains(r#""lasts":null"#));
     assert!(answer(of("{".to_owned())).is_empty());

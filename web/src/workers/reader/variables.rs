@@ -56,10 +56,10 @@ impl Query for Variables {
         let nodes = parameters(&document, &document, "nodes");
         let calls = parameters(&document, &document, "calls");
         let controls = controls(&document, &document);
-        let all = controls.iter().chain(&nodes).chain(&calls);
+        let candidates = controls.iter().chain(&nodes).chain(&calls);
         let policies = policy_controls::axes(&document, &document.scenario()?.controls, &controls);
         Ok(Suggestions {
-            all: all.filter_map(suggestion).collect(),
+            all: candidates.filter_map(suggestion).collect(),
             defaults: defaults(&document, replica_counts(&document, &nodes), policies),
             lacks_slos: design.plan().goals.is_empty(),
             lacks_prices: design.plan().price <= 0.0,
@@ -70,7 +70,7 @@ impl Query for Variables {
 fn suggestion(state: &ControlState) -> Option<(Over, String)> {
     let values = match &state.editor {
         // A comma separates values, so an option that contains one cannot be listed.
-        Editor::Choice { options } if options.iter().all(|one| !one.contains(',')) => {
+        Editor::Choice { options } if options.iter().all(|option| !option.contains(',')) => {
             options.join(",")
         }
         Editor::Flag => "false,true".to_owned(),
@@ -126,7 +126,8 @@ fn defaults(document: &Document, counts: Vec<Over>, policies: Vec<Over>) -> Vec<
         chosen.push(over);
         let axes: Result<_, _> = chosen.iter().map(Over::axis).collect();
         let space = axes.ok().and_then(|axes| Space::for_optimizer(axes).ok());
-        if !space.is_some_and(|own| own.size() <= max && own.check_distinct(document).is_ok()) {
+        if !space.is_some_and(|space| space.size() <= max && space.check_distinct(document).is_ok())
+        {
             chosen.pop();
         }
     }
@@ -151,7 +152,7 @@ fn replica_counts(document: &Document, nodes: &[ControlState]) -> Vec<Over> {
     sort::by(&mut candidates, |(a, ..), (b, ..)| {
         b.0.cmp(&a.0).then(b.1.total_cmp(&a.1))
     });
-    let mut all = Vec::new();
+    let mut axes = Vec::new();
     for (_, name, mut range) in candidates.into_iter().take(MAX_DEFAULT_NODES) {
         // Other parameters may rule out the counts at either end.
         let is_valid =
@@ -160,9 +161,9 @@ fn replica_counts(document: &Document, nodes: &[ControlState]) -> Vec<Over> {
             continue;
         };
         let values = format!("{low}..{high}");
-        all.push(Over { name, values });
+        axes.push(Over { name, values });
     }
-    all
+    axes
 }
 
 #[cfg(test)]

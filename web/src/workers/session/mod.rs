@@ -23,7 +23,7 @@ use lane::{Lane, Traffic};
 pub enum Report {
     /// A response from the worker.
     Response(Box<Response>),
-    /// A result of its background work.
+    /// A result of the worker's background work.
     Update(Update),
     /// The worker has failed, with this message. It is replaced automatically.
     Failed(String),
@@ -206,8 +206,9 @@ impl SessionState {
             Response::Ran { .. } => {
                 self.completed = Some(run);
                 // The worker will not respond to requests about the previous run.
-                let reads_recording = |own: &&mut Traffic| {
-                    own.in_flight
+                let reads_recording = |traffic: &&mut Traffic| {
+                    traffic
+                        .in_flight
                         .as_ref()
                         .and_then(Request::recording)
                         .is_some()
@@ -215,13 +216,13 @@ impl SessionState {
                 self.lanes
                     .iter_mut()
                     .filter(reads_recording)
-                    .for_each(|own| *own = Traffic::default());
+                    .for_each(|traffic| *traffic = Traffic::default());
             }
             Response::Amended(amended) => {
                 if let Some(Move { run, at, .. }) = self
                     .moving
                     .take()
-                    .filter(|own| own.design_to_run(amended).is_some())
+                    .filter(|pending| pending.design_to_run(amended).is_some())
                 {
                     self.started = Some(run);
                     self.lanes[Lane::Run as usize].in_flight = Some(Request::Run {

@@ -14,10 +14,10 @@ use super::codec;
 use crate::workers::{protocol, server};
 
 /// Milliseconds of work on a request before the worker reads its messages again. Each pause costs 0.1 ms, or more on a busy machine.
-const SLICE: f64 = 8.0;
+const SLICE_MS: f64 = 8.0;
 
-/// The same for speculative work, which must not delay a request.
-const BACKGROUND_SLICE: f64 = 2.0;
+/// The time slice for speculative work, which must not delay a request.
+const BACKGROUND_SLICE_MS: f64 = 2.0;
 
 /// Milliseconds of work after which a run is truncated. This is well below the client's watchdog timeout.
 const RUN_TIME_LIMIT: f64 = 5000.0;
@@ -52,8 +52,8 @@ pub fn start_worker() {
         awake: false,
         spent: RunTime::default(),
     }));
-    let own = Rc::clone(&worker);
-    let slice = Closure::<dyn FnMut()>::new(move || own.borrow_mut().slice());
+    let slice_worker = Rc::clone(&worker);
+    let slice = Closure::<dyn FnMut()>::new(move || slice_worker.borrow_mut().slice());
     channel
         .port1()
         .set_onmessage(Some(slice.into_js_value().unchecked_ref()));
@@ -74,7 +74,7 @@ impl Server {
                 None => self.session.hint(hint),
             }
         }
-        // A cached result leaves at once.
+        // Send a cached result immediately.
         self.send(None);
         if !self.awake {
             self.schedule_slice();
@@ -104,22 +104,22 @@ impl Server {
         while reply.is_none() && !self.session.is_idle() && now() - began < self.slice_length() {
             reply = self.session.work(EVENTS_PER_CLOCK_CHECK);
         }
-        self.limit(now() - began);
+        self.enforce_time_limit(now() - began);
         self.send(reply);
         self.schedule_slice();
     }
 
     fn slice_length(&self) -> f64 {
         if self.session.is_awaited() {
-            SLICE
+            SLICE_MS
         } else {
-            BACKGROUND_SLICE
+            BACKGROUND_SLICE_MS
         }
     }
 
     /// Records a slice's duration, and truncates a run that exceeds the time limit. The longest slice is excluded, because the
     /// browser may have been suspended during it.
-    fn limit(&mut self, cost: f64) {
+    fn enforce_time_limit(&mut self, cost: f64) {
         let run = self.session.running();
         if run != self.spent.run {
             self.spent = RunTime {

@@ -26,7 +26,7 @@ pub(super) const ZOOM_STEP: f64 = 1.25;
 pub(super) struct Interaction {
     /// `None` while the camera fits the whole diagram.
     pub camera: Option<Camera>,
-    /// The fitted camera, if only moving a node has fixed it.
+    /// The fitted camera, if it was frozen by moving a node and not by panning or zooming.
     frozen: Option<Camera>,
     /// The positions of all nodes while one is dragged.
     pub dragged: Option<Positions>,
@@ -73,8 +73,8 @@ impl Interaction {
         let (dx, dy) = (to.x - from.x, to.y - from.y);
         self.freeze(view);
         let camera = self.camera.get_or_insert(view.camera);
-        if let [(_, one), (_, other)] = self.pointers[..] {
-            let resting = if index == 0 { other } else { one };
+        if let [(_, first), (_, second)] = self.pointers[..] {
+            let resting = if index == 0 { second } else { first };
             let factor = to.distance(resting) / from.distance(resting).max(1.0);
             *camera = camera
                 .panned(dx / 2.0, dy / 2.0)

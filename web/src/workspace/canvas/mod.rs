@@ -71,10 +71,14 @@ struct Handlers {
 
 impl Handlers {
     fn on<E: 'static>(&self, handle: fn(&mut Interaction, &View, &E)) -> Callback<E> {
-        let own = self.clone();
+        let handlers = self.clone();
         Callback::from(move |event| {
-            handle(&mut own.interaction.borrow_mut(), &own.view, &event);
-            own.redraw.force_update();
+            handle(
+                &mut handlers.interaction.borrow_mut(),
+                &handlers.view,
+                &event,
+            );
+            handlers.redraw.force_update();
         })
     }
 }
@@ -92,14 +96,14 @@ fn Canvas(props: &CanvasProps) -> Html {
         .selection
         .as_ref()
         .and_then(|selection| view.index_of(selection));
-    let thaw = handlers.on(|own, _, (): &()| own.thaw());
+    let thaw = handlers.on(|canvas, _, (): &()| canvas.thaw());
     use_effect_with(
         (props.topology.nodes.len(), view.size, view.spacing),
         move |_| {
             thaw.emit(());
         },
     );
-    let reveal = handlers.on(|own, view, node| own.reveal(view, *node));
+    let reveal = handlers.on(|canvas, view, node| canvas.reveal(view, *node));
     use_effect_with((selected, view.size), move |_| reveal.emit(selected));
     let drag = handlers.on(Interaction::drag);
     let corner = view.camera.project(view.bounds);
@@ -113,10 +117,10 @@ fn Canvas(props: &CanvasProps) -> Html {
                 aria-label="Canvas" aria-description="Arrow keys pan, plus and minus zoom. On a node, Shift and an arrow key move it, and F2 renames it."
                 onpointerdown={handlers.on(Interaction::press)} onpointerup={handlers.on(Interaction::release)}
                 onpointermove={move |event: PointerEvent| if event.buttons() != 0 { drag.emit(event) }}
-                onpointercancel={handlers.on(|own, _, _: &PointerEvent| own.cancel())}
-                onclick={handlers.on(Interaction::click)} ondblclick={handlers.on(|own, view, event: &MouseEvent| own.renamed = view.node_of(event))}
+                onpointercancel={handlers.on(|canvas, _, _: &PointerEvent| canvas.cancel())}
+                onclick={handlers.on(Interaction::click)} ondblclick={handlers.on(|canvas, view, event: &MouseEvent| canvas.renamed = view.node_of(event))}
                 onwheel={handlers.on(Interaction::wheel)} onkeydown={handlers.on(Interaction::key)}
-                onkeyup={handlers.on(|own, view, event: &KeyboardEvent| own.reveal(view, view.node_of(event)))}>
+                onkeyup={handlers.on(|canvas, view, event: &KeyboardEvent| canvas.reveal(view, view.node_of(event)))}>
                 if view.size.0 > 0.0 {
                     <div class="world" {style}>
                         <Picture topology={props.topology.clone()} layout={view.layout.clone()} frame={props.frame.clone()} selection={props.selection.clone()} />
@@ -174,7 +178,7 @@ fn overlays(handlers: &Handlers) -> Html {
         view.style_over(index)
             .zip(view.props.topology.nodes.get(index))
     };
-    let on_close = handlers.on(|own, _, (): &()| own.renamed = None);
+    let on_close = handlers.on(|canvas, _, (): &()| canvas.renamed = None);
     html! {
         <>
             if let Some((style, node)) = interaction.target.and_then(over) {
@@ -190,8 +194,8 @@ fn overlays(handlers: &Handlers) -> Html {
 }
 
 fn camera_buttons(handlers: &Handlers) -> Html {
-    let tidy = handlers.on(|own, view, _: &MouseEvent| {
-        own.camera = None;
+    let tidy = handlers.on(|canvas, view, _: &MouseEvent| {
+        canvas.camera = None;
         view.props.dispatch.dispatch(Action::Edit(Edit::Tidy));
     });
     html! {
@@ -199,9 +203,9 @@ fn camera_buttons(handlers: &Handlers) -> Html {
             if handlers.view.props.can_tidy {
                 <button type="button" class="quiet" onclick={tidy}>{ "Tidy layout" }</button>
             }
-            { icon_button(Icon::ZoomOut, "Zoom out", false, handlers.on(|own, view, _| own.zoom(view, 1.0 / ZOOM_STEP))) }
-            { icon_button(Icon::ZoomIn, "Zoom in", false, handlers.on(|own, view, _| own.zoom(view, ZOOM_STEP))) }
-            <button type="button" class="quiet" onclick={handlers.on(|own, _, _: &MouseEvent| own.camera = None)}>{ "Fit" }</button>
+            { icon_button(Icon::ZoomOut, "Zoom out", false, handlers.on(|canvas, view, _| canvas.zoom(view, 1.0 / ZOOM_STEP))) }
+            { icon_button(Icon::ZoomIn, "Zoom in", false, handlers.on(|canvas, view, _| canvas.zoom(view, ZOOM_STEP))) }
+            <button type="button" class="quiet" onclick={handlers.on(|canvas, _, _: &MouseEvent| canvas.camera = None)}>{ "Fit" }</button>
         </div>
     }
 }

@@ -84,7 +84,7 @@ impl View {
         let frame = self
             .element
             .cast::<Element>()
-            .map(|own| own.get_bounding_client_rect());
+            .map(|element| element.get_bounding_client_rect());
         let (left, top) = frame.map_or((0.0, 0.0), |frame| (frame.left(), frame.top()));
         Point::new(
             f64::from(event.client_x()) - left,

@@ -11,7 +11,7 @@ type Names = Vec<(String, String)>;
 const CALLEE_KEYS: &str = "call to parallel async read compare_and_set cached fan_out locked at store shards follows debit credit action";
 
 fn names_callee(key: &str) -> bool {
-    CALLEE_KEYS.split(' ').any(|own| own == key)
+    CALLEE_KEYS.split(' ').any(|callee_key| callee_key == key)
 }
 
 /// The names that may be keys of the map at a canonical path.
@@ -65,9 +65,9 @@ pub(super) fn values(document: &Value, path: &[String]) -> Names {
         }
         [.., "at_most" | "embed_controls"] => controls(document),
         ["nodes" | "workload", owner, .., key] if names_callee(key) => {
-            let mut all = nodes(document, |kind| kind != "client");
-            all.retain(|(name, _)| name != owner);
-            all
+            let mut callees = nodes(document, |kind| kind != "client");
+            callees.retain(|(name, _)| name != owner);
+            callees
         }
         _ => Vec::new(),
     }
@@ -80,24 +80,26 @@ fn defined(map: &Value, description: &str) -> Names {
 }
 
 fn nodes(document: &Value, is_wanted: fn(&str) -> bool) -> Names {
-    let all = entries(&document["nodes"])
+    let node_kinds = entries(&document["nodes"])
         .map(|(name, node)| (name, node["kind"].as_str().unwrap_or("node")));
-    all.filter(|(_, kind)| is_wanted(kind))
+    node_kinds
+        .filter(|(_, kind)| is_wanted(kind))
         .map(|(name, kind)| (name.to_owned(), kind.to_owned()))
         .collect()
 }
 
 /// The settings that a challenge most often unlocks.
 fn editable_paths(document: &Value) -> Names {
-    let mut all = Vec::new();
+    let mut paths = Vec::new();
     for (name, kind) in nodes(document, |kind| kind == "service") {
-        all.extend(["replicas", "queue"].map(|key| (format!("nodes.{name}.{key}"), kind.clone())));
+        paths
+            .extend(["replicas", "queue"].map(|key| (format!("nodes.{name}.{key}"), kind.clone())));
     }
     for (name, kind) in calls(document) {
         let policies = ["timeout", "retry", "breaker", "bulkhead"];
-        all.extend(policies.map(|key| (format!("calls.{name}.{key}"), kind.clone())));
+        paths.extend(policies.map(|key| (format!("calls.{name}.{key}"), kind.clone())));
     }
-    all
+    paths
 }
 
 fn topics(document: &Value) -> Names {
@@ -107,35 +109,36 @@ fn topics(document: &Value) -> Names {
 }
 
 fn controls(document: &Value) -> Names {
-    let all = document["controls"].as_array().into_iter().flatten();
-    all.filter_map(|control| Some((control["name"].as_str()?.to_owned(), "control".to_owned())))
+    let controls = document["controls"].as_array().into_iter().flatten();
+    controls
+        .filter_map(|control| Some((control["name"].as_str()?.to_owned(), "control".to_owned())))
         .collect()
 }
 
 /// The calls that a draft mentions. The planner's list would need a valid scenario.
 fn calls(document: &Value) -> Names {
-    let mut all = Vec::new();
-    for (caller, own) in entries(&document["workload"]).chain(entries(&document["nodes"])) {
+    let mut routes = Vec::new();
+    for (caller, settings) in entries(&document["workload"]).chain(entries(&document["nodes"])) {
         // A load balancer without `to` gets its backend from `calls`.
-        if own["kind"]
+        if settings["kind"]
             .as_str()
             .is_some_and(|kind| kind.ends_with("balancer"))
-            && own["to"].is_null()
+            && settings["to"].is_null()
         {
             let backends = nodes(document, |kind| kind != "client")
                 .into_iter()
                 .filter(|(name, _)| name != caller);
-            all.extend(
+            routes.extend(
                 backends.map(|(name, _)| (format!("{caller}->{name}"), "backend".to_owned())),
             );
         }
-        each_callee("", own, &mut |callee| {
+        each_callee("", settings, &mut |callee| {
             if document["nodes"].get(callee).is_some() {
-                all.push((format!("{caller}->{callee}"), "call".to_owned()));
+                routes.push((format!("{caller}->{callee}"), "call".to_owned()));
             }
         });
     }
-    all
+    routes
 }
 
 fn each_callee(key: &str, value: &Value, visit: &mut dyn FnMut(&str)) {

@@ -46,7 +46,7 @@ impl<'a> Item<'a> {
                 schemas.extend(
                     inner
                         .into_iter()
-                        .filter(|own| own.is_object() || **own == true),
+                        .filter(|schema| schema.is_object() || **schema == true),
                 );
             }
         }
@@ -61,13 +61,16 @@ impl<'a> Item<'a> {
         child.description = match child.schemas.first() {
             None => "",
             Some(_) if is_tag => {
-                let chosen = child.schemas.iter().find(|own| is_spelled(own, value));
+                let chosen = child
+                    .schemas
+                    .iter()
+                    .find(|option| is_spelled(option, value));
                 chosen.map_or(
                     "Selects the variant, which decides the other keys.",
-                    |own| description(own),
+                    |option| description(option),
                 )
             }
-            Some(own) if own["description"].is_string() => description(own),
+            Some(schema) if schema["description"].is_string() => description(schema),
             Some(_) => match child.variants()[..] {
                 [only] if tag(only).is_some() => description(only),
                 _ => self.description,
@@ -106,9 +109,9 @@ impl<'a> Item<'a> {
         let requires = |form: &Value, key: &str| {
             form["required"]
                 .as_array()
-                .is_some_and(|all| all.iter().any(|own| own == key))
+                .is_some_and(|required_keys| required_keys.iter().any(|required| required == key))
         };
-        let mut all = Vec::new();
+        let mut offered = Vec::new();
         for form in &variants {
             let is_started = entries(self.value).any(|(key, _)| property(form, key).is_some());
             for (key, schema) in entries(&form["properties"]) {
@@ -116,11 +119,11 @@ impl<'a> Item<'a> {
                     .iter()
                     .all(|other| other["properties"].get(key).is_some());
                 if is_shared || tag(form).is_none() && (is_started || form["required"][0] == key) {
-                    all.push((key, schema, variants.iter().all(|form| requires(form, key))));
+                    offered.push((key, schema, variants.iter().all(|form| requires(form, key))));
                 }
             }
         }
-        all
+        offered
     }
 }
 
@@ -133,7 +136,7 @@ pub(super) fn alternatives(schema: &'static Value) -> Vec<&'static Value> {
         return alternatives(target);
     }
     match schema["oneOf"].as_array().or(schema["anyOf"].as_array()) {
-        Some(all) => all.iter().flat_map(alternatives).collect(),
+        Some(variants) => variants.iter().flat_map(alternatives).collect(),
         None => vec![schema],
     }
 }
@@ -141,7 +144,7 @@ pub(super) fn alternatives(schema: &'static Value) -> Vec<&'static Value> {
 /// The spellings of a key or option, with the preferred one first.
 pub(super) fn spellings<'a>(canonical: &'a str, schema: &'a Value) -> Vec<&'a str> {
     match schema["spellings"].as_array() {
-        Some(all) => all.iter().filter_map(Value::as_str).collect(),
+        Some(aliases) => aliases.iter().filter_map(Value::as_str).collect(),
         None => vec![canonical],
     }
 }
@@ -152,11 +155,11 @@ fn is_spelled(option: &Value, found: &Value) -> bool {
     };
     spellings(word, option)
         .iter()
-        .any(|own| is_same_term(own, found))
+        .any(|spelling| is_same_term(spelling, found))
 }
 
 fn property(form: &'static Value, name: &str) -> Option<(&'static str, &'static Value)> {
-    entries(&form["properties"]).find(|(key, own)| key_spellings(key, own).contains(&name))
+    entries(&form["properties"]).find(|(key, schema)| key_spellings(key, schema).contains(&name))
 }
 
 /// The spellings of a key. Those that a tag lists belong to its word.
@@ -172,7 +175,7 @@ pub(super) fn key_spellings<'a>(key: &'a str, schema: &'a Value) -> Vec<&'a str>
 }
 
 fn tag(form: &Value) -> Option<(&str, &Value)> {
-    entries(&form["properties"]).find(|(_, own)| own["const"].is_string())
+    entries(&form["properties"]).find(|(_, schema)| schema["const"].is_string())
 }
 
 pub(super) fn description(schema: &Value) -> &str {

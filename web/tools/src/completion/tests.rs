@@ -28,7 +28,7 @@ fn labels(list: &Value) -> Vec<&str> {
     list.as_array()
         .unwrap()
         .iter()
-        .map(|own| own["label"].as_str().unwrap())
+        .map(|completion| completion["label"].as_str().unwrap())
         .collect()
 }
 
@@ -91,11 +91,11 @@ fn a_draft_gets_the_keys_and_values_of_its_variant() {
         let described = at(path);
         let found = labels(&described[list]);
         assert!(
-            offered.split(' ').all(|own| found.contains(&own)),
+            offered.split(' ').all(|label| found.contains(&label)),
             "{path}: {found:?}"
         );
         assert!(
-            !withheld.split(' ').any(|own| found.contains(&own)),
+            !withheld.split(' ').any(|label| found.contains(&label)),
             "{path}: {found:?}"
         );
     }

@@ -1,4 +1,4 @@
-//! The timeline of the calm view: the chart of the headline metric, with the faults and the earlier run.
+//! The timeline of the simple view: the chart of the headline metric, with the faults and the earlier run.
 
 use netsplit_base::summary::{Chart, FaultSpan, Line, Metric, Summary};
 use netsplit_base::unit::Unit;
@@ -18,11 +18,11 @@ fn charted<'a>(
     summary: &'a Summary,
     metrics: &[&'a Metric],
 ) -> Option<(&'a Metric, &'a Chart, &'a Line)> {
-    let mut all = metrics
+    let mut candidates = metrics
         .iter()
         .copied()
         .chain(summary.metric("availability"));
-    all.find_map(|metric| {
+    candidates.find_map(|metric| {
         let (chart, line) = summary.line_of(metric)?;
         line.values
             .iter()
@@ -31,10 +31,10 @@ fn charted<'a>(
     })
 }
 
-/// What the line shows. That is not always its metric: the recovery time has the line of the availability.
+/// The caption of the line. It can differ from the metric: recovery time is plotted as availability.
 fn caption<'a>(metric: &'a Metric, chart: &'a Chart) -> &'a str {
-    let is_own_line = chart.unit == metric.unit && metric.unit != Unit::Count;
-    if is_own_line && chart.lines.len() > 1 {
+    let plots_metric = chart.unit == metric.unit && metric.unit != Unit::Count;
+    if plots_metric && chart.lines.len() > 1 {
         &metric.name
     } else {
         &chart.title
@@ -54,7 +54,7 @@ pub(super) fn draw(state: &Handle) -> Html {
         .reference()
         .filter(|before| before.run != state.runs.shown() && !state.race.is_active())
         .map(|before| before.summary.clone());
-    // The name of one fault fits: the latest that is active at the cursor.
+    // There is room for one label, so name the latest fault that is active at the cursor.
     let faults = runs
         .iter()
         .flat_map(|run| &run.faults)
@@ -68,7 +68,7 @@ pub(super) fn draw(state: &Handle) -> Html {
     let chart = html! {
         <>
             <div class="c-course">
-                <Course runs={runs.clone()} {duration} {earlier} metric={metric.cloned()} />
+                <TimelinePlot runs={runs.clone()} {duration} {earlier} metric={metric.cloned()} />
                 <i class="c-cursor" style={format!("--at:{:.4}", cursor / duration)} />
             </div>
             <div class="c-axis">
@@ -88,17 +88,17 @@ pub(super) fn draw(state: &Handle) -> Html {
 
 /// The faults of all runs, each once.
 fn active_faults(runs: &[Shared<Summary>]) -> Vec<&FaultSpan> {
-    let mut all: Vec<&FaultSpan> = Vec::new();
+    let mut distinct: Vec<&FaultSpan> = Vec::new();
     for fault in runs.iter().flat_map(|run| &run.faults) {
-        if all.len() < MAX_FAULTS && fault.is_ever_active() && !all.contains(&fault) {
-            all.push(fault);
+        if distinct.len() < MAX_FAULTS && fault.is_ever_active() && !distinct.contains(&fault) {
+            distinct.push(fault);
         }
     }
-    all
+    distinct
 }
 
 #[derive(Properties, PartialEq)]
-struct CourseProps {
+struct TimelinePlotProps {
     /// One run, or the runs of a race.
     runs: Vec<Shared<Summary>>,
     duration: f64,
@@ -108,7 +108,7 @@ struct CourseProps {
 
 /// The part of the timeline that does not move.
 #[component]
-fn Course(props: &CourseProps) -> Html {
+fn TimelinePlot(props: &TimelinePlotProps) -> Html {
     let duration = props.duration;
     let lines = props.metric.as_ref().map(|metric| {
         let series = |summary: &Summary| {
@@ -119,10 +119,11 @@ fn Course(props: &CourseProps) -> Html {
             Some(points.filter(|(x, _)| *x <= 1.0).collect::<Series>())
         };
         let series = |run: &Shared<Summary>| series(run).unwrap_or_default();
-        let all: Vec<_> = props.runs.iter().map(series).collect();
+        let run_series: Vec<_> = props.runs.iter().map(series).collect();
         let ghost = props.earlier.as_ref().map(series).unwrap_or_default();
-        let range = Range::over(metric.unit, metric.better, [&all.concat(), &ghost]);
-        all.iter()
+        let range = Range::over(metric.unit, metric.better, [&run_series.concat(), &ghost]);
+        run_series
+            .iter()
             .map(|now| plot::draw(now, &ghost, range))
             .collect::<Html>()
     });

@@ -57,7 +57,7 @@ fn numbers(state: &State, summary: &Summary) -> Html {
             .shown_metrics()
             .iter()
             .take(1)
-            .filter_map(|one| summary.metric(&one.id))
+            .filter_map(|metric| summary.metric(&metric.id))
             .collect(),
     };
     let mut failed = checks(summary);
@@ -74,7 +74,7 @@ fn numbers(state: &State, summary: &Summary) -> Html {
 struct PaneProps {
     index: usize,
     variant: Variant,
-    /// The design and the seed that all share.
+    /// The base design and seed that all variants share.
     shared: (Shared<Design>, u32),
     cursor: f64,
     /// The figure; `None` for the architecture diagram.

@@ -1,4 +1,4 @@
-//! The controls of the calm view, and the curves that a lab brings along.
+//! The controls of the simple view, and a lab's precomputed slider curves.
 
 use js_sys::futures::spawn_local;
 use netsplit_base::summary::Metric;
@@ -31,7 +31,7 @@ struct ControlsProps {
     original: Shared<Design>,
     entries: Shared<Vec<FieldInput>>,
     target: Option<Target>,
-    /// The current curves and their ghosts.
+    /// The current curves, and those before the last gesture.
     curves: [Shared<Vec<Curve>>; 2],
     /// The headline metric.
     metric: Option<Metric>,
@@ -71,7 +71,7 @@ fn Controls(props: &ControlsProps) -> Html {
 #[hook]
 pub(crate) fn use_path_controls(state: &Handle) {
     let paths = state.wanted_paths();
-    let is_due = !paths.is_empty() && state.view.is_calm() && !state.settings.is_dragging();
+    let is_due = !paths.is_empty() && state.view.is_simple() && !state.settings.is_dragging();
     let state = state.clone();
     use_effect_with(
         is_due.then(|| (paths, state.design().clone())),
@@ -101,7 +101,7 @@ pub(crate) fn use_default_curves(state: &Handle) {
         state
             .settings
             .unchanged_lab(&state.runs)
-            .filter(|_| state.view.is_calm() && !state.race.is_active()),
+            .filter(|_| state.view.is_simple() && !state.race.is_active()),
         state.dispatcher(),
     );
     use_effect_with(lab.map(str::to_owned), move |lab| {

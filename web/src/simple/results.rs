@@ -1,4 +1,4 @@
-//! The numbers of the calm view, its sentence, and the outcome of all checks in one line.
+//! The numbers of the simple view, its sentence, and the outcome of all checks in one line.
 
 use netsplit_base::internal::other_notices;
 use netsplit_base::summary::{Holds, Metric, Summary};
@@ -35,8 +35,8 @@ pub(super) fn draw(state: &State) -> Html {
     }
 }
 
-/// The point of the value that a slider has just got, while its run is still on the way.
-fn point_ahead(state: &State) -> Option<&Point> {
+/// The precomputed curve point for a slider's new value, while its run is in flight.
+fn pending_point(state: &State) -> Option<&Point> {
     let (control, text) = if state.edits.is_busy() {
         state.edits.queued_value()?
     } else {
@@ -51,7 +51,7 @@ fn point_ahead(state: &State) -> Option<&Point> {
 
 fn numbers(state: &State, summary: &Summary) -> Html {
     let (metrics, checks) = (state.shown_metrics(), checks(summary));
-    let ahead = point_ahead(state).filter(|point| {
+    let ahead = pending_point(state).filter(|point| {
         metrics
             .iter()
             .all(|metric| point.metric(&metric.id).is_some())
@@ -153,7 +153,7 @@ fn prompt(state: &State) -> Html {
                 .filter(|_| state.outline().cues == state.design().outline.cues);
             let cue = cues
                 .filter(|(at, _)| *at <= state.playback.clip().still)
-                .max_by(|one, other| one.0.total_cmp(&other.0));
+                .max_by(|cue, other_cue| cue.0.total_cmp(&other_cue.0));
             match cue {
                 Some((at, says)) => {
                     html! { <><time>{ Span::from_secs(*at).to_string() }</time>{ " " }{ says }</> }
@@ -172,9 +172,9 @@ pub(super) fn outcome(
     baseline: Option<&Summary>,
     is_open: bool,
 ) -> Html {
-    let (all, before) = (checks(summary), baseline.map(checks).unwrap_or_default());
+    let (current_checks, before) = (checks(summary), baseline.map(checks).unwrap_or_default());
     let notices: Vec<_> = other_notices(summary).collect();
-    let due: Vec<_> = all
+    let due: Vec<_> = current_checks
         .iter()
         .filter(|check| !is_later(state, summary, check))
         .collect();
@@ -182,11 +182,11 @@ pub(super) fn outcome(
     let worst = first(Holds::No)
         .or_else(|| first(Holds::Undecided))
         .or_else(|| due.iter().find(|check| !check.is_plain_pass()));
-    let is_early = due.len() < all.len();
+    let is_early = due.len() < current_checks.len();
     let (class, icon) = match worst.map(|check| check.holds) {
         Some(Holds::No) => ("c-failed", Icon::Bad),
         None if is_early => ("c-later", Icon::Unknown),
-        None if !all.is_empty() => ("c-passed", Icon::Good),
+        None if !current_checks.is_empty() => ("c-passed", Icon::Good),
         None if notices.is_empty() => return Html::default(),
         _ => ("c-inconclusive", Icon::Unknown),
     };
@@ -202,22 +202,22 @@ pub(super) fn outcome(
             (worst.name.as_str(), status)
         }
         None if is_early => ("Checks are decided later", String::new()),
-        None if all.is_empty() => ("No checks", String::new()),
+        None if current_checks.is_empty() => ("No checks", String::new()),
         None => ("All checks", " passed".to_owned()),
     };
     if !notices.is_empty() {
         status.push_str(", see notes");
     }
     let line = |check: &Check<'_>| {
-        let before = before.iter().find(|other| other.name == check.name);
-        let before = before.map(|other| format!(" (A: {})", other.outcome()));
+        let before = before.iter().find(|other_cue| other_cue.name == check.name);
+        let before = before.map(|other_cue| format!(" (A: {})", other_cue.outcome()));
         html! { <li><b>{ format!("{}: {}", check.name, check.outcome()) }{ before }</b>{ check.says }{ warnings(&check.warnings) }</li> }
     };
     html! {
         <details class="c-checks" open={is_open}>
             <summary {class}>{ icon.draw() }<span>{ name }<b>{ status }</b></span></summary>
             <ul tabindex="0" aria-label="Checks and notes">
-                { for all.iter().map(line) }
+                { for current_checks.iter().map(line) }
                 { for notices.iter().map(|notice| html! { <li><b>{ "Note" }</b>{ crate::ui::notice(notice) }</li> }) }
             </ul>
         </details>

@@ -1,4 +1,4 @@
-//! The calm view, in which labs, shared links and embeds open: a step, the figure, two numbers, one sentence, a timeline and about
+//! The simple view, in which labs, shared links and embeds open: a step, the figure, two numbers, one sentence, a timeline and about
 //! three controls.
 
 pub(crate) mod controls;
@@ -13,7 +13,7 @@ use netsplit_session::internal::question;
 use netsplit_session::session::WELCOME;
 use yew::prelude::*;
 
-use crate::evidence::notices::{STALE, preview_notice};
+use crate::evidence::notices::{STALE_RESULTS_NOTICE, preview_notice};
 use crate::lesson::banner;
 use crate::lesson::steps;
 use crate::playback::comparison::Differences;
@@ -21,10 +21,10 @@ use crate::store::{Handle, State};
 use crate::ui::first_paint::PaintStage;
 use crate::ui::shared::Shared;
 
-/// The view below `lead`, which is the step, or what an embed has in its place.
+/// Renders the view below `lead`: the step card, or an embed's header.
 pub(crate) fn draw(state: &Handle, lead: Html, paint_stage: PaintStage) -> Html {
     html! {
-        <main class="calm" aria-busy={state.is_pending().then_some("true")}>
+        <main class="simple" aria-busy={state.is_pending().then_some("true")}>
             { lead }
             <div class="c-card">
                 if !state.race.is_active() { { results::draw(state) } }
@@ -41,7 +41,7 @@ pub(crate) fn draw(state: &Handle, lead: Html, paint_stage: PaintStage) -> Html 
     }
 }
 
-/// The step of the page, with the title above it. A question says what the second half of a lab's title would.
+/// The step card with the lab's title. A question replaces the second half of the title.
 pub(crate) fn step(state: &Handle) -> Html {
     let title = state.outline().title.as_str();
     let is_welcome =
@@ -69,7 +69,7 @@ fn errors(state: &State) -> Html {
         .collect();
     if !lines.is_empty() {
         let heading = match state.runs.summary() {
-            Some(_) => STALE,
+            Some(_) => STALE_RESULTS_NOTICE,
             None => "This scenario is invalid.",
         };
         lines.insert(0, heading.to_owned());
@@ -84,9 +84,13 @@ fn errors(state: &State) -> Html {
         }
     }
     let summaries = state.shown_summaries();
-    lines.extend(summaries.iter().find_map(|one| one.truncated.clone()));
+    lines.extend(
+        summaries
+            .iter()
+            .find_map(|summary| summary.truncated.clone()),
+    );
     for id in state.view.options().tiles.iter().flatten() {
-        let is_known = summaries.iter().any(|one| one.metric(id).is_some());
+        let is_known = summaries.iter().any(|summary| summary.metric(id).is_some());
         if !is_known && !summaries.is_empty() && !state.race.is_pending(&state.settings) {
             lines.push(format!("This run has no metric \"{id}\"."));
         }

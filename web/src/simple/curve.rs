@@ -13,11 +13,11 @@ pub(super) struct Samples<'a> {
     last: u32,
 }
 
-/// A place where a check begins or ceases to fail.
+/// A slider position at which a check starts or stops failing.
 #[derive(PartialEq, Debug)]
-struct Cliff<'a> {
+struct FailureBoundary<'a> {
     check: &'a str,
-    /// The failing position beside it, and its value.
+    /// The position on the failing side of the boundary.
     position: u32,
     text: &'a str,
     /// `from`, `up to` or `at`: the first two only if the check fails at every position beyond.
@@ -30,7 +30,7 @@ impl<'a> Samples<'a> {
     pub(super) fn of(curve: Option<&'a Curve>, kind: Kind, scale: &Scale) -> Self {
         let point = |position| {
             let text = kind.print(scale.value(position));
-            let (text, point) = curve?.points.iter().find(|(own, _)| *own == text)?;
+            let (text, point) = curve?.points.iter().find(|(value, _)| *value == text)?;
             Some((position, text.as_str(), point))
         };
         Self {
@@ -53,8 +53,8 @@ impl<'a> Samples<'a> {
         values.collect()
     }
 
-    fn cliffs(&self) -> Vec<Cliff<'a>> {
-        let mut all = Vec::new();
+    fn failure_boundaries(&self) -> Vec<FailureBoundary<'a>> {
+        let mut boundaries = Vec::new();
         for (index, &(position, text, point)) in self.points.iter().enumerate() {
             let (below, above) = (&self.points[..index], &self.points[index + 1..]);
             for check in &point.failed {
@@ -63,7 +63,7 @@ impl<'a> Samples<'a> {
                     (below.last(), above, "from"),
                     (above.first(), below, "up to"),
                 ];
-                // Beside a position that has not been run, the cliff may be elsewhere.
+                // Next to a position that has not been run, the exact boundary is unknown.
                 let is_edge =
                     |other: &(u32, &str, &Point)| other.0.abs_diff(position) == 1 && !fails(other);
                 for (neighbour, beyond, extent) in sides
@@ -71,20 +71,21 @@ impl<'a> Samples<'a> {
                     .filter(|(neighbour, ..)| neighbour.is_some_and(is_edge))
                 {
                     let is_lasting = !beyond.is_empty() && beyond.iter().all(fails);
-                    all.push(Cliff {
+                    boundaries.push(FailureBoundary {
                         check,
                         position,
                         text,
                         extent: if is_lasting { extent } else { "at" },
-                        is_one_of_several: neighbour.is_some_and(|own| !own.2.failed.is_empty()),
+                        is_one_of_several: neighbour
+                            .is_some_and(|(_, _, point)| !point.failed.is_empty()),
                     });
                 }
             }
         }
-        all
+        boundaries
     }
 
-    /// The stretches of the track on which all checks pass, or one fails. Positions without a result stay neutral.
+    /// Colours the track's segments by whether their checks pass. Positions without a result stay neutral.
     fn track(&self) -> Html {
         let tone = |point: &Point| {
             if point.passes {
@@ -95,17 +96,17 @@ impl<'a> Samples<'a> {
                 "c-fails"
             }
         };
-        let stretches = self
+        let segments = self
             .points
-            .chunk_by(|one, next| one.0 + 1 == next.0 && tone(one.2) == tone(next.2));
-        let stretch = |own: &[(u32, &str, &Point)]| {
+            .chunk_by(|sample, next| sample.0 + 1 == next.0 && tone(sample.2) == tone(next.2));
+        let draw_segment = |segment: &[(u32, &str, &Point)]| {
             let (from, to) = (
-                f64::from(own[0].0) - 0.5,
-                f64::from(own[own.len() - 1].0) + 0.5,
+                f64::from(segment[0].0) - 0.5,
+                f64::from(segment[segment.len() - 1].0) + 0.5,
             );
-            html! { <i class={tone(own[0].2)} style={plot::between(self.x(from), self.x(to))} /> }
+            html! { <i class={tone(segment[0].2)} style={plot::between(self.x(from), self.x(to))} /> }
         };
-        stretches.map(stretch).collect()
+        segments.map(draw_segment).collect()
     }
 
     /// The values at both ends and in the middle, as a sentence.
@@ -131,12 +132,12 @@ impl<'a> Samples<'a> {
     }
 }
 
-/// The note on the cliff nearest to `position`, and its place on the track.
+/// The label of the failure boundary nearest to `position`, and its offset on the track.
 fn note(now: &Samples<'_>, ghost: &Samples<'_>, position: u32) -> Option<(String, Option<f64>)> {
-    let Some(cliff) = now
-        .cliffs()
+    let Some(boundary) = now
+        .failure_boundaries()
         .into_iter()
-        .min_by_key(|cliff| cliff.position.abs_diff(position))
+        .min_by_key(|boundary| boundary.position.abs_diff(position))
     else {
         let always_fails = now.points.len() > now.last as usize
             && now
@@ -145,20 +146,24 @@ fn note(now: &Samples<'_>, ghost: &Samples<'_>, position: u32) -> Option<(String
                 .all(|(.., point)| !point.failed.is_empty());
         return always_fails.then(|| ("Fails at every value".to_owned(), None));
     };
-    let mut before = ghost.cliffs().into_iter();
+    let mut before = ghost.failure_boundaries().into_iter();
     let before = before.find(|other| {
-        other.check == cliff.check && other.extent == cliff.extent && cliff.extent != "at"
+        other.check == boundary.check && other.extent == boundary.extent && boundary.extent != "at"
     });
     let was = before
-        .filter(|other| other.text != cliff.text)
+        .filter(|other| other.text != boundary.text)
         .map_or_else(String::new, |other| format!(" (was {})", other.text));
-    let also = if cliff.is_one_of_several { "also " } else { "" };
+    let also = if boundary.is_one_of_several {
+        "also "
+    } else {
+        ""
+    };
     Some((
         format!(
             "{} {also}fails {} {}{was}",
-            cliff.check, cliff.extent, cliff.text
+            boundary.check, boundary.extent, boundary.text
         ),
-        Some(now.x(cliff.position.into())),
+        Some(now.x(boundary.position.into())),
     ))
 }
 
@@ -171,12 +176,12 @@ pub(super) fn draw(
     is_named: bool,
 ) -> Html {
     let plot = metric.map(|metric| {
-        let (own, earlier) = (now.series(metric), ghost.series(metric));
-        let range = Range::over(metric.unit, metric.better, [&own, &earlier]);
+        let (current, earlier) = (now.series(metric), ghost.series(metric));
+        let range = Range::over(metric.unit, metric.better, [&current, &earlier]);
         html! {
             <>
-                { plot::draw(&own, &earlier, range) }
-                if is_named && !own.is_empty() { <span class="c-legend" aria-hidden="true">{ &metric.name }</span> }
+                { plot::draw(&current, &earlier, range) }
+                if is_named && !current.is_empty() { <span class="c-legend" aria-hidden="true">{ &metric.name }</span> }
                 <span class="unseen">{ now.describe(metric) }</span>
             </>
         }
@@ -221,7 +226,7 @@ mod tests {
         }
     }
 
-    fn noted(now: &str, ghost: &str, position: u32) -> Option<String> {
+    fn note_text(now: &str, ghost: &str, position: u32) -> Option<String> {
         let scale = Scale::new(Kind::Count, (1.0, 5.0), false, None);
         let curves = [now, ghost].map(curve);
         let [now, ghost] = curves
@@ -231,18 +236,18 @@ mod tests {
     }
 
     #[test]
-    fn a_note_claims_only_what_has_been_run() {
+    fn a_failure_note_covers_only_simulated_positions() {
         assert_eq!(
-            noted("..xxx", "...xx", 0).unwrap(),
+            note_text("..xxx", "...xx", 0).unwrap(),
             "SLO fails from 3 (was 4)"
         );
-        assert_eq!(noted("xx...", "", 4).unwrap(), "SLO fails up to 2");
-        assert_eq!(noted(".x.xx", "", 0).unwrap(), "SLO fails at 2");
-        assert_eq!(noted(".x.xx", "", 4).unwrap(), "SLO fails from 4");
-        assert_eq!(noted(".??xx", "", 0), None);
-        assert_eq!(noted("xxxxx", "", 0).unwrap(), "Fails at every value");
+        assert_eq!(note_text("xx...", "", 4).unwrap(), "SLO fails up to 2");
+        assert_eq!(note_text(".x.xx", "", 0).unwrap(), "SLO fails at 2");
+        assert_eq!(note_text(".x.xx", "", 4).unwrap(), "SLO fails from 4");
+        assert_eq!(note_text(".??xx", "", 0), None);
+        assert_eq!(note_text("xxxxx", "", 0).unwrap(), "Fails at every value");
         assert_eq!(
-            [noted("x?x?x", "", 0), noted(".....", "..xxx", 0)],
+            [note_text("x?x?x", "", 0), note_text(".....", "..xxx", 0)],
             [None, None]
         );
     }

@@ -1,4 +1,4 @@
-// The calm view, as a newcomer meets it.
+// The simple view, as a newcomer meets it.
 
 import assert from "node:assert/strict";
 import { deflateRawSync } from "node:zlib";
@@ -167,17 +167,17 @@ export const tests = {
 
   "Explore shows the same run and is remembered, and some links open there": async (world) => {
     const page = await world.open("?lab=start&tab=log");
-    assert.equal(await page.locator(".calm").count(), 0);
+    assert.equal(await page.locator(".simple").count(), 0);
     await page.goto(world.address("?lab=start&tab=charts"));
     await settled(page);
-    assert.equal(await page.locator(".calm").count(), 0);
+    assert.equal(await page.locator(".simple").count(), 0);
     await page.goto(world.address("?lab=start&t=15s"));
     await settled(page);
-    const calm = await metrics(page);
+    const simple = await metrics(page);
     await button(page, "Explore").click();
     await page.locator(".tiles").waitFor();
     const all = await metrics(page);
-    for (const id of ["availability", "p99"]) assert.equal(all[id], calm[id]);
+    for (const id of ["availability", "p99"]) assert.equal(all[id], simple[id]);
     await page.goto(world.address("?lab=quorum"));
     await page.locator(".tiles").waitFor();
   },

@@ -14,7 +14,7 @@ pub(super) type Series = Vec<(f64, f64)>;
 pub(super) struct Range(pub(super) f64, pub(super) f64);
 
 impl Range {
-    /// A range from zero. An availability hangs from 100 % instead, because its failures matter.
+    /// A range that starts at zero. For availability it ends at 100 % instead, so that small drops are visible.
     pub(super) fn over(unit: Unit, better: Better, series: [&Series; 2]) -> Self {
         let values = || series.into_iter().flatten().map(|(_, value)| *value);
         if unit == Unit::Share && better == Better::Higher {
@@ -56,7 +56,7 @@ fn path(series: &Series, range: Range, is_filled: bool) -> String {
     data
 }
 
-/// The current series over its ghost.
+/// Draws the current series over the previous run's series.
 pub(super) fn draw(now: &Series, ghost: &Series, range: Range) -> Html {
     html! {
         <svg class="c-plot" viewBox="0 0 1000 1000" preserveAspectRatio="none" aria-hidden="true">

@@ -1,4 +1,4 @@
-//! The pictures of the calm view. Each is drawn for the box that the layout leaves to it.
+//! The pictures of the simple view. Each is drawn for the box that the layout leaves to it.
 
 use netsplit_base::frame::Frame;
 use netsplit_base::summary::{Chart, Summary};
@@ -125,11 +125,16 @@ pub(super) fn FittedChart(props: &FittedChartProps) -> Html {
         values.any(|value| !value.is_nan())
     };
     let charts: Vec<_> = summary.charts.iter().filter(has_values).collect();
-    let chosen = charts.iter().find(|one| Some(&one.id) == wanted.as_ref());
+    let chosen = charts
+        .iter()
+        .find(|chart| Some(&chart.id) == wanted.as_ref());
     let Some(&shown) = chosen.or(charts.first()) else {
         return html! { <p class="c-chart" ref={node_ref}>{ "This run has no charts." }</p> };
     };
-    let mut others = props.baseline.iter().flat_map(|one| &one.summary.charts);
+    let mut others = props
+        .baseline
+        .iter()
+        .flat_map(|baseline| &baseline.summary.charts);
     let options = ChartOptions {
         width,
         height,
@@ -137,10 +142,12 @@ pub(super) fn FittedChart(props: &FittedChartProps) -> Html {
         duration: summary.duration,
         window: summary.window,
         faults: &summary.faults,
-        baseline: others.find(|one| one.id == shown.id),
+        baseline: others.find(|chart| chart.id == shown.id),
         ..ChartOptions::default()
     };
-    let names = charts.iter().map(|one| (one.id.clone(), one.title.clone()));
+    let names = charts
+        .iter()
+        .map(|chart| (chart.id.clone(), chart.title.clone()));
     html! {
         <div class="c-chart" data-chart={shown.id.clone()}>
             <div class="c-chart-legend">
