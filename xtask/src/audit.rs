@@ -1,4 +1,4 @@
-//! Dependencies, judged by `deny.toml`.
+//! Audits the dependencies against `deny.toml`.
 
 use crate::run::{command, step};
 use crate::{Outcome, setup};

@@ -1,7 +1,7 @@
 //! Builds the site: static files that work under any path.
 
 use crate::run::step;
-use crate::{Outcome, places, setup, size, toolchain};
+use crate::{Outcome, paths, setup, size, toolchain};
 use std::path::Path;
 use std::process::Command;
 
@@ -32,12 +32,12 @@ impl Optimised {
 
 /// Builds the release site into `dist/` and prints its size.
 pub(crate) fn build() -> Outcome {
-    site(Optimised::Everything, &places::dist(), false)?;
+    site(Optimised::Everything, &paths::dist(), false)?;
     println!(
         "\nBuilt dist/: {}\n\
          To preview it, run `python3 -m http.server --bind 127.0.0.1 --directory dist`.\n\
          To publish it, copy dist/ to any static host; see \"Host the site\" in docs/embedding.md.",
-        size::summary(&places::dist())?
+        size::summary(&paths::dist())?
     );
     Ok(())
 }

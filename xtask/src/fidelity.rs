@@ -1,7 +1,7 @@
 //! Compares predictions with real servers on loopback. The cases are in `tests/fidelity`.
 
 use crate::run::{command, step};
-use crate::{Outcome, places, setup};
+use crate::{Outcome, paths, setup};
 
 /// Options of `cargo xtask fidelity`.
 #[derive(clap::Args)]
@@ -26,7 +26,7 @@ pub(crate) fn fidelity(options: &Options) -> Outcome {
     }
     let mut build = command("cargo", ["build", "--package", "netsplit"]);
     step(&mut build, "Does `cargo xtask lint` pass?")?;
-    node.env("NETSPLIT", places::target().join("debug/netsplit"))
+    node.env("NETSPLIT", paths::target().join("debug/netsplit"))
         .args(options.only.iter().map(|only| format!("--only={only}")))
         .args(options.recorded.then_some("--recorded"))
         .args(options.record.then_some("--record"));

@@ -1,7 +1,7 @@
 //! Automatic checks of the code: format, lints, documentation, the rules of the code base.
 
 use crate::run::{check_all, command, step};
-use crate::{Outcome, places, python, scripts, setup, tidy};
+use crate::{Outcome, paths, python, scripts, setup, tidy};
 
 /// Runs every check, even if an earlier one fails.
 pub(crate) fn lint() -> Outcome {
@@ -41,7 +41,7 @@ fn bindgen() -> Outcome {
     let advice = "Fix what is reported above.";
     step(&mut command("cargo", ["fmt", MANIFEST, "--check"]), advice)?;
     let mut clippy = command("cargo", ["clippy", MANIFEST, "--locked", "--target-dir"]);
-    clippy.arg(places::target());
+    clippy.arg(paths::target());
     step(
         clippy.args(["--", "-Dwarnings", "-Dclippy::pedantic"]),
         advice,

@@ -1,4 +1,4 @@
-//! Every chore of the project, as `cargo xtask <verb>`.
+//! The project's development tasks, run as `cargo xtask <task>`.
 
 mod audit;
 mod bench;
@@ -9,7 +9,7 @@ mod fuzz;
 mod lint;
 mod mutants;
 mod package;
-mod places;
+mod paths;
 mod python;
 mod run;
 mod scripts;
@@ -24,19 +24,19 @@ use build::Optimised;
 use clap::{Parser, Subcommand};
 use std::process::ExitCode;
 
-/// Result of a chore; an error is a sentence that says what went wrong and what to do.
+/// The result of a task. An error message states the problem and its fix.
 type Outcome<T = ()> = Result<T, String>;
 
 /// Runs the development tasks.
 #[derive(Parser)]
 #[command(name = "cargo xtask", bin_name = "cargo xtask")]
-struct Line {
+struct Arguments {
     #[command(subcommand)]
-    verb: Verb,
+    task: Task,
 }
 
 #[derive(Subcommand)]
-enum Verb {
+enum Task {
     /// Installs the missing tools.
     Setup,
     /// Builds the page, serves it and rebuilds it as you save.
@@ -95,7 +95,7 @@ enum Verb {
 }
 
 fn main() -> ExitCode {
-    match perform(Line::parse().verb) {
+    match run_task(Arguments::parse().task) {
         Ok(()) => ExitCode::SUCCESS,
         Err(sentence) => {
             eprintln!("error: {sentence}");
@@ -104,33 +104,33 @@ fn main() -> ExitCode {
     }
 }
 
-fn perform(verb: Verb) -> Outcome {
-    match verb {
-        Verb::Setup => setup::everything(),
-        Verb::Serve {
+fn run_task(task: Task) -> Outcome {
+    match task {
+        Task::Setup => setup::everything(),
+        Task::Serve {
             port, dev: true, ..
         } => serve::serve(port, Optimised::Nothing),
-        Verb::Serve {
+        Task::Serve {
             port,
             release: true,
             ..
         } => serve::serve(port, Optimised::Everything),
-        Verb::Serve { port, .. } => serve::serve(port, Optimised::Engine),
-        Verb::Build => build::build(),
-        Verb::Test(options) => test::test(&options),
-        Verb::Lint => lint::lint(),
-        Verb::Tidy => tidy::tidy(),
-        Verb::Fuzz { target, seconds } => fuzz::fuzz(target, seconds),
-        Verb::Mutants {
+        Task::Serve { port, .. } => serve::serve(port, Optimised::Engine),
+        Task::Build => build::build(),
+        Task::Test(options) => test::test(&options),
+        Task::Lint => lint::lint(),
+        Task::Tidy => tidy::tidy(),
+        Task::Fuzz { target, seconds } => fuzz::fuzz(target, seconds),
+        Task::Mutants {
             wanted,
             named: true,
             ..
         } => mutants::named(&wanted),
-        Verb::Mutants { wanted, shard, .. } => mutants::mutants(&wanted, shard.as_deref()),
-        Verb::Audit => audit::audit(),
-        Verb::Package => package::package(),
-        Verb::FreezeApi { release } => freeze_api::freeze_api(&release),
-        Verb::Bench(options) => bench::bench(&options),
-        Verb::Fidelity(options) => fidelity::fidelity(&options),
+        Task::Mutants { wanted, shard, .. } => mutants::mutants(&wanted, shard.as_deref()),
+        Task::Audit => audit::audit(),
+        Task::Package => package::package(),
+        Task::FreezeApi { release } => freeze_api::freeze_api(&release),
+        Task::Bench(options) => bench::bench(&options),
+        Task::Fidelity(options) => fidelity::fidelity(&options),
     }
 }

@@ -1,7 +1,7 @@
 //! Packages the libraries and the CLI, and checks that an installed CLI works outside the checkout.
 
-use crate::run::{command, printed, run, step};
-use crate::{Outcome, places, python};
+use crate::run::{command, run, stdout_of, step};
+use crate::{Outcome, paths, python};
 use serde_json::Value;
 use std::path::{Path, PathBuf};
 use std::process::{self, Command};
@@ -41,7 +41,7 @@ pub(crate) fn package() -> Outcome {
 
 /// The digest of the lab on seed 1, from [`DIGESTS`].
 fn recorded_digest() -> Outcome<String> {
-    let text = fs::read_to_string(places::root().join(DIGESTS))
+    let text = fs::read_to_string(paths::root().join(DIGESTS))
         .map_err(|cause| format!("cannot read {DIGESTS}: {cause}"))?;
     let prefix = format!("{LAB} 1 ");
     let digest = text.lines().find_map(|line| line.strip_prefix(&prefix));
@@ -52,7 +52,7 @@ fn recorded_digest() -> Outcome<String> {
 
 fn publishable() -> Outcome<Vec<Package>> {
     let arguments = ["metadata", "--no-deps", "--format-version", "1"];
-    let metadata: Value = printed(&mut command("cargo", arguments))
+    let metadata: Value = stdout_of(&mut command("cargo", arguments))
         .and_then(|text| serde_json::from_str(&text).ok())
         .ok_or("`cargo metadata --no-deps` failed: run it to see why")?;
     let members = metadata["packages"].as_array().into_iter().flatten();
@@ -128,7 +128,7 @@ fn install_from_git(packages: &[Package], scratch: &Path, url: &str) -> Outcome<
 /// Commits the working tree to a new bare repository. Its path is fixed because Cargo caches a clone of each URL.
 fn snapshot() -> Outcome<PathBuf> {
     const ADVICE: &str = "Check that git can write to the target folder.";
-    let repository = places::target().join("package-snapshot.git");
+    let repository = paths::target().join("package-snapshot.git");
     if repository.exists() {
         remove(&repository)?;
     }

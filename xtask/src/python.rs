@@ -1,7 +1,7 @@
 //! Lints, tests, packages and measures the Python package.
 
 use crate::run::{command, run, step};
-use crate::{Outcome, places, setup};
+use crate::{Outcome, paths, setup};
 use std::env::consts::{DLL_PREFIX, DLL_SUFFIX, EXE_SUFFIX};
 use std::fs;
 use std::io;
@@ -32,8 +32,8 @@ pub(crate) fn test() -> Outcome {
     // `--tests` selects the features of the native tests, so the libraries are not compiled again.
     let mut build = command("cargo", ["build", "--workspace", "--lib", "--tests"]);
     step(&mut build, "Does `cargo xtask test native` pass?")?;
-    let debug = places::target().join("debug");
-    let path = places::target().join("python");
+    let debug = paths::target().join("debug");
+    let path = paths::target().join("python");
     assemble(&debug, &path.join("netsplit"))
         .map_err(|cause| format!("cannot copy the package to {}: {cause}", path.display()))?;
     pytest(&mut tool(&python, "pytest"), &path, &debug)
@@ -45,7 +45,7 @@ fn assemble(build: &Path, package: &Path) -> io::Result<()> {
         fs::remove_dir_all(package)?;
     }
     fs::create_dir_all(package)?;
-    for entry in fs::read_dir(places::root().join(FOLDER).join("python/netsplit"))? {
+    for entry in fs::read_dir(paths::root().join(FOLDER).join("python/netsplit"))? {
         let entry = entry?;
         if entry.file_type()?.is_file() {
             fs::copy(entry.path(), package.join(entry.file_name()))?;
@@ -101,7 +101,7 @@ pub(crate) fn package(scratch: &Path, url: &str, unoptimised: &[String]) -> Outc
                  assert 'start 1 ' + netsplit.run('start')['digest'] in open(sys.argv[1]).read()";
     let mut lab = Command::new(&bare);
     lab.args(["-I", "-c", check])
-        .arg(places::root().join("tests/suites/digests.txt"));
+        .arg(paths::root().join("tests/suites/digests.txt"));
     step(
         lab.current_dir(scratch),
         "The installed package does not reproduce the lab.",
@@ -111,7 +111,7 @@ pub(crate) fn package(scratch: &Path, url: &str, unoptimised: &[String]) -> Outc
 /// Builds the release wheel, and compares a sweep on Dask with the same sweep by `cli`.
 pub(crate) fn bench(cli: &Path) -> Outcome {
     let python = setup::for_python()?;
-    let folder = places::target().join("python-bench");
+    let folder = paths::target().join("python-bench");
     let wheel = build_wheel(&python, &[], &folder, &folder.join("wheels"))?;
     let path = folder.join("installed");
     step(
@@ -168,6 +168,6 @@ fn pytest(pytest: &mut Command, path: &Path, binaries: &Path) -> Outcome {
 fn tool(python: &Path, module: &str) -> Command {
     let mut tool = Command::new(python);
     tool.args(["-m", module])
-        .current_dir(places::root().join(FOLDER));
+        .current_dir(paths::root().join(FOLDER));
     tool
 }

@@ -1,6 +1,6 @@
 //! Runs commands; a failure says what to do.
 
-use crate::{Outcome, places};
+use crate::{Outcome, paths};
 use std::process::{Child, Command, Output, Stdio};
 use std::thread::sleep;
 use std::time::Duration;
@@ -8,7 +8,7 @@ use std::time::Duration;
 /// A command that runs in the root of the checkout.
 pub(crate) fn command<const N: usize>(program: &str, arguments: [&str; N]) -> Command {
     let mut command = Command::new(program);
-    command.args(arguments).current_dir(places::root());
+    command.args(arguments).current_dir(paths::root());
     command
 }
 
@@ -16,14 +16,14 @@ pub(crate) fn command<const N: usize>(program: &str, arguments: [&str; N]) -> Co
 pub(crate) fn run(command: &mut Command, advice: &str) -> Outcome {
     let status = command
         .status()
-        .map_err(|cause| unstartable(command, &cause))?;
+        .map_err(|cause| spawn_error(command, &cause))?;
     if status.success() {
         return Ok(());
     }
     Err(format!("`{}` failed. {advice}", line(command)))
 }
 
-/// The same, with the command as a heading and its duration as a footer.
+/// Like [`run`], and prints the command before and its duration after.
 #[expect(clippy::disallowed_types, reason = "a build takes real time")]
 pub(crate) fn step(command: &mut Command, advice: &str) -> Outcome {
     println!("\n== {}", line(command));
@@ -47,7 +47,7 @@ pub(crate) fn check_all(checks: impl ExactSizeIterator<Item = Outcome>) -> Outco
 }
 
 /// Standard output of a command, if it starts and succeeds.
-pub(crate) fn printed(command: &mut Command) -> Option<String> {
+pub(crate) fn stdout_of(command: &mut Command) -> Option<String> {
     let Output { status, stdout, .. } = command
         .stderr(Stdio::null())
         .stdin(Stdio::null())
@@ -59,22 +59,22 @@ pub(crate) fn printed(command: &mut Command) -> Option<String> {
 
 /// True if a command succeeds within a time limit, at which it is killed.
 pub(crate) fn succeeds_within(command: &mut Command, limit: Duration) -> bool {
-    const PAUSE: Duration = Duration::from_millis(100);
+    const POLL_INTERVAL: Duration = Duration::from_millis(100);
     let Ok(mut child) = command.stdin(Stdio::null()).spawn() else {
         return false;
     };
-    for _ in 0..limit.as_millis() / PAUSE.as_millis() {
+    for _ in 0..limit.as_millis() / POLL_INTERVAL.as_millis() {
         if let Ok(Some(status)) = child.try_wait() {
             return status.success();
         }
-        sleep(PAUSE);
+        sleep(POLL_INTERVAL);
     }
-    end(&mut child);
+    kill_child(&mut child);
     false
 }
 
-fn end(child: &mut Child) {
-    // An error means that it has ended by itself meanwhile, which is fine.
+fn kill_child(child: &mut Child) {
+    // An error means that the process has already exited.
     let _ = child.kill();
     let _ = child.wait();
 }
@@ -86,7 +86,7 @@ fn line(command: &Command) -> String {
     words.join(" ")
 }
 
-fn unstartable(command: &Command, cause: &std::io::Error) -> String {
+fn spawn_error(command: &Command, cause: &std::io::Error) -> String {
     let program = command.get_program().to_string_lossy();
     format!(
         "`{program}` does not start ({cause}): is it installed? `cargo xtask setup` installs what is missing"
@@ -115,14 +115,14 @@ mod tests {
     }
 
     #[test]
-    fn a_program_that_is_not_there_is_a_sentence() {
+    fn a_missing_program_gives_a_readable_error() {
         let sentence = run(&mut command("no-such-program", []), "").unwrap_err();
         assert!(sentence.contains("cargo xtask setup"), "{sentence}");
     }
 
     #[test]
-    fn what_a_command_prints_comes_without_the_line_end() {
-        let text = printed(&mut command("cargo", ["--version"])).expect("cargo runs");
+    fn captured_output_has_no_trailing_newline() {
+        let text = stdout_of(&mut command("cargo", ["--version"])).expect("cargo runs");
         assert!(text.starts_with("cargo ") && !text.ends_with('\n'));
     }
 }

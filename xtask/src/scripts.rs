@@ -1,7 +1,7 @@
 //! Lints JavaScript with `ESLint`, and type-checks it with `tsc` outside the tests.
 
-use crate::run::{command, printed, step};
-use crate::{Outcome, places};
+use crate::run::{command, stdout_of, step};
+use crate::{Outcome, paths};
 use std::process::Command;
 
 /// Files that are neither linted nor type-checked, one a line.
@@ -60,7 +60,7 @@ fn tsc(arguments: &[&str], sources: &[String]) -> Outcome {
 
 fn tool(script: &str) -> Command {
     let mut node = command("node", []);
-    node.arg(places::e2e().join("node_modules").join(script));
+    node.arg(paths::e2e().join("node_modules").join(script));
     node
 }
 
@@ -70,9 +70,9 @@ fn scripts() -> Outcome<Vec<String>> {
         "git",
         ["ls-files", "--cached", "--others", "--exclude-standard"],
     );
-    let all = printed(git.args(["*.js", "*.mjs"]))
+    let files = stdout_of(git.args(["*.js", "*.mjs"]))
         .ok_or("expected a Git checkout, but `git ls-files` failed")?;
-    Ok(without_exempt(&all))
+    Ok(without_exempt(&files))
 }
 
 fn without_exempt(files: &str) -> Vec<String> {

@@ -14,8 +14,8 @@ struct File {
     first: bool,
 }
 
-/// Most bytes of the first painting as they travel: the page of a lab, its style sheets and `boot.js`.
-const PAINT: usize = 45_000;
+/// The budget of the first paint in compressed bytes: a lab's page, its style sheets and `boot.js`.
+const FIRST_PAINT_BUDGET: usize = 45_000;
 
 /// The size of the site, of the files that the home page names, and of the heaviest first paint.
 pub(crate) fn summary(site: &Path) -> Outcome<String> {
@@ -26,13 +26,17 @@ pub(crate) fn summary(site: &Path) -> Outcome<String> {
 pub(crate) fn within_budget(site: &Path) -> Outcome {
     let files = all(site)?;
     for page in files.iter().filter(|file| file.is_lab()) {
-        let painted = painted(&files, page);
-        allowed(&format!("what {} paints first", page.name), painted, PAINT)?;
+        let first_paint_bytes = first_paint_bytes(&files, page);
+        check_budget(
+            &format!("what {} paints first", page.name),
+            first_paint_bytes,
+            FIRST_PAINT_BUDGET,
+        )?;
     }
     Ok(())
 }
 
-fn allowed(what: &str, weight: usize, budget: usize) -> Outcome {
+fn check_budget(what: &str, weight: usize, budget: usize) -> Outcome {
     if weight <= budget {
         return Ok(());
     }
@@ -42,21 +46,23 @@ fn allowed(what: &str, weight: usize, budget: usize) -> Outcome {
     ))
 }
 
-/// The sum over a page and the files that it paints with.
-fn painted(files: &[File], page: &File) -> usize {
-    let with = files.iter().filter(|file| file.first && file.paints());
+/// The compressed size of a page and the files that block its first paint.
+fn first_paint_bytes(files: &[File], page: &File) -> usize {
+    let with = files
+        .iter()
+        .filter(|file| file.first && file.blocks_first_paint());
     page.gzip + with.map(|file| file.gzip).sum::<usize>()
 }
 
 impl File {
-    /// True for a page that tells and draws a lab.
+    /// True for a pre-rendered lab page.
     fn is_lab(&self) -> bool {
-        let own = self.name.strip_prefix("labs/");
-        self.name == "index.html" || own.is_some_and(|own| own.ends_with("/index.html"))
+        let lab_path = self.name.strip_prefix("labs/");
+        self.name == "index.html" || lab_path.is_some_and(|path| path.ends_with("/index.html"))
     }
 
-    /// True for a file that the first painting waits for.
-    fn paints(&self) -> bool {
+    /// True for a file that blocks the first paint.
+    fn blocks_first_paint(&self) -> bool {
         Path::new(&self.name)
             .extension()
             .is_some_and(|extension| extension == "css")
@@ -93,7 +99,7 @@ fn measure(site: &Path, path: &Path, page: &str) -> Outcome<File> {
         .to_string_lossy()
         .replace('\\', "/");
     let gzip = miniz_oxide::deflate::compress_to_vec(&bytes, 9).len() + GZIP_FRAME;
-    let first = opens_with(&name, page);
+    let first = is_loaded_by_page(&name, page);
     Ok(File {
         name,
         raw: bytes.len(),
@@ -103,7 +109,7 @@ fn measure(site: &Path, path: &Path, page: &str) -> Outcome<File> {
 }
 
 /// True if opening the page loads a file: the page itself, files that it names, and the worker script.
-fn opens_with(name: &str, page: &str) -> bool {
+fn is_loaded_by_page(name: &str, page: &str) -> bool {
     name == "index.html" || name == "worker-boot.js" || page.contains(&format!("\"./{name}\""))
 }
 
@@ -119,7 +125,7 @@ fn render(files: &[File]) -> String {
         .map(|file| file.gzip)
         .sum();
     let pages = files.iter().filter(|file| file.is_lab());
-    let paint = pages.map(|page| painted(files, page)).max();
+    let paint = pages.map(|page| first_paint_bytes(files, page)).max();
     format!(
         "{} files, {:.1} MB. With gzip, the page and its engine are {:.2} MB, and a first paint needs at most {} kB.",
         files.len(),
@@ -134,17 +140,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_first_page_is_what_it_names_and_the_worker() {
+    fn the_initial_load_is_the_page_its_assets_and_the_worker() {
         let page = r#"<script src="./boot.js"></script><a href="./embed.html">"#;
         let loaded = ["index.html", "boot.js", "worker-boot.js"];
-        assert!(loaded.into_iter().all(|name| opens_with(name, page)));
-        assert!(!opens_with("labs/raft.html", page));
+        assert!(loaded.into_iter().all(|name| is_loaded_by_page(name, page)));
+        assert!(!is_loaded_by_page("labs/raft.html", page));
     }
 
     #[test]
     fn a_file_past_its_budget_is_refused() {
-        assert_eq!(allowed("it", 5, 5), Ok(()));
-        let sentence = allowed("it", 6, 5).unwrap_err();
+        assert_eq!(check_budget("it", 5, 5), Ok(()));
+        let sentence = check_budget("it", 6, 5).unwrap_err();
         assert!(
             sentence.starts_with("it weighs 6 bytes, allowed are 5: "),
             "{sentence}"

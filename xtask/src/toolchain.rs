@@ -1,7 +1,7 @@
 //! Toolchain that compiles for WebAssembly: the default one if it can, else that of Debian.
 
-use crate::run::printed;
-use crate::{Outcome, places, setup};
+use crate::run::stdout_of;
+use crate::{Outcome, paths, setup};
 use std::env;
 use std::ffi::{OsStr, OsString};
 use std::fs;
@@ -44,12 +44,12 @@ impl Toolchain {
     /// Folder of the standard library for WebAssembly, present or not.
     pub(crate) fn wasm_library(self) -> Option<PathBuf> {
         let mut rustc = self.command("rustc");
-        printed(rustc.args(["--print", "target-libdir", "--target", WASM])).map(PathBuf::from)
+        stdout_of(rustc.args(["--print", "target-libdir", "--target", WASM])).map(PathBuf::from)
     }
 
     /// The version of the compiler.
     pub(crate) fn version(self) -> Option<String> {
-        printed(self.command("rustc").arg("--version"))
+        stdout_of(self.command("rustc").arg("--version"))
     }
 
     /// True if it can compile for WebAssembly, with a library of its own version.
@@ -58,11 +58,11 @@ impl Toolchain {
             return false;
         };
         let stamp = fs::read_to_string(library.join(STAMP)).ok();
-        holds_std(&library) && (stamp.is_none() || stamp == self.version())
+        contains_std(&library) && (stamp.is_none() || stamp == self.version())
     }
 }
 
-fn holds_std(library: &Path) -> bool {
+fn contains_std(library: &Path) -> bool {
     let Ok(files) = fs::read_dir(library) else {
         return false;
     };
@@ -90,11 +90,11 @@ pub(crate) fn page_command(program: &str) -> Outcome<Command> {
     Ok(command)
 }
 
-/// Compiler flags for the page. A panic names its place, and places in libraries are in Cargo's home folder: with a fixed
+/// Compiler flags for the page. Panic messages contain source paths, and those of libraries are in Cargo's home folder: with a fixed
 /// name for that, the same sources give the same program everywhere. Symbols name the types of generic functions, which sorts similar
 /// code together and so helps gzip. `None` if the folder cannot be found.
 fn page_flags() -> Option<OsString> {
-    let folder = places::cargo()?;
+    let folder = paths::cargo()?;
     let mut renamed = OsString::from("--remap-path-prefix=");
     renamed.push(folder);
     renamed.push("=cargo");
@@ -111,8 +111,8 @@ fn path_with_tools() -> Outcome<OsString> {
     env::join_paths(dirs).map_err(|cause| format!("the search path cannot be extended: {cause}"))
 }
 
-/// Name of this state of the sources, so that a browser never pairs a page with the worker of another build.
+/// An id of the current sources, so that a browser never pairs a page with the worker of another build.
 fn build_id() -> String {
     let mut git = crate::run::command("git", ["describe", "--always", "--dirty", "--abbrev=12"]);
-    printed(git.current_dir(places::root())).unwrap_or_else(|| env!("CARGO_PKG_VERSION").into())
+    stdout_of(git.current_dir(paths::root())).unwrap_or_else(|| env!("CARGO_PKG_VERSION").into())
 }

@@ -1,7 +1,7 @@
 //! Instruction counts of the CLI under Callgrind. Unlike times, they do not depend on the machine's load.
 
 use crate::run::command;
-use crate::{Outcome, places};
+use crate::{Outcome, paths};
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::{env, fs, process};
@@ -23,7 +23,7 @@ type Counts = BTreeMap<String, u64>;
 
 /// Prints each count beside the baseline, and replaces the baseline if `save` is set.
 pub(super) fn print_counts(cli: &Path, save: bool) -> Outcome {
-    let file = places::root().join(BASELINE);
+    let file = paths::root().join(BASELINE);
     let baseline = read(&file).map_err(|cause| format!("{BASELINE} cannot be read: {cause}"))?;
     println!("\n| command | instructions | baseline | ratio |\n|---|---|---|---|");
     let mut counts = Counts::new();
@@ -106,7 +106,7 @@ mod tests {
 
     #[test]
     fn the_baseline_has_exactly_the_measured_commands() {
-        let baseline = read(&places::root().join(BASELINE)).unwrap();
+        let baseline = read(&paths::root().join(BASELINE)).unwrap();
         assert!(baseline.keys().all(|case| CASES.contains(&case.as_str())));
         assert_eq!(baseline.len(), CASES.len());
     }

@@ -6,7 +6,7 @@ mod sweep;
 
 use crate::run::{command, step};
 use crate::test::in_browser;
-use crate::{Outcome, build, places, python, setup};
+use crate::{Outcome, build, paths, python, setup};
 use clap::ValueEnum;
 use std::env::consts::EXE_SUFFIX;
 use std::path::{self, PathBuf};
@@ -79,15 +79,16 @@ impl Options {
         }
         let mut build = command("cargo", ["build", "--release", "--package", "netsplit"]);
         step(&mut build, "Does `cargo xtask lint` pass?")?;
-        Ok(places::target().join(format!("release/netsplit{EXE_SUFFIX}")))
+        Ok(paths::target().join(format!("release/netsplit{EXE_SUFFIX}")))
     }
 }
 
 /// Runs the selected benchmarks.
 pub(crate) fn bench(options: &Options) -> Outcome {
     options.check()?;
-    let all = Part::value_variants().iter().copied();
-    all.filter(|part| options.selects(*part))
+    let parts = Part::value_variants().iter().copied();
+    parts
+        .filter(|part| options.selects(*part))
         .try_for_each(|part| match part {
             Part::Instructions => count_instructions(options),
             Part::Sweep => sweep::print_speed_up(&options.cli()?),
@@ -143,6 +144,6 @@ fn page() -> Outcome {
     build::build()?;
     let mut node = command("node", ["tests/e2e/bench.mjs"]);
     node.env("CHROME", &browser)
-        .env("NETSPLIT_DIST", places::dist());
+        .env("NETSPLIT_DIST", paths::dist());
     step(&mut node, "Does `cargo xtask test e2e` pass?")
 }

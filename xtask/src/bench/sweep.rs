@@ -20,10 +20,10 @@ pub(super) fn print_speed_up(cli: &Path) -> Outcome {
     println!("\n== netsplit {SWEEP}\n\n| one job | two jobs | speed-up |\n|---|---|---|");
     let mut ratios = [0.0; PAIRS];
     for ratio in &mut ratios {
-        let on = |jobs| seconds(cli, &format!("{SWEEP} --jobs {jobs}"), jobs);
-        let (one, two) = (on("1")?, on("2")?);
-        *ratio = one / two;
-        println!("| {one:.2} s | {two:.2} s | {ratio:.2} |");
+        let time_with_jobs = |jobs| seconds(cli, &format!("{SWEEP} --jobs {jobs}"), jobs);
+        let (serial, parallel) = (time_with_jobs("1")?, time_with_jobs("2")?);
+        *ratio = serial / parallel;
+        println!("| {serial:.2} s | {parallel:.2} s | {ratio:.2} |");
     }
     ratios.sort_by(f64::total_cmp);
     let [min, .., max] = ratios;
@@ -38,7 +38,7 @@ pub(super) fn seconds(cli: &Path, arguments: &str, jobs: &str) -> Outcome<f64> {
     command
         .args(arguments.split(' '))
         .env("RAYON_NUM_THREADS", jobs)
-        .current_dir(crate::places::root());
+        .current_dir(crate::paths::root());
     let start = std::time::Instant::now();
     run(command.stdout(Stdio::null()), "See the message above.")?;
     Ok(start.elapsed().as_secs_f64())

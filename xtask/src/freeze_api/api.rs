@@ -151,7 +151,7 @@ impl Api {
         globbed.retain(|(name, id)| {
             !members
                 .iter()
-                .any(|own| own.0 == *name && is_function(own.1) == is_function(*id))
+                .any(|member| member.0 == *name && is_function(member.1) == is_function(*id))
         });
         members.extend(globbed);
         members.sort();
@@ -163,7 +163,7 @@ impl Api {
     pub(super) fn name(&self, id: Id) -> Option<&str> {
         let path = self.paths.get(&id)?.first()?;
         let name = last_segment(path);
-        let is_unique = self.types.get(name).is_some_and(|all| *all == [id])
+        let is_unique = self.types.get(name).is_some_and(|ids| *ids == [id])
             && !PRELUDE.map(last_segment).contains(&name);
         Some(if is_unique { name } else { path })
     }

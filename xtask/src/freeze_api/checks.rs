@@ -65,8 +65,8 @@ fn of_module(scope: &Scope<'_>, id: Id) -> Vec<String> {
         paths.join(", "),
         api.exports[&id].join(", ")
     )];
-    let values = api.paths.iter().filter_map(|(member, own)| {
-        let (module, name) = own[0].rsplit_once("::")?;
+    let values = api.paths.iter().filter_map(|(member, member_paths)| {
+        let (module, name) = member_paths[0].rsplit_once("::")?;
         paths.iter().find(|path| *path == module)?;
         value(Scope::new(api, member.0), name, api.item(*member))
     });
@@ -149,7 +149,7 @@ fn pattern(mut scope: Scope<'_>, name: &str, item: &Value) -> Option<String> {
     }
     let variants = scope.api.items(scope.crate_index, &inner["variants"]);
     let variants: Vec<_> = variants
-        .map(|one| identifier(&one["name"]) + &fields(&mut scope, one))
+        .map(|enum_variant| identifier(&enum_variant["name"]) + &fields(&mut scope, enum_variant))
         .collect();
     let wildcard = if is_non_exhaustive(item) { " _" } else { "" };
     Some(format!(

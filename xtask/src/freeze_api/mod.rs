@@ -7,7 +7,7 @@ mod checks;
 mod syntax;
 
 use crate::run::{command, step};
-use crate::{Outcome, places};
+use crate::{Outcome, paths};
 use api::Api;
 use std::fs;
 use std::path::Path;
@@ -54,7 +54,7 @@ pub(crate) fn freeze_api(release: &str) -> Outcome {
         "api_{}",
         release.replace(|c: char| !c.is_ascii_alphanumeric(), "_")
     );
-    let consumer = places::root().join("tests/consumer/tests/consumer");
+    let consumer = paths::root().join("tests/consumer/tests/consumer");
     let folder = consumer.join(&module);
     fs::create_dir(&folder).map_err(|cause| {
         format!(
@@ -94,7 +94,7 @@ fn documentation() -> Outcome<Vec<serde_json::Value>> {
         .env("RUSTDOCFLAGS", RUSTDOC_FLAGS);
     step(&mut doc, "Does `cargo xtask lint` pass?")?;
     let read = |name| {
-        let file = places::target().join(format!("doc/{name}.json"));
+        let file = paths::target().join(format!("doc/{name}.json"));
         let bytes = fs::read(&file).map_err(|cause| format!("{}: {cause}", file.display()))?;
         serde_json::from_slice(&bytes).map_err(|cause| format!("{}: {cause}", file.display()))
     };

@@ -36,7 +36,7 @@ pub(super) fn enclosed(open: &str, items: &[String], close: &str) -> String {
 
 /// The `for<'a>` of a higher-ranked bound.
 fn binder(bound: &Value) -> String {
-    let names = list(&bound["generic_params"]).map(|one| text(&one["name"]).to_owned());
+    let names = list(&bound["generic_params"]).map(|parameter| text(&parameter["name"]).to_owned());
     enclosed("for<", &names.collect::<Vec<_>>(), "> ")
 }
 
@@ -124,14 +124,14 @@ impl<'a> Scope<'a> {
             ("generic" | "primitive", name) => text(name).to_owned(),
             ("tuple", types) => match &self.types(list(types))[..] {
                 [only] => format!("({only},)"),
-                all => format!("({})", all.join(", ")),
+                elements => format!("({})", elements.join(", ")),
             },
             ("slice", element) => format!("[{}]", self.ty(element)),
             ("array", array) => format!("[{}; {}]", self.ty(&array["type"]), text(&array["len"])),
             ("borrowed_ref", reference) => self.reference(reference),
             ("dyn_trait", object) => {
                 let mut bounds: Vec<_> = list(&object["traits"])
-                    .map(|one| self.trait_bound(one))
+                    .map(|bound| self.trait_bound(bound))
                     .collect();
                 bounds.extend(object["lifetime"].as_str().map(str::to_owned));
                 format!("(dyn {})", bounds.join(" + "))

@@ -1,4 +1,4 @@
-//! Scope of the changes: areas of the core, or files in them.
+//! The scope of mutation testing: areas of the core, or files in them.
 
 use crate::Outcome;
 use std::path::Path;
@@ -12,7 +12,7 @@ pub(super) struct Area {
     folder: &'static str,
 }
 
-/// Code that could run in production, or that judges: machines, policies, verdicts. A folder comes before its parent, and
+/// The mutated code: state machines, policies and checkers. A folder comes before its parent, and
 /// a file in both belongs to the first.
 static AREAS: [Area; 10] = [
     Area::new("machines", "replication"),
@@ -48,7 +48,7 @@ impl Area {
         self.folder.replace('/', "::") + separator
     }
 
-    /// The options that add its tests, if they are no unit tests.
+    /// The Cargo options that select the area's integration tests, if any.
     pub(super) fn test_binary(&self) -> &'static [&'static str] {
         match self.member {
             "scenario" => &[
@@ -59,12 +59,12 @@ impl Area {
         }
     }
 
-    /// Its name as part of a path.
+    /// The area's name, usable as a folder name.
     pub(super) fn name(&self) -> String {
         self.folder.replace('/', "-")
     }
 
-    fn holds(&self, path: &str) -> bool {
+    fn contains_path(&self, path: &str) -> bool {
         path.strip_prefix(self.folder)
             .is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
     }
@@ -77,12 +77,11 @@ impl Area {
     }
 }
 
-/// Part that is processed in one pass.
+/// The files that are mutated together.
 #[derive(PartialEq, Debug)]
 pub(super) struct Part {
-    /// Its area.
     pub(super) area: &'static Area,
-    /// Pattern of its files.
+    /// A glob that matches the files.
     pub(super) files: String,
 }
 
@@ -91,7 +90,7 @@ impl Part {
     pub(super) fn selection(&self) -> Vec<String> {
         let mut options = vec!["--file".to_string(), self.files.clone()];
         for inner in AREAS.iter().filter(|area| *area != self.area) {
-            if self.area.holds(inner.folder) {
+            if self.area.contains_path(inner.folder) {
                 options.extend(["--exclude".to_string(), inner.part().files]);
             }
         }
@@ -99,7 +98,7 @@ impl Part {
     }
 }
 
-/// The parts named by a person, by name or by path; all areas if there are none.
+/// Resolves area names or paths from the command line. The default is all areas.
 pub(super) fn parts(wanted: &[String]) -> Outcome<Vec<Part>> {
     if wanted.is_empty() {
         return Ok(AREAS.iter().map(Area::part).collect());
@@ -113,23 +112,23 @@ fn found(wanted: &str) -> Outcome<Vec<Part>> {
     let relative = |area: &Area| {
         wanted
             .strip_prefix(&area.sources())
-            .filter(|path| area.holds(path))
+            .filter(|path| area.contains_path(path))
     };
     let path = AREAS.iter().find_map(relative).unwrap_or(wanted);
     let path = path.trim_end_matches('/');
     if let Some(outer) = AREAS.iter().find(|area| area.folder == path) {
-        let areas = AREAS.iter().filter(|area| outer.holds(area.folder));
+        let areas = AREAS.iter().filter(|area| outer.contains_path(area.folder));
         return Ok(areas.map(Area::part).collect());
     }
-    let area = AREAS.iter().find(|area| area.holds(path));
-    let area = area.ok_or_else(|| refusal(wanted))?;
+    let area = AREAS.iter().find(|area| area.contains_path(path));
+    let area = area.ok_or_else(|| unknown_area_error(wanted))?;
     let is_file = Path::new(path).extension().is_some();
     let below = if is_file { "" } else { "/**/*.rs" };
     let files = format!("{}{path}{below}", area.sources());
     Ok(vec![Part { area, files }])
 }
 
-fn refusal(wanted: &str) -> String {
+fn unknown_area_error(wanted: &str) -> String {
     let folders: Vec<&str> = AREAS.iter().map(|area| area.folder).collect();
     format!(
         "`{wanted}` is neither one of {} nor lies in one of them",
@@ -174,7 +173,7 @@ mod tests {
     #[test]
     fn every_area_is_a_folder_of_its_package() {
         for area in &AREAS {
-            let sources = crate::places::root().join(area.sources());
+            let sources = crate::paths::root().join(area.sources());
             assert!(sources.join(area.folder).is_dir(), "{area:?}");
             let manifest = std::fs::read_to_string(sources.with_file_name("Cargo.toml"));
             let name = format!("name = \"{}\"", area.package());
@@ -183,7 +182,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_is_looked_at_twice() {
+    fn nested_areas_are_not_mutated_twice() {
         let parts = found("verdicts").expect("it is an area");
         let options: Vec<_> = parts
             .iter()
@@ -195,7 +194,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_machine_and_no_checker_is_refused() {
+    fn a_path_outside_every_area_is_rejected() {
         let refused = found("core/engine/src/kernel").unwrap_err();
         assert!(refused.starts_with("`core/engine/src/kernel` is neither one of replication, "));
     }

@@ -8,8 +8,8 @@ use std::path::Path;
 /// Numbers of mutants by result.
 #[derive(Clone, Copy, Default, PartialEq, Debug)]
 pub(super) struct Counts {
-    /// Mutants for which a test failed, or never ended.
-    noticed: f64,
+    /// Mutants for which a test failed or timed out.
+    caught: f64,
     /// Mutants for which all tests passed.
     missed: f64,
     /// Mutants that do not compile, which say nothing about tests.
@@ -33,39 +33,39 @@ impl Counts {
     fn of(outcomes: &Value) -> Self {
         let count = |name: &str| outcomes[name].as_f64().unwrap_or(0.0);
         Self {
-            noticed: count("caught") + count("timeout"),
+            caught: count("caught") + count("timeout"),
             missed: count("missed"),
             unviable: count("unviable"),
         }
     }
 
-    /// Sum with the counts of other mutants.
+    /// Adds two sets of counts.
     pub(super) fn and(self, others: &Self) -> Self {
         Self {
-            noticed: self.noticed + others.noticed,
+            caught: self.caught + others.caught,
             missed: self.missed + others.missed,
             unviable: self.unviable + others.unviable,
         }
     }
 
-    /// Counts after further tests of the missed mutants, which missed this many of them.
+    /// The counts after a second pass, in which `missed` mutants still survived.
     pub(super) fn after(self, missed: usize) -> Self {
         let missed = missed as f64;
-        let noticed = self.noticed + self.missed - missed;
+        let caught = self.caught + self.missed - missed;
         Self {
-            noticed,
+            caught,
             missed,
             ..self
         }
     }
 
-    /// Share of noticed mutants among those that compile.
-    pub(super) fn share(&self) -> f64 {
-        let viable = self.noticed + self.missed;
+    /// The mutation score: the ratio of caught mutants among those that compile.
+    pub(super) fn score(&self) -> f64 {
+        let viable = self.caught + self.missed;
         if viable == 0.0 {
             1.0
         } else {
-            self.noticed / viable
+            self.caught / viable
         }
     }
 
@@ -73,10 +73,10 @@ impl Counts {
     pub(super) fn sentence(&self) -> String {
         format!(
             "{} noticed, {} missed, {} do not compile: {:.1} %",
-            self.noticed,
+            self.caught,
             self.missed,
             self.unviable,
-            self.share() * 100.0
+            self.score() * 100.0
         )
     }
 }
@@ -87,20 +87,20 @@ mod tests {
     use serde_json::json;
 
     const FIRST: Counts = Counts {
-        noticed: 8.0,
+        caught: 8.0,
         missed: 2.0,
         unviable: 10.0,
     };
 
     #[test]
-    fn a_mutant_that_never_ends_was_noticed() {
+    fn a_timed_out_mutant_counts_as_caught() {
         let outcomes =
             json!({ "total_mutants": 20, "caught": 7, "timeout": 1, "missed": 2, "unviable": 10 });
         assert_eq!(Counts::of(&outcomes), FIRST);
     }
 
     #[test]
-    fn what_a_second_look_at_the_missed_notices_is_no_longer_missed() {
+    fn mutants_caught_in_the_second_pass_are_not_missed() {
         assert_eq!(
             FIRST.after(1).sentence(),
             "9 noticed, 1 missed, 10 do not compile: 90.0 %"
@@ -108,7 +108,7 @@ mod tests {
     }
 
     #[test]
-    fn where_nothing_compiles_nothing_is_missed() {
-        assert_eq!(Counts::default().share(), 1.0);
+    fn the_score_is_full_without_viable_mutants() {
+        assert_eq!(Counts::default().score(), 1.0);
     }
 }

@@ -1,13 +1,13 @@
-//! Tests of the tests: machines and checkers get small changes, one at a time, and a test should notice each.
+//! Mutation testing of the state machines and checkers.
 
 mod area;
 mod counts;
-mod ground;
 mod named;
+mod workspace_copy;
 
 use crate::run::command;
 use crate::test::WITH_SLOW_TESTS;
-use crate::{Outcome, places, setup};
+use crate::{Outcome, paths, setup};
 use area::Part;
 use counts::Counts;
 pub(crate) use named::named;
@@ -15,24 +15,24 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-/// Minimum timeout for the tests of one mutant, in seconds: some mutants loop for ever, and a slow machine must not take
-/// others for such.
+/// Minimum timeout for the tests of one mutant, in seconds. Some mutants loop for ever, but a slow test must not be
+/// mistaken for an endless loop.
 const TIMEOUT: &str = "30";
 
 /// Options for short compile times: only unit tests are compiled, and a changed function is not inlined elsewhere.
-const QUICK: [&str; 3] = [
+const FAST_BUILD_OPTIONS: [&str; 3] = [
     "--cargo-arg=--lib",
     "--cargo-arg=--config=profile.dev.debug=false",
     "--cargo-arg=--config=profile.dev.lto=\"off\"",
 ];
 
-/// Tests that take seconds because they enumerate every case: mutants that other tests notice need not wait for them.
-const SLOW: &str = "::exhaustive::";
+/// Selects the slow exhaustive tests, which the first pass skips.
+const SLOW_TEST_FILTER: &str = "::exhaustive::";
 
-/// Minimum share of mutants that tests notice.
-const NOTICED: f64 = 0.85;
+/// The minimum ratio of mutants that the tests must catch.
+const MIN_MUTATION_SCORE: f64 = 0.85;
 
-/// Tests the tests of some areas or files of the core, or of all machines and checkers; with a shard such as `0/4`,
+/// Runs mutation tests on some areas or files of the core, or on all machines and checkers; with a shard such as `0/4`,
 /// only every fourth mutant of each.
 ///
 /// The quick tests of their own area notice most mutants, so these run first, compiling only the area's crate;
@@ -40,34 +40,34 @@ const NOTICED: f64 = 0.85;
 pub(crate) fn mutants(wanted: &[String], shard: Option<&str>) -> Outcome {
     let parts = area::parts(wanted)?;
     let program = setup::for_mutants()?;
-    let mut all = Counts::default();
+    let mut total = Counts::default();
     for part in &parts {
         let counts = test(part, &program, shard)?;
         println!("\n{}: {}", part.files, counts.sentence());
-        all = all.and(&counts);
+        total = total.and(&counts);
     }
-    println!("\nTogether: {}", all.sentence());
-    if all.share() < NOTICED {
+    println!("\nTogether: {}", total.sentence());
+    if total.score() < MIN_MUTATION_SCORE {
         return Err(format!(
             "tests notice fewer than {:.0} % of the mutants: add tests for those listed as missed",
-            NOTICED * 100.0
+            MIN_MUTATION_SCORE * 100.0
         ));
     }
     Ok(())
 }
 
 fn test(part: &Part, program: &Path, shard: Option<&str>) -> Outcome<Counts> {
-    let base = places::target().join("mutants");
-    let ground = ground::whole(&base)?;
+    let base = paths::target().join("mutants");
+    let workspace_root = workspace_copy::with_unit_tests(&base)?;
     let sample = shard.map(|shard| ["--sharding", "round-robin", "--shard", shard]);
-    let own = part.area.tests();
+    let area_tests = part.area.tests();
     let quick = Pass {
         name: "quick",
         // Optimising a crate that large at each change takes longer than the area's own tests.
         level: u8::from(part.area.package() != "netsplit-scenario"),
-        ground: &ground,
-        which: sample.into_iter().flatten().map(String::from).collect(),
-        tests: &[&own, "--", "--skip", SLOW],
+        workspace_root: &workspace_root,
+        selection_options: sample.into_iter().flatten().map(String::from).collect(),
+        tests: &[&area_tests, "--", "--skip", SLOW_TEST_FILTER],
     };
     let output = quick.run(part, program)?;
     let first = Counts::read(&output.join("outcomes.json"))?;
@@ -78,9 +78,13 @@ fn test(part: &Part, program: &Path, shard: Option<&str>) -> Outcome<Counts> {
     let thorough = Pass {
         name: "thorough",
         level: 1,
-        ground: &ground,
+        workspace_root: &workspace_root,
         // Unlike `--test-workspace`, this also widens the baseline run, from which the timeout is derived.
-        which: [only(&missed_first), vec!["--cargo-arg=--workspace".into()]].concat(),
+        selection_options: [
+            name_filters(&missed_first),
+            vec!["--cargo-arg=--workspace".into()],
+        ]
+        .concat(),
         tests: &[["--"].as_slice(), WITH_SLOW_TESTS.as_slice()].concat(),
     };
     let output = thorough.run(part, program)?;
@@ -90,15 +94,15 @@ fn test(part: &Part, program: &Path, shard: Option<&str>) -> Outcome<Counts> {
     Ok(first.after(left.count()))
 }
 
-/// Pass over the mutants of a part, with a selection of tests.
+/// One run of cargo-mutants with a selection of tests.
 struct Pass<'a> {
     /// Folder of its results.
     name: &'a str,
-    ground: &'a Path,
+    workspace_root: &'a Path,
     /// Optimisation level of the core.
     level: u8,
     /// Options that select mutants and the packages to test.
-    which: Vec<String>,
+    selection_options: Vec<String>,
     /// Arguments that select tests; none selects all.
     tests: &'a [&'a str],
 }
@@ -107,7 +111,7 @@ impl Pass<'_> {
     /// Tries the mutants. Returns the folder of the results.
     fn run(&self, part: &Part, program: &Path) -> Outcome<PathBuf> {
         println!("\n== {}, tests: {}", part.files, self.tests.join(" "));
-        let output = self.ground.join(self.name).join(part.area.name());
+        let output = self.workspace_root.join(self.name).join(part.area.name());
         fs::create_dir_all(&output)
             .map_err(|cause| format!("{} cannot be written: {cause}", output.display()))?;
         let status = self
@@ -115,11 +119,11 @@ impl Pass<'_> {
             .status()
             .map_err(|cause| format!("cargo-mutants does not start ({cause})"))?;
         match status.code() {
-            // All noticed; some missed; some timed out.
+            // The exit codes for: all caught, some missed, some timed out.
             Some(0 | 2 | 3) => Ok(output.join("mutants.out")),
             Some(_) | None => Err(format!(
                 "`cargo mutants` failed in {}: fix the problem that it reports above",
-                self.ground.display()
+                self.workspace_root.display()
             )),
         }
     }
@@ -127,14 +131,18 @@ impl Pass<'_> {
     fn command(&self, part: &Part, program: &Path, output: &Path) -> Command {
         let mut cargo = command(&program.to_string_lossy(), ["mutants", "--in-place"]);
         cargo
-            .current_dir(self.ground)
+            .current_dir(self.workspace_root)
             .env_remove("CARGO_TARGET_DIR");
-        cargo.args(["--package", &part.area.package()]).args(QUICK);
+        cargo
+            .args(["--package", &part.area.package()])
+            .args(FAST_BUILD_OPTIONS);
         cargo.args(part.area.test_binary());
-        cargo.args(ground::opt_level(self.level).map(|option| format!("--cargo-arg={option}")));
+        cargo.args(
+            workspace_copy::opt_level(self.level).map(|option| format!("--cargo-arg={option}")),
+        );
         cargo.args(["--minimum-test-timeout", TIMEOUT]);
         cargo.arg("--output").arg(output);
-        cargo.args(part.selection()).args(&self.which);
+        cargo.args(part.selection()).args(&self.selection_options);
         cargo.arg("--").args(self.tests);
         cargo
     }
@@ -148,13 +156,15 @@ fn missed(file: &Path) -> Outcome<Vec<String>> {
 }
 
 /// The options that select mutants by name.
-fn only(names: &[String]) -> Vec<String> {
-    let options = names.iter().map(|name| ["--re".to_string(), exactly(name)]);
+fn name_filters(names: &[String]) -> Vec<String> {
+    let options = names
+        .iter()
+        .map(|name| ["--re".to_string(), exact_regex(name)]);
     options.flatten().collect()
 }
 
 /// A pattern that matches exactly this text.
-fn exactly(text: &str) -> String {
+fn exact_regex(text: &str) -> String {
     let mut pattern = String::from("^");
     for char in text.chars() {
         // Not every character may be escaped: `\<` is the beginning of a word.
@@ -171,9 +181,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_name_is_matched_as_it_stands() {
+    fn mutant_names_are_escaped_in_the_regex() {
         assert_eq!(
-            exactly("a.rs:7:1: replace + with * in Pool<T>::arrive"),
+            exact_regex("a.rs:7:1: replace + with * in Pool<T>::arrive"),
             r"^a\.rs:7:1: replace \+ with \* in Pool<T>::arrive$"
         );
     }

@@ -5,7 +5,7 @@ use crate::Outcome;
 use crate::run::run;
 use std::sync::OnceLock;
 
-/// Installs packages; `what` describes them in the sentence of a failure.
+/// Installs packages. `what` names them in an error message.
 pub(crate) fn install(packages: &[&str], what: &str) -> Outcome {
     // A fresh machine has no package lists.
     static REFRESHED: OnceLock<Outcome> = OnceLock::new();

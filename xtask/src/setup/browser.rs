@@ -1,7 +1,7 @@
 //! Browser of the tests, and its driver.
 
 use super::apt;
-use crate::{Outcome, places};
+use crate::{Outcome, paths};
 use std::env;
 use std::path::PathBuf;
 
@@ -53,9 +53,9 @@ pub(crate) fn install_lightest() -> Outcome<PathBuf> {
     const SHELL: &str = "chromium-headless-shell";
     let installed = || {
         apt::install(&[SHELL], "Chrome or Chromium (or set CHROME to its path)")?;
-        places::on_path(SHELL).ok_or_else(|| format!("{SHELL} is not on PATH: set CHROME"))
+        paths::on_path(SHELL).ok_or_else(|| format!("{SHELL} is not on PATH: set CHROME"))
     };
-    let found = named_by("CHROME").or_else(|| places::on_path(SHELL));
+    let found = path_from_env("CHROME").or_else(|| paths::on_path(SHELL));
     found.or_else(chrome).map_or_else(installed, Ok)
 }
 
@@ -69,7 +69,7 @@ fn chrome() -> Option<PathBuf> {
     let mut files = roots
         .chain(["/".into()])
         .flat_map(|root| INSTALLED.map(|file| root.join(file)));
-    let on_path = PROGRAMS.into_iter().find_map(places::on_path);
+    let on_path = PROGRAMS.into_iter().find_map(paths::on_path);
     on_path.or_else(|| files.find(|file| file.is_file()))
 }
 
@@ -84,18 +84,18 @@ pub(crate) fn install_firefox() -> Outcome<PathBuf> {
 
 fn firefox() -> Option<PathBuf> {
     let known = ["firefox", "firefox-esr"];
-    named_by("FIREFOX").or_else(|| known.into_iter().find_map(places::on_path))
+    path_from_env("FIREFOX").or_else(|| known.into_iter().find_map(paths::on_path))
 }
 
 fn present() -> Option<Browser> {
-    let program = named_by("CHROME").or_else(chrome)?;
-    let driver = named_by("CHROMEDRIVER")
+    let program = path_from_env("CHROME").or_else(chrome)?;
+    let driver = path_from_env("CHROMEDRIVER")
         .or_else(hosted_driver)
-        .or_else(|| places::on_path("chromedriver"))?;
+        .or_else(|| paths::on_path("chromedriver"))?;
     Some(Browser { program, driver })
 }
 
-fn named_by(variable: &str) -> Option<PathBuf> {
+fn path_from_env(variable: &str) -> Option<PathBuf> {
     env::var_os(variable)
         .map(PathBuf::from)
         .filter(|file| file.is_file())

@@ -1,10 +1,10 @@
-//! Tools from the crates registry in the cache, each with a pinned version: as published or packaged where that can be had, else
+//! Installs pinned versions of Cargo tools into the cache. A prebuilt binary is preferred; otherwise the tool is
 //! compiled.
 
 use super::conda;
-use super::published::Release;
+use super::prebuilt::Release;
 use crate::run::{command, run};
-use crate::{Outcome, places};
+use crate::{Outcome, paths};
 use std::fs;
 use std::path::PathBuf;
 
@@ -19,7 +19,7 @@ pub(crate) struct CargoTool {
     minutes: u32,
     published: Option<Release>,
     /// True if conda-forge has a package of this name and version.
-    packaged: bool,
+    is_on_conda_forge: bool,
 }
 
 /// The bundler. Newer versions need a newer Rust than the project does.
@@ -53,7 +53,7 @@ pub(crate) const TRUNK: CargoTool = CargoTool {
             ),
         ],
     }),
-    packaged: true,
+    is_on_conda_forge: true,
 };
 
 /// The glue between Rust and the browser, and the runner of browser tests. Its version must be exactly that of the
@@ -96,10 +96,10 @@ pub(crate) const WASM_BINDGEN: CargoTool = CargoTool {
             ),
         ],
     }),
-    packaged: false,
+    is_on_conda_forge: false,
 };
 
-/// The same command without the test runner.
+/// The `wasm-bindgen` command without its test runner.
 pub(crate) const BINDGEN_ONLY: CargoTool = CargoTool {
     name: "wasm-bindgen-only",
     package: "netsplit-bindgen",
@@ -126,7 +126,7 @@ pub(crate) const MUTANTS: CargoTool = CargoTool {
     options: &["--locked"],
     minutes: 3,
     published: None,
-    packaged: false,
+    is_on_conda_forge: false,
 };
 
 /// Looks for dependencies with known vulnerabilities, or with a licence or source that is not accepted.
@@ -138,19 +138,19 @@ pub(crate) const DENY: CargoTool = CargoTool {
     options: &["--locked"],
     minutes: 8,
     published: None,
-    packaged: false,
+    is_on_conda_forge: false,
 };
 
 impl CargoTool {
     /// Path of the program, which is installed if it is missing.
-    pub(crate) fn ready(&self) -> Outcome<PathBuf> {
+    pub(crate) fn ensure_installed(&self) -> Outcome<PathBuf> {
         self.install()?;
         Ok(self.folder()?.join(self.program))
     }
 
     /// Folder of the installed program.
     pub(crate) fn folder(&self) -> Outcome<PathBuf> {
-        Ok(places::tool(self.name, self.version)?.join("bin"))
+        Ok(paths::tool(self.name, self.version)?.join("bin"))
     }
 
     fn is_installed(&self) -> Outcome<bool> {
@@ -175,7 +175,8 @@ impl CargoTool {
                 return Ok(true);
             }
         }
-        Ok(self.packaged && conda::install(package, version, &places::tool(self.name, version)?))
+        Ok(self.is_on_conda_forge
+            && conda::install(package, version, &paths::tool(self.name, version)?))
     }
 
     fn compile(&self) -> Outcome {
@@ -186,12 +187,12 @@ impl CargoTool {
             ..
         } = self;
         println!("compiling {package} {version}, about {minutes} minutes, once");
-        let scratch = places::cache()?.join("build").join(self.name);
+        let scratch = paths::cache()?.join("build").join(self.name);
         let mut cargo = command("cargo", ["install", package, "--version", version]);
         cargo.args(self.options);
         cargo
             .arg("--root")
-            .arg(places::tool(self.name, self.version)?);
+            .arg(paths::tool(self.name, self.version)?);
         cargo.arg("--target-dir").arg(&scratch);
         // These tools run for seconds, so full optimisation would cost more time than it saves.
         cargo.env("CARGO_PROFILE_RELEASE_OPT_LEVEL", "1");
@@ -211,11 +212,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_tool_has_the_version_of_the_crate() {
+    fn the_bindgen_cli_and_crate_versions_match() {
         let workspace = include_str!("../../../Cargo.toml");
         assert!(workspace.contains(&format!("wasm-bindgen = \"={}\"", WASM_BINDGEN.version)));
-        let own = include_str!("../../bindgen/Cargo.toml");
-        assert_eq!(own.matches(WASM_BINDGEN.version).count(), 2);
+        let bindgen_manifest = include_str!("../../bindgen/Cargo.toml");
+        assert_eq!(bindgen_manifest.matches(WASM_BINDGEN.version).count(), 2);
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! Programs from conda-forge, where micromamba is installed: a package has the program and whatever it needs.
+//! Installs programs from conda-forge, if micromamba is available.
 
 use super::has;
 use crate::run::{command, succeeds_within};
@@ -6,10 +6,10 @@ use std::fs;
 use std::path::Path;
 use std::time::Duration;
 
-/// Timeout of a download with the list of all packages.
-const DOWNLOAD: Duration = Duration::from_secs(180);
+/// The download timeout, which includes fetching the package index.
+const DOWNLOAD_TIMEOUT: Duration = Duration::from_secs(180);
 
-/// Puts a package into a folder, with its programs in `bin`. False if that cannot be; then the folder holds nothing of it.
+/// Installs a package into a folder, with its programs in `bin`. On failure, removes the folder and returns false.
 pub(super) fn install(package: &str, version: &str, folder: &Path) -> bool {
     if !has("micromamba") {
         return false;
@@ -18,9 +18,9 @@ pub(super) fn install(package: &str, version: &str, folder: &Path) -> bool {
     create.args(["--override-channels", "--channel", "conda-forge"]);
     create.arg("--prefix").arg(folder);
     create.arg(format!("{package}={version}"));
-    let installed = succeeds_within(&mut create, DOWNLOAD);
+    let installed = succeeds_within(&mut create, DOWNLOAD_TIMEOUT);
     if !installed {
-        // What is left over would be taken for an installed tool.
+        // A partial install would be mistaken for a complete tool.
         let _ = fs::remove_dir_all(folder);
     }
     installed

@@ -1,7 +1,7 @@
 //! The site generators whose recipes the end-to-end tests follow.
 
 use super::{conda, has, npm, venv};
-use crate::{Outcome, places};
+use crate::{Outcome, paths};
 use std::path::PathBuf;
 
 const FOLDER: &str = "tests/e2e/generators";
@@ -17,7 +17,7 @@ pub(crate) fn for_generators(full: bool) -> Outcome<Vec<PathBuf>> {
         for (name, version) in PACKAGED {
             folders.push(from_conda(name, version)?);
         }
-        let package = places::root().join(FOLDER);
+        let package = paths::root().join(FOLDER);
         folders.push(package.join("node_modules/.bin"));
         npm::install_locked(package, "Docusaurus, VitePress and Astro")?;
     }
@@ -31,7 +31,7 @@ fn from_pip(name: &str) -> Outcome<PathBuf> {
 
 /// Without micromamba, the tests use the program on the search path.
 pub(super) fn from_conda(name: &str, version: &str) -> Outcome<PathBuf> {
-    let prefix = places::tool(name, version)?;
+    let prefix = paths::tool(name, version)?;
     let folder = prefix.join("bin");
     if folder.join(name).exists() || conda::install(name, version, &prefix) || has(name) {
         return Ok(folder);

@@ -1,4 +1,4 @@
-//! Installation of what is missing: idempotent, and quick if nothing is.
+//! Installs missing tools. Every step is idempotent, and quick if its tool is present.
 
 mod apt;
 mod browser;
@@ -6,8 +6,8 @@ mod cargo_tools;
 mod conda;
 mod generators;
 mod npm;
+mod prebuilt;
 mod prerequisites;
-mod published;
 mod root;
 mod venv;
 mod wasm_std;
@@ -16,7 +16,7 @@ pub(crate) use browser::{Browser, FLAGS};
 pub(crate) use generators::for_generators;
 pub(crate) use venv::{for_python, python_of};
 
-use crate::{Outcome, places};
+use crate::{Outcome, paths};
 use std::path::PathBuf;
 
 /// Requirements of `serve` and of `.ci/run`.
@@ -74,7 +74,7 @@ pub(crate) fn for_lint() -> Outcome {
 
 /// The servers that predictions are compared with.
 pub(crate) fn for_fidelity() -> Outcome {
-    npm::install_locked(places::fidelity(), "the traced services")?;
+    npm::install_locked(paths::fidelity(), "the traced services")?;
     if !(has("nft") && has("ip"))
         && let Err(problem) = apt::install(&["nftables", "iproute2"], "nftables or iproute2")
     {
@@ -99,7 +99,7 @@ pub(crate) fn consul() -> Option<PathBuf> {
     installed
         .exists()
         .then_some(installed)
-        .or_else(|| places::on_path("consul"))
+        .or_else(|| paths::on_path("consul"))
 }
 
 /// Valgrind, which counts instructions.
@@ -112,12 +112,12 @@ pub(crate) fn for_instructions() -> Outcome {
 
 /// Path of cargo-mutants.
 pub(crate) fn for_mutants() -> Outcome<PathBuf> {
-    cargo_tools::MUTANTS.ready()
+    cargo_tools::MUTANTS.ensure_installed()
 }
 
 /// Path of cargo-deny.
 pub(crate) fn for_audit() -> Outcome<PathBuf> {
-    cargo_tools::DENY.ready()
+    cargo_tools::DENY.ensure_installed()
 }
 
 /// Folders of the pinned tools, to be put first on the search path.
@@ -137,5 +137,5 @@ pub(crate) fn tool_folders() -> Outcome<Vec<PathBuf>> {
 
 /// True if a program is on the search path.
 fn has(program: &str) -> bool {
-    places::on_path(program).is_some()
+    paths::on_path(program).is_some()
 }

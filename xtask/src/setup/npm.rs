@@ -2,7 +2,7 @@
 
 use super::prerequisites;
 use crate::run::{command, run};
-use crate::{Outcome, places};
+use crate::{Outcome, paths};
 use std::fs;
 use std::path::PathBuf;
 
@@ -17,7 +17,7 @@ pub(crate) fn install_wasm_opt() -> Outcome {
         return Ok(());
     }
     println!("installing wasm-opt {BINARYEN}, a few seconds, once");
-    let folder = places::tool("binaryen", BINARYEN)?;
+    let folder = paths::tool("binaryen", BINARYEN)?;
     fs::create_dir_all(&folder)
         .map_err(|cause| format!("{} cannot be made: {cause}", folder.display()))?;
     let package = format!("binaryen@{BINARYEN}");
@@ -36,19 +36,19 @@ pub(crate) fn install_wasm_opt() -> Outcome {
 
 /// Folder of the installed optimiser.
 pub(crate) fn wasm_opt_folder() -> Outcome<PathBuf> {
-    Ok(places::tool("binaryen", BINARYEN)?
+    Ok(paths::tool("binaryen", BINARYEN)?
         .join("node_modules")
         .join(".bin"))
 }
 
 /// Installs the text editor and its bundler.
 pub(crate) fn install_page() -> Outcome {
-    install_locked(places::root().join("web"), "the page")
+    install_locked(paths::root().join("web"), "the page")
 }
 
 /// Installs the packages of the end-to-end tests.
 pub(crate) fn install_end_to_end() -> Outcome {
-    install_locked(places::e2e(), "the end-to-end tests")
+    install_locked(paths::e2e(), "the end-to-end tests")
 }
 
 /// Installs the packages of a folder by its lock file, if they are missing.
@@ -68,7 +68,7 @@ pub(crate) fn install_locked(folder: PathBuf, purpose: &str) -> Outcome {
 
 fn npm(arguments: &[&str], folder: PathBuf) -> Outcome {
     prerequisites::for_npm()?;
-    let program = places::on_path("npm").unwrap_or_default();
+    let program = paths::on_path("npm").unwrap_or_default();
     let mut npm = command(&program.to_string_lossy(), []);
     npm.args(arguments).args(QUIET).current_dir(folder);
     run(&mut npm, "Is the npm registry reachable?")

@@ -2,11 +2,11 @@
 
 use super::has;
 use crate::Outcome;
-use crate::run::{command, printed};
+use crate::run::{command, stdout_of};
 use crate::toolchain::{self, WASM};
 
 /// The oldest supported major version of Node.
-const NODE: u32 = 20;
+const MIN_NODE_VERSION: u32 = 20;
 
 /// Checks what building the page needs. The error names everything that is missing.
 pub(super) fn for_page() -> Outcome {
@@ -20,7 +20,7 @@ pub(super) fn for_npm() -> Outcome {
 }
 
 fn node_version() -> Option<String> {
-    printed(&mut command("node", ["--version"]))
+    stdout_of(&mut command("node", ["--version"]))
 }
 
 fn missing(has_wasm: bool, node: Option<&str>, has_npm: bool) -> Vec<String> {
@@ -31,9 +31,9 @@ fn missing(has_wasm: bool, node: Option<&str>, has_npm: bool) -> Vec<String> {
         ));
     }
     let major = node.and_then(|version| version.strip_prefix('v')?.split('.').next()?.parse().ok());
-    if major < Some(NODE) {
+    if major < Some(MIN_NODE_VERSION) {
         missing.push(format!(
-            "Node {NODE} or newer; found {}. Install it from https://nodejs.org/en/download",
+            "Node {MIN_NODE_VERSION} or newer; found {}. Install it from https://nodejs.org/en/download",
             node.unwrap_or("none")
         ));
     }

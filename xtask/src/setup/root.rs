@@ -2,7 +2,7 @@
 
 use super::has;
 use crate::Outcome;
-use crate::run::{command, printed};
+use crate::run::{command, stdout_of};
 use std::env;
 use std::io::{self, IsTerminal};
 use std::process::Command;
@@ -26,7 +26,7 @@ impl Root {
 
 /// Obtains permission for some commands. The error lists them, for the user to run.
 pub(super) fn obtain(reason: &str, commands: &[String]) -> Outcome<Root> {
-    if printed(&mut command("id", ["-u"])).is_some_and(|id| id == "0") {
+    if stdout_of(&mut command("id", ["-u"])).is_some_and(|id| id == "0") {
         return Ok(Root::User);
     }
     let request = format!(

@@ -1,8 +1,8 @@
 //! Python virtual environments in the cache, each with the pinned tools of a requirements file.
 
 use super::{apt, has};
-use crate::run::{command, printed, run};
-use crate::{Outcome, places};
+use crate::run::{command, run, stdout_of};
+use crate::{Outcome, paths};
 use sha2::{Digest, Sha256};
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -18,15 +18,15 @@ pub(crate) fn for_python() -> Outcome<PathBuf> {
 
 /// Creates an environment if it is missing, and returns its interpreter.
 pub(super) fn install(name: &str, requirements: &str) -> Outcome<PathBuf> {
-    let wanted = fs::read(places::root().join(requirements))
+    let wanted = fs::read(paths::root().join(requirements))
         .map_err(|cause| format!("cannot read {requirements}: {cause}"))?;
     let hash = format!("{:x}", Sha256::digest(&wanted));
-    let folder = places::tool(name, &hash[..12])?;
+    let folder = paths::tool(name, &hash[..12])?;
     let (python, stamp) = (python_of(&folder), folder.join("installed.txt"));
     if stamp.exists() && python.exists() {
         return Ok(python);
     }
-    if !has(PYTHON) || printed(&mut command(PYTHON, ["-c", "import ensurepip"])).is_none() {
+    if !has(PYTHON) || stdout_of(&mut command(PYTHON, ["-c", "import ensurepip"])).is_none() {
         apt::install(&["python3-venv"], "Python 3.11 or later with venv")?;
     }
     println!("installing the packages of {requirements}, about a minute, once");

@@ -4,9 +4,9 @@
 //! sources of its library, from which the library for WebAssembly compiles in about a minute.
 
 use super::{apt, has, root};
-use crate::run::{command, printed, run, succeeds_within};
+use crate::run::{command, run, stdout_of, succeeds_within};
 use crate::toolchain::{STAMP, Toolchain, WASM, present};
-use crate::{Outcome, places};
+use crate::{Outcome, paths};
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -15,7 +15,7 @@ use std::time::Duration;
 const DEBIAN_RUST: [&str; 4] = ["rustc-web", "cargo-web", "rust-web-src", "rust-web-llvm"];
 
 /// Timeout of the download: long enough for 30 MB over a slow line, short enough where packets are dropped silently.
-const DOWNLOAD: Duration = Duration::from_secs(180);
+const DOWNLOAD_TIMEOUT: Duration = Duration::from_secs(180);
 
 /// Installs a Rust that compiles for WebAssembly, if there is none.
 pub(crate) fn install() -> Outcome {
@@ -39,8 +39,10 @@ pub(crate) fn install() -> Outcome {
 
 fn added_by_rustup() -> bool {
     println!("adding {WASM} to the Rust toolchain, once");
-    succeeds_within(&mut command("rustup", ["target", "add", WASM]), DOWNLOAD)
-        && present().is_some()
+    succeeds_within(
+        &mut command("rustup", ["target", "add", WASM]),
+        DOWNLOAD_TIMEOUT,
+    ) && present().is_some()
 }
 
 fn install_debian_rust() -> Outcome {
@@ -56,7 +58,7 @@ fn install_debian_rust() -> Outcome {
 /// The package of the linker has the version of the LLVM that the compiler uses.
 fn linker() -> Outcome<String> {
     let version =
-        printed(&mut command("/usr/bin/rustc", ["--version", "--verbose"])).unwrap_or_default();
+        stdout_of(&mut command("/usr/bin/rustc", ["--version", "--verbose"])).unwrap_or_default();
     let major = llvm_major(&version).ok_or("Debian's rustc does not say which LLVM it uses")?;
     Ok(format!("lld-{major}"))
 }
@@ -70,7 +72,7 @@ fn llvm_major(version: &str) -> Option<&str> {
 
 /// Compiles the standard library from its sources, through an empty crate, and puts it beside that of the host.
 fn compile_library() -> Outcome {
-    let scratch = places::cache()?.join("build").join("wasm-std");
+    let scratch = paths::cache()?.join("build").join("wasm-std");
     write_empty_crate(&scratch)
         .map_err(|cause| format!("{} cannot be written: {cause}", scratch.display()))?;
     let mut cargo = Toolchain::Debian.command("cargo");
@@ -154,7 +156,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_linker_follows_the_compiler() {
+    fn the_linker_version_matches_the_llvm_of_rustc() {
         assert_eq!(
             llvm_major("rustc 1.96.0\nrelease: 1.96.0\nLLVM version: 22.1.8\n"),
             Some("22")

@@ -8,7 +8,7 @@ use crate::build::{self, Optimised};
 use crate::run::{check_all, command, step};
 use crate::setup::{self, Browser, FLAGS};
 use crate::toolchain::{self, WASM};
-use crate::{Outcome, fuzz, lint, package, places, python, size};
+use crate::{Outcome, fuzz, lint, package, paths, python, size};
 use clap::{Args, ValueEnum};
 use serde_json::json;
 use std::ffi::OsString;
@@ -27,7 +27,7 @@ pub(crate) struct Options {
     only: Option<String>,
     /// The browser of the end-to-end tests.
     #[arg(long, default_value = "chromium")]
-    browser: In,
+    browser: BrowserKind,
     /// Disables sampling: tests every lab and validation row, with 100 seeds and 100,000 histories. Running all stages takes hours.
     #[arg(long)]
     full: bool,
@@ -66,7 +66,7 @@ enum Stage {
 
 /// The browser of the end-to-end tests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-enum In {
+enum BrowserKind {
     /// Chromium or Chrome.
     Chromium,
     /// Firefox without changes.
@@ -74,10 +74,10 @@ enum In {
 }
 
 /// Timeout of one binary of browser tests, in seconds: hundreds of simulations run in it, on slow machines too.
-const BROWSER_TESTS: &str = "1800";
+const BROWSER_TEST_TIMEOUT: &str = "1800";
 
 /// Timeout of the browser's driver, in seconds.
-const DRIVER: &str = "60";
+const DRIVER_TIMEOUT: &str = "60";
 
 /// Time for each fuzz target in the full tests.
 const FUZZ_SECONDS: u64 = 600;
@@ -165,7 +165,7 @@ impl Run<'_> {
             Stage::Release => self.end_to_end(Optimised::Everything, "all", browser),
             Stage::Growth => growth(),
             Stage::Wasm => wasm(),
-            Stage::Firefox => self.end_to_end(Optimised::Everything, "all", In::Firefox),
+            Stage::Firefox => self.end_to_end(Optimised::Everything, "all", BrowserKind::Firefox),
             Stage::Fuzz => fuzz::fuzz(None, FUZZ_SECONDS),
             Stage::Package => package::package(),
         }
@@ -173,9 +173,9 @@ impl Run<'_> {
 
     fn site(&self, optimised: Optimised) -> Outcome<PathBuf> {
         let (built, folder) = if optimised == Optimised::Everything {
-            (&self.released, places::dist())
+            (&self.released, paths::dist())
         } else {
-            (&self.served, places::target().join("tested-site"))
+            (&self.served, paths::target().join("tested-site"))
         };
         let reuses_tests = self.options.builds_native_tests();
         built
@@ -195,14 +195,14 @@ impl Run<'_> {
         };
         let mut cargo = command("cargo", ["build", "--bin=netsplit"]);
         step(cargo.args(selection), "Fix what is reported above.")?;
-        folders.push(places::target().join(folder));
+        folders.push(paths::target().join(folder));
         env::join_paths(folders).map_err(|cause| format!("cannot build a search path: {cause}"))
     }
 
-    fn end_to_end(&self, optimised: Optimised, tier: &str, browser: In) -> Outcome {
+    fn end_to_end(&self, optimised: Optimised, tier: &str, browser: BrowserKind) -> Outcome {
         let (variable, program) = match browser {
-            In::Chromium => ("CHROME", setup::for_end_to_end()?),
-            In::Firefox => ("FIREFOX", setup::for_firefox()?),
+            BrowserKind::Chromium => ("CHROME", setup::for_end_to_end()?),
+            BrowserKind::Firefox => ("FIREFOX", setup::for_firefox()?),
         };
         let site = self.site(optimised)?;
         let mut node = command("node", ["tests/e2e/run.mjs"]);
@@ -252,7 +252,7 @@ fn page() -> Outcome {
 
 /// Builds the core with a counter in every branch, in a folder of its own, and runs the tests that compare counts.
 fn growth() -> Outcome {
-    let folder = places::target().join("counted");
+    let folder = paths::target().join("counted");
     let mut tests = command("cargo", ["test", "--package", "netsplit-growth"]);
     // The counters are placed before optimisation, so an unoptimised build gives the same counts.
     tests.args(["--profile", "draft", "with", "--", "--ignored"]);
@@ -293,16 +293,16 @@ pub(crate) fn in_browser(verb: &str) -> Outcome<Command> {
         "WASM_BINDGEN_TEST_WEBDRIVER_JSON",
         write_capabilities(&browser)?,
     );
-    cargo.env("WASM_BINDGEN_TEST_TIMEOUT", BROWSER_TESTS);
-    cargo.env("WASM_BINDGEN_TEST_DRIVER_TIMEOUT", DRIVER);
+    cargo.env("WASM_BINDGEN_TEST_TIMEOUT", BROWSER_TEST_TIMEOUT);
+    cargo.env("WASM_BINDGEN_TEST_DRIVER_TIMEOUT", DRIVER_TIMEOUT);
     Ok(cargo)
 }
 
 /// Writes the file that tells the runner which browser to start, and how.
 fn write_capabilities(browser: &Browser) -> Outcome<PathBuf> {
-    let file = places::target().join("webdriver.json");
+    let file = paths::target().join("webdriver.json");
     let options = json!({ "goog:chromeOptions": { "binary": browser.program, "args": FLAGS } });
-    fs::create_dir_all(places::target())
+    fs::create_dir_all(paths::target())
         .and_then(|()| fs::write(&file, options.to_string()))
         .map_err(|cause| format!("{} cannot be written: {cause}", file.display()))?;
     Ok(file)

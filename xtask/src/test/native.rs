@@ -3,8 +3,8 @@
 //! A plain `cargo test` leaves out the slow tests, which are ignored, and the packages that are not default members.
 
 use super::campaigns;
-use crate::run::{check_all, command, printed, step};
-use crate::{Outcome, places};
+use crate::run::{check_all, command, stdout_of, step};
+use crate::{Outcome, paths};
 use std::process::Command;
 
 const ADVICE: &str = "A failing test prints its seed or its input: run it alone with `cargo test NAME -- --include-ignored`.";
@@ -58,7 +58,7 @@ pub(super) fn beyond_plain(full: bool) -> Outcome {
     if !full {
         slow.args(["--skip", LONG]);
     }
-    let data = places::shared_data();
+    let data = paths::shared_data();
     if !data.is_dir() {
         println!(
             "\nskipped: the `shared_data` tests, because {} does not exist",
@@ -70,7 +70,7 @@ pub(super) fn beyond_plain(full: bool) -> Outcome {
 }
 
 fn has_nextest() -> bool {
-    printed(&mut command("cargo", ["nextest", "--version"])).is_some()
+    stdout_of(&mut command("cargo", ["nextest", "--version"])).is_some()
 }
 
 fn runner(full: bool) -> Command {
@@ -92,7 +92,7 @@ mod tests {
     /// The packages of a build, each with its features.
     fn packages(selection: &[&str]) -> BTreeSet<String> {
         let mut tree = command("cargo", ["tree", "--prefix=none", "--format={p} [{f}]"]);
-        let lines = printed(tree.args(selection)).expect("cargo tree runs");
+        let lines = stdout_of(tree.args(selection)).expect("cargo tree runs");
         lines
             .lines()
             .map(|line| line.trim_end_matches(" (*)").to_owned())

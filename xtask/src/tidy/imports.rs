@@ -21,35 +21,39 @@ pub(super) fn module(path: &str) -> Option<Vec<String>> {
         .or((folder == "core").then_some(folder))?;
     let file = file.strip_suffix(".rs")?;
     let segments = file.strip_suffix("/mod").unwrap_or(file).split('/');
-    let mut own = vec![format!("netsplit_{name}").replace(SCENARIO, MODEL)];
-    own.extend(segments.map(str::to_owned));
-    let is_test = own.iter().any(|word| word == "tests");
-    (!is_test && file != "lib" && !["deprecated", "internal"].contains(&own[1].as_str()))
-        .then_some(own)
+    let mut module_path = vec![format!("netsplit_{name}").replace(SCENARIO, MODEL)];
+    module_path.extend(segments.map(str::to_owned));
+    let is_test = module_path.iter().any(|word| word == "tests");
+    (!is_test && file != "lib" && !["deprecated", "internal"].contains(&module_path[1].as_str()))
+        .then_some(module_path)
 }
 
 /// Every path that starts with one of `ROOTS` in the code before its tests, in absolute form.
-pub(super) fn imports(tokens: &[Token], own: &[String]) -> Vec<Vec<String>> {
+pub(super) fn imports(tokens: &[Token], importer: &[String]) -> Vec<Vec<String>> {
     let mut paths = Vec::new();
-    collect(before_tests(tokens), own, &mut paths);
+    collect(before_tests(tokens), importer, &mut paths);
     paths
 }
 
-fn collect(mut tokens: &[Token], own: &[String], paths: &mut Vec<Vec<String>>) {
+fn collect(mut tokens: &[Token], importer: &[String], paths: &mut Vec<Vec<String>>) {
     // The facade re-exports released paths, which a new pattern does not add to.
-    let is_facade = own[0] == "netsplit_core";
+    let is_facade = importer[0] == "netsplit_core";
     while let [first, rest @ ..] = tokens {
         if is_facade && strip(tokens, &["pub", "use"]).is_some() {
             let end = rest.iter().position(|token| token.text == ";");
             tokens = &rest[end.unwrap_or(rest.len())..];
         } else if strip(rest, SEPARATOR).is_some() && ROOTS.contains(&first.text.as_str()) {
-            paths.extend(expand(tokens).iter().filter_map(|path| resolve(own, path)));
+            paths.extend(
+                expand(tokens)
+                    .iter()
+                    .filter_map(|path| resolve(importer, path)),
+            );
             tokens = rest;
             while let Some([_segment, rest @ ..]) = strip(tokens, SEPARATOR) {
                 tokens = rest;
             }
         } else {
-            collect(&first.inner, own, paths);
+            collect(&first.inner, importer, paths);
             tokens = rest;
         }
     }
@@ -72,7 +76,7 @@ pub(super) fn expand(tokens: &[Token]) -> Vec<Vec<&str>> {
 }
 
 /// The absolute form of a path that begins with one of `ROOTS`.
-fn resolve(own: &[String], path: &[&str]) -> Option<Vec<String>> {
+fn resolve(importer: &[String], path: &[&str]) -> Option<Vec<String>> {
     let path: Vec<_> = path
         .iter()
         .map(|word| word.replace(SCENARIO, MODEL))
@@ -81,8 +85,8 @@ fn resolve(own: &[String], path: &[&str]) -> Option<Vec<String>> {
     let rest = path.get(ups.max(1)..)?;
     let base = match path.first()?.as_str() {
         MODEL => &path[..1],
-        "crate" => own.get(..1)?,
-        _ => own.get(..own.len().checked_sub(ups)?)?,
+        "crate" => importer.get(..1)?,
+        _ => importer.get(..importer.len().checked_sub(ups)?)?,
     };
     Some(base.iter().chain(rest).cloned().collect())
 }
@@ -93,9 +97,9 @@ mod tests {
 
     #[test]
     fn groups_relative_paths_and_paths_in_code_are_resolved() {
-        let own = module("core/analysis/src/views/why/mod.rs").expect("a module");
+        let importer = module("core/analysis/src/views/why/mod.rs").expect("a module");
         let code = "use crate::{a::{B, C}, d};\nuse super::e;\nfn f() -> netsplit_model::g::H {}\n#[cfg(test)]\nmod tests {\n    use crate::i;\n}\n";
-        let paths: Vec<_> = imports(&crate::tidy::Source::new("", code).tokens, &own)
+        let paths: Vec<_> = imports(&crate::tidy::Source::new("", code).tokens, &importer)
             .iter()
             .map(|path| path.join("::"))
             .collect();

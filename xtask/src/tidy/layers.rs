@@ -17,29 +17,29 @@ const LAYERS: [&[&str]; 7] = [
 /// The layer of a path that starts with its crate. The `params` of a pattern are part of the scenario format.
 fn layer(path: &[String]) -> Option<usize> {
     let is_declaration = path.get(3).is_some_and(|word| word == "params");
-    let own = LAYERS.iter().position(|layer| {
+    let module_layer = LAYERS.iter().position(|layer| {
         path.get(1)
             .is_some_and(|word| layer.contains(&word.as_str()))
     })?;
-    Some(if is_declaration { 0 } else { own })
+    Some(if is_declaration { 0 } else { module_layer })
 }
 
 pub(super) fn imports_point_down(source: &Source) -> Vec<Finding> {
-    let Some(own) = module(&source.path) else {
+    let Some(importer) = module(&source.path) else {
         return Vec::new();
     };
-    let Some(own_layer) = layer(&own[..2]) else {
+    let Some(importer_layer) = layer(&importer[..2]) else {
         return vec![source.finding(
             1,
             "add this module to the layers in xtask/src/tidy/layers.rs",
         )];
     };
-    let paths = imports(&source.tokens, &own).into_iter();
-    let above = paths.filter(|path| layer(path) > Some(own_layer));
+    let paths = imports(&source.tokens, &importer).into_iter();
+    let above = paths.filter(|path| layer(path) > Some(importer_layer));
     let what = |path: Vec<String>| {
         format!(
             "`{}` must not import `{}`: see core/scenario/src/lib.rs",
-            own[1],
+            importer[1],
             path[1..].join("::")
         )
     };

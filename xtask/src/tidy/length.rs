@@ -1,17 +1,19 @@
-//! Files and functions that have grown too long to be read in one go.
+//! Limits the length of files and functions.
 
 use super::tokens::strip;
 use super::{Finding, Source};
 
-const FILE: usize = 600;
-const FUNCTION: usize = 70;
+const MAX_FILE_LINES: usize = 600;
+const MAX_FUNCTION_LINES: usize = 70;
 
-/// A file is one concept.
+/// Reports a file that exceeds the line limit.
 pub(super) fn of_file(source: &Source) -> Vec<Finding> {
     let lines = source.lines;
-    let what = format!("{lines} lines, and {FILE} is the most: make a folder of files by concern");
-    if lines > FILE {
-        vec![source.finding(FILE + 1, what)]
+    let what = format!(
+        "{lines} lines, and {MAX_FILE_LINES} is the most: make a folder of files by concern"
+    );
+    if lines > MAX_FILE_LINES {
+        vec![source.finding(MAX_FILE_LINES + 1, what)]
     } else {
         Vec::new()
     }
@@ -27,9 +29,9 @@ pub(super) fn of_functions(source: &Source) -> Vec<Finding> {
             .find(|token| token.text == "{" || token.text == ";")?;
         let lines = 1 + end.span.end().line - tokens[0].line();
         // `fn(..)` is a pointer type.
-        (name != "(" && lines > FUNCTION).then(|| {
+        (name != "(" && lines > MAX_FUNCTION_LINES).then(|| {
             format!(
-                "`{name}` has {lines} lines, and {FUNCTION} is the most: give parts of it names"
+                "`{name}` has {lines} lines, and {MAX_FUNCTION_LINES} is the most: give parts of it names"
             )
         })
     })
@@ -57,7 +59,7 @@ mod tests {
 
     #[test]
     fn a_function_in_a_macro_counts_and_a_pointer_type_does_not() {
-        let body = "\n".repeat(FUNCTION);
+        let body = "\n".repeat(MAX_FUNCTION_LINES);
         let text = format!("macro_rules! m {{ () => {{ fn $long() -> fn() {{{body}}} }} }}");
         assert_eq!(of_functions(&Source::new("a.rs", &text)).len(), 1);
     }

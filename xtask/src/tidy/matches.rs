@@ -28,7 +28,7 @@ mod tests {
     }
 
     #[test]
-    fn machines_list_their_cases() {
+    fn a_wildcard_arm_in_a_state_machine_is_reported() {
         let good = "match role { Role::Leader => {} }\n#[cfg(test)]\nmod tests {\n    _ => {}\n}\n";
         assert_eq!(no_catch_all(&core(good)), []);
         assert_eq!(

@@ -1,16 +1,16 @@
 //! The rules of the code base that no compiler checks, as functions from text to findings.
 
 mod dependencies;
-mod homes;
 mod imports;
 mod layers;
 mod length;
 mod matches;
 mod names;
 mod page;
+mod pattern_locality;
 mod tokens;
 
-use crate::{Outcome, places};
+use crate::{Outcome, paths};
 use proc_macro2::LexError;
 use std::fmt;
 use std::fs;
@@ -29,10 +29,10 @@ const CRATES: [&str; 8] = [
     "xtask",
 ];
 
-/// Folders that hold what was made or fetched.
-const FOREIGN: [&str; 4] = ["target", "node_modules", "dist", "results"];
+/// Folders with generated or downloaded files.
+const IGNORED_FOLDERS: [&str; 4] = ["target", "node_modules", "dist", "results"];
 
-/// Something that breaks a rule, and what to do about it.
+/// A rule violation, with its location and advice.
 #[derive(Debug, PartialEq, Eq)]
 struct Finding {
     file: String,
@@ -118,7 +118,7 @@ const RULES: [(&str, &[Rule]); 4] = [
 /// Reports everything that breaks a rule.
 pub(crate) fn tidy() -> Outcome {
     println!("\n== tidy");
-    let findings = findings(&places::root())?;
+    let findings = findings(&paths::root())?;
     for finding in &findings {
         println!("{finding}");
     }
@@ -150,7 +150,7 @@ fn findings(root: &Path) -> Outcome<Vec<Finding>> {
             findings.extend(dependencies::of_manifest(path, text, banned));
         }
     }
-    findings.extend(homes::named_elsewhere(&sources)?);
+    findings.extend(pattern_locality::named_elsewhere(&sources)?);
     Ok(findings)
 }
 
@@ -173,8 +173,8 @@ fn under<'a, T>(folder: &str, files: &'a [T], path: fn(&T) -> &String) -> Outcom
 }
 
 /// The error of a rule that would check nothing.
-fn no_input(place: &str) -> String {
-    format!("a tidy rule expects files at `{place}`, found none: update its path in xtask/src/tidy")
+fn no_input(path: &str) -> String {
+    format!("a tidy rule expects files at `{path}`, found none: update its path in xtask/src/tidy")
 }
 
 /// Every file of the crates, in the order of their names.
@@ -194,7 +194,7 @@ fn collect(folder: &Path, found: &mut Vec<PathBuf>) -> Outcome {
         let path = entry.path();
         if !path.is_dir() {
             found.push(path);
-        } else if !FOREIGN.contains(&&*entry.file_name().to_string_lossy()) {
+        } else if !IGNORED_FOLDERS.contains(&&*entry.file_name().to_string_lossy()) {
             collect(&path, found)?;
         }
     }
@@ -217,7 +217,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_finding_reads_as_a_place_and_a_sentence() {
+    fn a_finding_prints_its_location_and_message() {
         let finding = Source::new("core/src/a.rs", "").finding(3, "mend this");
         assert_eq!(finding.to_string(), "core/src/a.rs:3: mend this");
     }
@@ -241,11 +241,11 @@ mod tests {
     }
 
     #[test]
-    fn rules_look_at_files_of_every_crate_and_at_nothing_fetched() {
-        let files = files(&places::root()).expect("the checkout can be read");
+    fn rules_cover_every_crate_and_skip_downloaded_files() {
+        let files = files(&paths::root()).expect("the checkout can be read");
         let paths: Vec<String> = files
             .iter()
-            .map(|file| relative(&places::root(), file))
+            .map(|file| relative(&paths::root(), file))
             .collect();
         assert!(paths.iter().any(|path| path == "xtask/src/tidy/mod.rs"));
         assert!(!paths.iter().any(|path| path.contains("node_modules")));

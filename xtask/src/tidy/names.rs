@@ -1,38 +1,39 @@
-//! Names that say nothing about what is inside.
+//! Rejects vague names of files and modules.
 
 use super::tokens::strip;
 use super::{Finding, Source};
 
-const EMPTY: [&str; 7] = [
+const VAGUE_NAMES: [&str; 7] = [
     "util", "utils", "helper", "helpers", "common", "manager", "managers",
 ];
 
-const WHAT: &str = "says nothing about what is inside: name it after its concept";
+const VAGUE_NAME_MESSAGE: &str = "says nothing about what is inside: name it after its concept";
 
-/// Files and folders.
+/// Checks the file and folder names in a path.
 pub(super) fn of_path(path: &str) -> Vec<Finding> {
     let mut parts = path
         .split('/')
         .map(|part| part.split('.').next().unwrap_or(part));
-    let empty = parts.find(|part| says_nothing(part));
+    let empty = parts.find(|part| is_vague(part));
     let finding = |part| Finding {
         file: path.into(),
         line: 1,
-        what: format!("`{part}` {WHAT}"),
+        what: format!("`{part}` {VAGUE_NAME_MESSAGE}"),
     };
     empty.map(finding).into_iter().collect()
 }
 
-/// Modules that are declared in a file.
+/// Checks the names of the modules that a file declares.
 pub(super) fn of_modules(source: &Source) -> Vec<Finding> {
     source.scan(&source.tokens, |tokens| {
         let module = &strip(tokens, &["mod"])?.first()?.text;
-        says_nothing(module).then(|| format!("`{module}` {WHAT}"))
+        is_vague(module).then(|| format!("`{module}` {VAGUE_NAME_MESSAGE}"))
     })
 }
 
-fn says_nothing(name: &str) -> bool {
-    name.split(['_', '-']).any(|word| EMPTY.contains(&word))
+fn is_vague(name: &str) -> bool {
+    name.split(['_', '-'])
+        .any(|word| VAGUE_NAMES.contains(&word))
 }
 
 #[cfg(test)]

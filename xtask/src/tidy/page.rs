@@ -38,7 +38,7 @@ const LAYERS: [&str; 14] = [
     "workspace",
     "share",
     "embed",
-    "calm",
+    "simple",
     "studies",
     "lesson",
     "evidence",
@@ -52,14 +52,17 @@ const LAYERS: [&str; 14] = [
 
 /// A folder imports only from the layers below it.
 pub(super) fn imports_point_down(source: &Source) -> Vec<Finding> {
-    let own = folder(source);
-    let above = &LAYERS[..LAYERS.iter().position(|layer| *layer == own).unwrap_or(0)];
+    let importer = folder(source);
+    let above = &LAYERS[..LAYERS
+        .iter()
+        .position(|layer| *layer == importer)
+        .unwrap_or(0)];
     source.scan(&source.tokens, |tokens| {
         let paths = expand(strip(tokens, &["crate", ":", ":"])?);
         let mut layers = paths.iter().filter_map(|path| path.first());
         let upper = layers.find(|layer| above.contains(layer))?;
         Some(format!(
-            "`{own}` must not import from `{upper}`: see web/src/lib.rs"
+            "`{importer}` must not import from `{upper}`: see web/src/lib.rs"
         ))
     })
 }
@@ -112,7 +115,7 @@ mod tests {
     }
 
     #[test]
-    fn the_page_knows_no_pattern() {
+    fn a_pattern_name_in_the_page_is_reported() {
         let page = |text| names_no_pattern(&Source::new("web/src/a.rs", text));
         assert_eq!(page("let draft = usage(); // like a saga\n"), []);
         assert_eq!(page("let x = CircuitBreaker::new();\n").len(), 1);

@@ -1,4 +1,4 @@
-//! Named mutants: mistakes that people make in such machines, each of which a public run must bring to light.
+//! Named mutants: well-known protocol bugs, each of which a test of the public API must catch.
 //!
 //! A mutant replaces an expression of the core. All of them are compiled at once, into a copy in which each asks the environment whether it
 //! is wanted: `(if crate::mistake(7) { mistaken } else { right })`. So there is one build, and each mutant costs only the run of the test
@@ -14,20 +14,20 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use super::ground;
+use super::workspace_copy;
 use crate::run::{command, run};
 use crate::test::WITH_SLOW_TESTS;
-use crate::{Outcome, places};
+use crate::{Outcome, paths};
 
 /// The families, by name.
 static FAMILIES: [(&str, &[Mutant]); 2] =
     [("stores", stores::MUTANTS), ("events", events::MUTANTS)];
 
-/// The variable by which a copy learns which mutant is wanted.
-const WANTED: &str = "NETSPLIT_MUTANT";
+/// The environment variable that selects the active mutant.
+const MUTANT_VARIABLE: &str = "NETSPLIT_MUTANT";
 
-/// Function, added to each mutated crate, that tells whether a mutant is wanted.
-const MISTAKE: &str = "
+/// The function, added to each mutated crate, that tests whether a mutant is active.
+const MUTANT_SWITCH_SOURCE: &str = "
 pub(crate) fn mistake(number: usize) -> bool {
     static WANTED: std::sync::LazyLock<Option<usize>> = std::sync::LazyLock::new(|| {
         std::env::var(\"NETSPLIT_MUTANT\").ok()?.parse().ok()
@@ -36,27 +36,27 @@ pub(crate) fn mistake(number: usize) -> bool {
 }
 ";
 
-/// A mistake.
+/// A deliberate bug, injected by replacing an expression.
 #[derive(Debug)]
 struct Mutant {
-    /// The mistake of the machine, in a few words.
+    /// The bug, in a few words.
     name: &'static str,
     /// The file below `core/`.
     file: &'static str,
-    /// An expression that stands there once.
+    /// The expression to replace. It must occur exactly once in the file.
     from: &'static str,
-    /// An expression of the same type.
+    /// The faulty replacement, of the same type.
     to: &'static str,
-    /// The test that must bring it to light.
-    seen_by: Seen,
+    /// The test that must fail.
+    killed_by: KillingTest,
 }
 
-/// A test over public runs.
+/// A test of the public API that catches a mutant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Seen {
-    /// The table of promises under faults, for this mode of stores.
+enum KillingTest {
+    /// The consistency guarantees of this store mode under faults.
     Promises(&'static str),
-    /// The table of promises of events by their way of delivery.
+    /// The guarantees of each event delivery mode.
     Deliveries,
     /// Sagas and commit protocols under faults.
     Commits,
@@ -71,19 +71,19 @@ enum Seen {
 /// Tries the named mutants of some families or names, or all of them.
 pub(crate) fn named(wanted: &[String]) -> Outcome {
     let mutants = selected(wanted)?;
-    let ground = ground::with_suites(&places::target().join("mutants"))?;
-    plant(&ground, &mutants)?;
+    let workspace_root = workspace_copy::with_suites(&paths::target().join("mutants"))?;
+    inject_mutants(&workspace_root, &mutants)?;
     run(
-        suites(&ground).arg("--no-run"),
+        suites(&workspace_root).arg("--no-run"),
         "A mutant does not compile.",
     )?;
-    whole(&ground, &mutants)?;
+    check_baseline(&workspace_root, &mutants)?;
     let mut missed = 0;
     for (number, mutant) in mutants.iter().enumerate() {
-        let failure = mutant.seen_by.failure(&ground, Some(number))?;
+        let failure = mutant.killed_by.failure(&workspace_root, Some(number))?;
         missed += u32::from(failure.is_none());
         let evidence = failure.unwrap_or_else(|| "MISSED".to_string());
-        println!("\n{} ({:?})\n    {evidence}", mutant.name, mutant.seen_by);
+        println!("\n{} ({:?})\n    {evidence}", mutant.name, mutant.killed_by);
     }
     println!("\n{} tried, {missed} missed", mutants.len());
     match missed {
@@ -94,34 +94,45 @@ pub(crate) fn named(wanted: &[String]) -> Outcome {
 
 /// The mutants of the wanted families, and those whose names have the wanted words.
 fn selected(wanted: &[String]) -> Outcome<Vec<&'static Mutant>> {
-    let all = || {
+    let all_mutants = || {
         let families = FAMILIES.iter();
-        families.flat_map(|(family, mutants)| mutants.iter().map(move |one| (*family, one)))
+        families.flat_map(|(family, mutants)| mutants.iter().map(move |mutant| (*family, mutant)))
     };
-    let is = |(family, one): (&str, &Mutant), word: &String| {
-        family == word || one.name.contains(word.as_str())
+    let matches_word = |(family, mutant): (&str, &Mutant), word: &String| {
+        family == word || mutant.name.contains(word.as_str())
     };
-    if let Some(word) = wanted.iter().find(|word| !all().any(|one| is(one, word))) {
+    if let Some(word) = wanted
+        .iter()
+        .find(|word| !all_mutants().any(|entry| matches_word(entry, word)))
+    {
         let families = FAMILIES.map(|(family, _)| family).join(", ");
         return Err(format!(
             "found `{word}`, allowed is a family ({families}) or words of a mutant's name"
         ));
     }
-    let chosen = all().filter(|one| wanted.is_empty() || wanted.iter().any(|word| is(*one, word)));
-    Ok(chosen.map(|(_, one)| one).collect())
+    let chosen = all_mutants()
+        .filter(|entry| wanted.is_empty() || wanted.iter().any(|word| matches_word(*entry, word)));
+    Ok(chosen.map(|(_, mutant)| mutant).collect())
 }
 
 /// Puts the mutants into the copy.
-fn plant(ground: &Path, mutants: &[&Mutant]) -> Outcome {
-    let roots: BTreeSet<_> = mutants.iter().map(|one| one.crate_root(ground)).collect();
+fn inject_mutants(workspace_root: &Path, mutants: &[&Mutant]) -> Outcome {
+    let roots: BTreeSet<_> = mutants
+        .iter()
+        .map(|mutant| mutant.crate_root(workspace_root))
+        .collect();
     // Each mutation is parenthesised, whether or not its context requires that.
     for root in roots {
         change(&root, |text| {
-            Ok(format!("#![allow(unused_parens)]\n{text}{MISTAKE}"))
+            Ok(format!(
+                "#![allow(unused_parens)]\n{text}{MUTANT_SWITCH_SOURCE}"
+            ))
         })?;
     }
     for (number, mutant) in mutants.iter().enumerate() {
-        change(&mutant.path(ground), |text| mutant.planted(number, text))?;
+        change(&mutant.path(workspace_root), |text| {
+            mutant.mutated_source(number, text)
+        })?;
     }
     Ok(())
 }
@@ -132,16 +143,16 @@ fn change(file: &Path, to: impl Fn(&str) -> Outcome<String>) -> Outcome {
     fs::write(file, to(&text)?).map_err(unusable)
 }
 
-/// Without a mutant all these tests pass: otherwise their failures would mean nothing.
-fn whole(ground: &Path, mutants: &[&Mutant]) -> Outcome {
-    let mut tests: Vec<Seen> = Vec::new();
+/// Checks that the tests pass without a mutant. Otherwise their failures would prove nothing.
+fn check_baseline(workspace_root: &Path, mutants: &[&Mutant]) -> Outcome {
+    let mut tests: Vec<KillingTest> = Vec::new();
     for mutant in mutants {
-        if !tests.contains(&mutant.seen_by) {
-            tests.push(mutant.seen_by);
+        if !tests.contains(&mutant.killed_by) {
+            tests.push(mutant.killed_by);
         }
     }
     for test in tests {
-        if let Some(failure) = test.failure(ground, None)? {
+        if let Some(failure) = test.failure(workspace_root, None)? {
             return Err(format!("{test:?} fails without a mutant: {failure}"));
         }
     }
@@ -149,7 +160,7 @@ fn whole(ground: &Path, mutants: &[&Mutant]) -> Outcome {
 }
 
 /// Cargo, set up to test the suites of a copy.
-fn suites(ground: &Path) -> Command {
+fn suites(workspace_root: &Path) -> Command {
     let test = [
         "test",
         "--quiet",
@@ -159,11 +170,11 @@ fn suites(ground: &Path) -> Command {
         "suites",
     ];
     let mut cargo = command("cargo", test);
-    cargo.args(ground::opt_level(1));
+    cargo.args(workspace_copy::opt_level(1));
     // Libraries are the same as those of the checkout, and need not be compiled again.
     cargo
-        .current_dir(ground)
-        .env("CARGO_TARGET_DIR", places::target());
+        .current_dir(workspace_root)
+        .env("CARGO_TARGET_DIR", paths::target());
     cargo
 }
 
@@ -178,8 +189,8 @@ impl Mutant {
         root.join("core").join(member).join("src/lib.rs")
     }
 
-    /// The text of its file with the mistake beside what is right.
-    fn planted(&self, number: usize, text: &str) -> Outcome<String> {
+    /// The file's text, with a runtime switch between the original and the faulty expression.
+    fn mutated_source(&self, number: usize, text: &str) -> Outcome<String> {
         let Self { from, to, .. } = self;
         let found = text.matches(from).count();
         if found != 1 {
@@ -193,7 +204,7 @@ impl Mutant {
     }
 }
 
-impl Seen {
+impl KillingTest {
     /// Path of the test, and a variable that limits it.
     fn test(self) -> (String, Option<(&'static str, &'static str)>) {
         match self {
@@ -207,11 +218,11 @@ impl Seen {
     }
 
     /// The first sentence of the failure, if the test fails under a mutant.
-    fn failure(self, ground: &Path, mutant: Option<usize>) -> Outcome<Option<String>> {
+    fn failure(self, workspace_root: &Path, mutant: Option<usize>) -> Outcome<Option<String>> {
         let (test, limit) = self.test();
-        let mut suites = suites(ground);
+        let mut suites = suites(workspace_root);
         suites.args(["--", &test]).args(WITH_SLOW_TESTS);
-        suites.envs(mutant.map(|number| (WANTED, number.to_string())));
+        suites.envs(mutant.map(|number| (MUTANT_VARIABLE, number.to_string())));
         suites.envs(limit);
         let output = suites
             .output()
@@ -220,12 +231,12 @@ impl Seen {
         if text.contains("running 0 tests") {
             return Err(format!("there is no test {test}"));
         }
-        Ok((!output.status.success()).then(|| said(&text)))
+        Ok((!output.status.success()).then(|| failure_message(&text)))
     }
 }
 
-/// The words of a failed test: the line behind that of the panic, and one more if it ends in a colon.
-fn said(output: &str) -> String {
+/// A failed test's message: the line after the panic header, and the next if it ends in a colon.
+fn failure_message(output: &str) -> String {
     let lines = output
         .lines()
         .skip_while(|line| !line.contains("panicked at"));
@@ -244,25 +255,25 @@ mod tests {
     #[test]
     fn every_mutant_fits_the_source_as_it_is() {
         for mutant in selected(&[]).expect("all") {
-            let file = mutant.path(&places::root());
+            let file = mutant.path(&paths::root());
             let text =
                 fs::read_to_string(file).unwrap_or_else(|cause| panic!("{}: {cause}", mutant.file));
             assert!(
-                mutant.crate_root(&places::root()).is_file(),
+                mutant.crate_root(&paths::root()).is_file(),
                 "{}",
                 mutant.file
             );
-            let planted = mutant.planted(7, &text);
-            let planted = planted.unwrap_or_else(|sentence| panic!("{sentence}"));
-            assert!(planted.contains("(if crate::mistake(7) {"));
+            let mutated_source = mutant.mutated_source(7, &text);
+            let mutated_source = mutated_source.unwrap_or_else(|sentence| panic!("{sentence}"));
+            assert!(mutated_source.contains("(if crate::mistake(7) {"));
         }
     }
 
     #[test]
-    fn a_family_and_words_of_a_name_select_and_others_are_refused() {
-        let all = selected(&["stores".to_string()]).expect("a family");
-        let one = selected(&["hints".to_string()]).expect("a name");
-        assert!(one.len() < all.len());
+    fn mutants_are_selected_by_family_or_name() {
+        let by_family = selected(&["stores".to_string()]).expect("a family");
+        let by_name = selected(&["hints".to_string()]).expect("a name");
+        assert!(by_name.len() < by_family.len());
         let refused = selected(&["unicorn".to_string()]).unwrap_err();
         assert!(
             refused.starts_with("found `unicorn`, allowed is a family (stores"),
@@ -271,12 +282,12 @@ mod tests {
     }
 
     #[test]
-    fn a_failure_is_told_by_its_first_sentence() {
+    fn a_failure_is_summarised_by_its_panic_message() {
         let output = "running 1 test\n\nthread 'a' panicked at b.rs:1:1:\nclaims that do not hold:\nquorum: 0 % of 20 seeds\nmore\n";
         assert_eq!(
-            said(output),
+            failure_message(output),
             "claims that do not hold: quorum: 0 % of 20 seeds"
         );
-        assert_eq!(said(""), "it ended without a word");
+        assert_eq!(failure_message(""), "it ended without a word");
     }
 }

@@ -8,9 +8,13 @@ use std::path::{Path, PathBuf};
 /// The root of the checkout.
 pub(crate) fn root() -> PathBuf {
     // Cargo sets the variable when it runs this program; the compiled-in value is for a binary started by hand.
-    let own = env::var_os("CARGO_MANIFEST_DIR").map(PathBuf::from);
-    let own = own.unwrap_or_else(|| PathBuf::from(env!("CARGO_MANIFEST_DIR")));
-    own.parent().map(Path::to_path_buf).unwrap_or(own)
+    let manifest_folder = env::var_os("CARGO_MANIFEST_DIR").map(PathBuf::from);
+    let manifest_folder =
+        manifest_folder.unwrap_or_else(|| PathBuf::from(env!("CARGO_MANIFEST_DIR")));
+    manifest_folder
+        .parent()
+        .map(Path::to_path_buf)
+        .unwrap_or(manifest_folder)
 }
 
 /// Target folder of Cargo.
@@ -43,8 +47,8 @@ pub(crate) fn shared_data() -> PathBuf {
 
 /// Home folder of Cargo, with the sources of libraries.
 pub(crate) fn cargo() -> Option<PathBuf> {
-    let own = env::var_os("CARGO_HOME").map(PathBuf::from);
-    own.or_else(|| env::home_dir().map(|home| home.join(".cargo")))
+    let cargo_home = env::var_os("CARGO_HOME").map(PathBuf::from);
+    cargo_home.or_else(|| env::home_dir().map(|home| home.join(".cargo")))
 }
 
 /// Cache of tools of pinned versions, shared by all checkouts.
@@ -101,7 +105,7 @@ mod tests {
     #[test]
     fn no_tracked_file_is_a_symbolic_link() {
         let mut git = crate::run::command("git", ["ls-files", "--stage"]);
-        let files = crate::run::printed(&mut git).expect("a Git checkout");
+        let files = crate::run::stdout_of(&mut git).expect("a Git checkout");
         assert_eq!(files.lines().find(|line| line.starts_with("120000")), None);
     }
 }

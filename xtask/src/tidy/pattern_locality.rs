@@ -1,5 +1,5 @@
-//! Number of places that must change for a pattern: a mode of stores, a kind of node or a gate of calls has a folder of its
-//! own, and hardly anybody else names it.
+//! Keeps each pattern local: a store mode, node kind or call policy has its own folder, which few other files
+//! may import.
 
 use super::imports::{MODEL, imports, module};
 use super::{Finding, Source};
@@ -10,17 +10,17 @@ const FOLDER: &str = "core/scenario/src/";
 /// Subfolders of `FOLDER` that hold a folder for each pattern.
 const FAMILIES: [&str; 3] = ["stores", "node_kinds", "policies"];
 
-/// Files outside its family that may name a pattern: the one that gives it its word in scenarios, and one more.
-const ELSEWHERE: usize = 2;
+/// The number of files outside its family that may import a pattern: its registration in the scenario format, and one more.
+const MAX_OUTSIDE_REFERENCES: usize = 2;
 
-/// Patterns that more files name than those.
+/// Reports the patterns that too many files import.
 pub(super) fn named_elsewhere(sources: &[Source]) -> Outcome<Vec<Finding>> {
     let homes: Vec<_> = sources
         .iter()
         .filter_map(|source| home(&source.path))
         .collect();
     for family in FAMILIES {
-        if !homes.iter().any(|(own, _)| *own == family) {
+        if !homes.iter().any(|(home_family, _)| *home_family == family) {
             return Err(super::no_input(&format!("{FOLDER}{family}/*/params.rs")));
         }
     }
@@ -36,11 +36,11 @@ pub(super) fn named_elsewhere(sources: &[Source]) -> Outcome<Vec<Finding>> {
             .collect();
         let paths: Vec<_> = files.iter().map(|source| source.path.as_str()).collect();
         let what = format!(
-            "{} files name `{family}::{pattern}`, allowed are {ELSEWHERE} outside of `{family}`: ask for what it can do instead ({})",
+            "{} files name `{family}::{pattern}`, allowed are {MAX_OUTSIDE_REFERENCES} outside of `{family}`: ask for what it can do instead ({})",
             files.len(),
             paths.join(", ")
         );
-        (files.len() > ELSEWHERE).then(|| files[0].finding(1, what))
+        (files.len() > MAX_OUTSIDE_REFERENCES).then(|| files[0].finding(1, what))
     });
     Ok(crowded.collect())
 }
@@ -54,11 +54,11 @@ fn home(path: &str) -> Option<(&str, &str)> {
 
 /// The paths into the model's top-level modules that a file names, except those into its own.
 fn foreign_imports(source: &Source) -> Vec<Vec<String>> {
-    let Some(own) = module(&source.path) else {
+    let Some(importer) = module(&source.path) else {
         return Vec::new();
     };
-    let mut paths = imports(&source.tokens, &own);
-    paths.retain(|path| path.len() > 2 && path[0] == MODEL && path[..2] != own[..2]);
+    let mut paths = imports(&source.tokens, &importer);
+    paths.retain(|path| path.len() > 2 && path[0] == MODEL && path[..2] != importer[..2]);
     paths
 }
 
@@ -84,7 +84,7 @@ mod tests {
     }
 
     #[test]
-    fn a_pattern_is_named_where_it_is_registered_and_hardly_elsewhere() {
+    fn a_pattern_imported_by_too_many_files_is_reported() {
         let naming = |path| (path, "use crate::{params, stores::quorum::params::Quorum};");
         let two = [
             (

@@ -1,6 +1,6 @@
-//! Programs as the authors of a tool have published them: downloaded, compared with a pinned digest, and unpacked.
+//! Downloads a tool's official binaries, verifies their pinned checksum and unpacks them.
 
-use crate::run::{command, printed, succeeds_within};
+use crate::run::{command, stdout_of, succeeds_within};
 use sha2::{Digest, Sha256};
 use std::env::consts::{ARCH, OS};
 use std::fs;
@@ -8,30 +8,30 @@ use std::path::Path;
 use std::time::Duration;
 
 /// Timeout of a download: long enough for 15 MB over a slow line.
-const DOWNLOAD: Duration = Duration::from_secs(120);
+const DOWNLOAD_TIMEOUT: Duration = Duration::from_secs(120);
 
-/// Published programs of one version of a tool.
+/// The prebuilt binaries of one version of a tool.
 pub(super) struct Release {
-    /// Address of the archives, up to the platform.
+    /// The URL prefix of the archives, before the platform name.
     pub(super) address: &'static str,
-    /// Folders around the programs in an archive.
+    /// The number of leading path components to strip when unpacking.
     pub(super) folders: u8,
     /// Platform that each archive is named after, and its SHA-256 in hexadecimal digits.
     pub(super) archives: &'static [(&'static str, &'static str)],
 }
 
 impl Release {
-    /// Puts the programs into a folder. False if there are none for this platform, they cannot be downloaded, are not those
-    /// that were pinned, or `program` does not run here; then the folder holds nothing of them.
+    /// Installs the binaries into a folder. Returns false and leaves nothing behind if this platform has none, the download or
+    /// the checksum fails, or `program` does not run.
     pub(super) fn install(&self, folder: &Path, program: &str) -> bool {
-        let here = |(platform, _): &&(&str, &str)| runs_here(platform);
-        let Some((platform, digest)) = self.archives.iter().find(here) else {
+        let is_for_host = |(platform, _): &&(&str, &str)| is_host_platform(platform);
+        let Some((platform, digest)) = self.archives.iter().find(is_for_host) else {
             return false;
         };
         let url = format!("{}{platform}.tar.gz", self.address);
         let installed = self.unpack(&url, digest, folder) && runs(&folder.join(program));
         if !installed {
-            // What is left over would be taken for an installed tool.
+            // A partial install would be mistaken for a complete tool.
             let _ = fs::remove_dir_all(folder);
         }
         installed
@@ -50,16 +50,16 @@ impl Release {
         let mut tar = command("tar", ["-xzf"]);
         tar.arg(&file).arg("-C").arg(folder);
         tar.arg(format!("--strip-components={}", self.folders));
-        succeeds_within(&mut tar, DOWNLOAD) && fs::remove_file(file).is_ok()
+        succeeds_within(&mut tar, DOWNLOAD_TIMEOUT) && fs::remove_file(file).is_ok()
     }
 }
 
-/// True for a platform such as `aarch64-apple-darwin` if this is one.
-fn runs_here(platform: &str) -> bool {
+/// True if a target triple, such as `aarch64-apple-darwin`, matches this machine.
+fn is_host_platform(platform: &str) -> bool {
     platform.starts_with(ARCH) && platform.contains(system())
 }
 
-/// Name of the operating system in that of a platform.
+/// This operating system's name in a target triple.
 fn system() -> &'static str {
     match OS {
         "macos" => "darwin",
@@ -68,16 +68,16 @@ fn system() -> &'static str {
 }
 
 fn runs(program: &Path) -> bool {
-    let mut asked = command(&program.to_string_lossy(), ["--version"]);
+    let mut version_command = command(&program.to_string_lossy(), ["--version"]);
     // Trunk does not start if `NO_COLOR` has a value that it does not know.
-    printed(asked.env_remove("NO_COLOR")).is_some()
+    stdout_of(version_command.env_remove("NO_COLOR")).is_some()
 }
 
 fn download(url: &str, file: &Path) -> bool {
     let mut curl = command("curl", ["--fail", "--silent", "--location"]);
-    // Where a network lets nothing through, that should be known soon.
+    // Fail quickly if a firewall drops the connection.
     curl.args(["--connect-timeout", "5", "--output"]);
-    succeeds_within(curl.arg(file).arg(url), DOWNLOAD)
+    succeeds_within(curl.arg(file).arg(url), DOWNLOAD_TIMEOUT)
 }
 
 fn sha256(bytes: &[u8]) -> String {
@@ -106,23 +106,26 @@ mod tests {
         let (tool, archive) = (folder.join("greet-1"), folder.join("greet.tar.gz"));
         fs::create_dir(&tool).expect("the folder is empty");
         fs::write(tool.join("greet"), script).expect("the folder is there");
-        succeeds_within(command("chmod", ["+x"]).arg(tool.join("greet")), DOWNLOAD);
+        succeeds_within(
+            command("chmod", ["+x"]).arg(tool.join("greet")),
+            DOWNLOAD_TIMEOUT,
+        );
         let mut tar = command("tar", ["-czf"]);
         tar.arg(&archive).arg("-C").arg(&folder).arg("greet-1");
-        assert!(succeeds_within(&mut tar, DOWNLOAD));
+        assert!(succeeds_within(&mut tar, DOWNLOAD_TIMEOUT));
         let bytes = fs::read(archive).expect("tar has written it");
         fs::remove_dir_all(folder).expect("it is ours");
         bytes
     }
 
     /// Serves one file for one download. Returns the address of its folder.
-    fn served(file: Vec<u8>) -> &'static str {
+    fn serve_once(file: Vec<u8>) -> &'static str {
         let listener = TcpListener::bind("127.0.0.1:0").expect("a port is free");
         let port = listener.local_addr().expect("it is bound").port();
         thread::spawn(move || {
             let (mut stream, _) = listener.accept()?;
             let request = BufReader::new(&stream).lines();
-            // An empty line ends it.
+            // An empty line ends the request headers.
             let _ = request.map_while(Result::ok).find(String::is_empty);
             write!(
                 stream,
@@ -148,7 +151,7 @@ mod tests {
         let file = packed("greets", "#!/bin/sh\necho greet 1\n");
         let digest = sha256(&file);
         let folder = scratch("installed");
-        assert!(release(served(file), digest).install(&folder, "greet"));
+        assert!(release(serve_once(file), digest).install(&folder, "greet"));
         let names: Vec<_> = fs::read_dir(&folder)
             .expect("it is there")
             .flatten()
@@ -159,11 +162,12 @@ mod tests {
     }
 
     #[test]
-    fn another_file_than_the_pinned_one_is_not_used() {
+    fn a_checksum_mismatch_is_rejected() {
         let folder = scratch("other");
         let digest = sha256(b"another file");
         assert!(
-            !release(served(packed("is-silent", "#!/bin/sh\n")), digest).install(&folder, "greet")
+            !release(serve_once(packed("is-silent", "#!/bin/sh\n")), digest)
+                .install(&folder, "greet")
         );
         assert!(!folder.exists());
     }
@@ -173,15 +177,15 @@ mod tests {
         let file = packed("fails", "#!/bin/sh\nexit 1\n");
         let digest = sha256(&file);
         let folder = scratch("broken");
-        assert!(!release(served(file), digest).install(&folder, "greet"));
+        assert!(!release(serve_once(file), digest).install(&folder, "greet"));
         assert!(!folder.exists());
     }
 
     #[test]
     fn without_a_network_nothing_is_installed() {
         let folder = scratch("nothing");
-        let nobody = release("http://127.0.0.1:1/greet-", sha256(b""));
-        assert!(!nobody.install(&folder, "greet"));
+        let closed_address = release("http://127.0.0.1:1/greet-", sha256(b""));
+        assert!(!closed_address.install(&folder, "greet"));
         assert!(!folder.exists());
     }
 }

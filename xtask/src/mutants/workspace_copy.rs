@@ -1,8 +1,8 @@
-//! Copy of the core crates on which mutants are tried.
+//! A copy of the core crates for mutation testing.
 //!
-//! The copy stays in its place, so that the compiler finds its earlier output there, and a broken copy harms nobody.
+//! Its path is fixed so that builds are incremental. Mutations never touch the checkout.
 
-use crate::{Outcome, places};
+use crate::{Outcome, paths};
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -14,17 +14,18 @@ const CRATES: [&str; 12] = [
 ];
 
 /// Copies the core crates, and `tests/`, from which their unit tests may include files.
-pub(super) fn whole(base: &Path) -> Outcome<PathBuf> {
-    let ground = base.join("whole");
-    copied(&ground, &["core"], &["tests"]).map_err(unwritable(&ground))?;
-    Ok(ground)
+pub(super) fn with_unit_tests(base: &Path) -> Outcome<PathBuf> {
+    let workspace_root = base.join("whole");
+    copy_workspace(&workspace_root, &["core"], &["tests"]).map_err(write_error(&workspace_root))?;
+    Ok(workspace_root)
 }
 
 /// Copies the core crates, the suites over their public interface, and the files that the suites read.
 pub(super) fn with_suites(base: &Path) -> Outcome<PathBuf> {
-    let ground = base.join("suites");
-    copied(&ground, &["core", "tests"], &["static"]).map_err(unwritable(&ground))?;
-    Ok(ground)
+    let workspace_root = base.join("suites");
+    copy_workspace(&workspace_root, &["core", "tests"], &["static"])
+        .map_err(write_error(&workspace_root))?;
+    Ok(workspace_root)
 }
 
 /// Cargo options that override the optimisation level of every core crate.
@@ -32,30 +33,33 @@ pub(super) fn opt_level(level: u8) -> [String; CRATES.len()] {
     CRATES.map(|name| format!("--config=profile.dev.package.netsplit-{name}.opt-level={level}"))
 }
 
-fn unwritable(ground: &Path) -> impl Fn(io::Error) -> String {
-    move |cause| format!("{} cannot be written: {cause}", ground.display())
+fn write_error(workspace_root: &Path) -> impl Fn(io::Error) -> String {
+    move |cause| format!("{} cannot be written: {cause}", workspace_root.display())
 }
 
 /// Copies these members of the workspace, and other folders. Cargo makes their path dependencies members too.
-fn copied(ground: &Path, members: &[&str], others: &[&str]) -> io::Result<()> {
-    let from = places::root();
+fn copy_workspace(workspace_root: &Path, members: &[&str], others: &[&str]) -> io::Result<()> {
+    let from = paths::root();
     for folder in members.iter().chain(others) {
-        let to = ground.join(folder);
+        let to = workspace_root.join(folder);
         if to.exists() {
             fs::remove_dir_all(&to)?;
         }
         copy_folder(&from.join(folder), &to)?;
     }
-    fs::copy(from.join("Cargo.lock"), ground.join("Cargo.lock"))?;
+    fs::copy(from.join("Cargo.lock"), workspace_root.join("Cargo.lock"))?;
     let workspace = fs::read_to_string(from.join("Cargo.toml"))?;
-    fs::write(ground.join("Cargo.toml"), only(members, &workspace))
+    fs::write(
+        workspace_root.join("Cargo.toml"),
+        manifest_with_members(members, &workspace),
+    )
 }
 
 fn copy_folder(from: &Path, to: &Path) -> io::Result<()> {
     fs::create_dir_all(to)?;
     for entry in fs::read_dir(from)? {
         let entry = entry?;
-        // What npm has installed for the tests in a browser: large, and no part of the suites.
+        // The npm packages are large, and the Rust suites do not need them.
         if entry.file_name() == "node_modules" {
             continue;
         }
@@ -69,8 +73,8 @@ fn copy_folder(from: &Path, to: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// The workspace without its other members.
-fn only(members: &[&str], workspace: &str) -> String {
+/// The workspace manifest with only these members.
+fn manifest_with_members(members: &[&str], workspace: &str) -> String {
     let mut kept = Vec::new();
     let mut in_list = false;
     for line in workspace.lines() {
@@ -93,7 +97,7 @@ mod tests {
 
     #[test]
     fn every_core_crate_is_listed() {
-        let entries = fs::read_dir(places::root().join("core")).expect("it is readable");
+        let entries = fs::read_dir(paths::root().join("core")).expect("it is readable");
         let crates = entries
             .flatten()
             .filter(|entry| entry.path().join("Cargo.toml").exists());
@@ -109,7 +113,7 @@ mod tests {
     fn the_workspace_loses_its_other_members_only() {
         let workspace = "[workspace]\nmembers = [\n  \"core\",\n  \"web\",\n]\ndefault-members = [\"core\"]\n\n[profile.dev]\nopt-level = 1\n";
         assert_eq!(
-            only(&["core"], workspace),
+            manifest_with_members(&["core"], workspace),
             "[workspace]\nmembers = [\"core\"]\n\n[profile.dev]\nopt-level = 1\n"
         );
     }
