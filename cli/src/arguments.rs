@@ -27,7 +27,7 @@ use netsplit_core::products;
 use netsplit_core::run_export;
 use netsplit_core::time::Span;
 
-use crate::{REFUSED, embedded, output, source};
+use crate::{EXIT_INVALID, embedded, output, source};
 pub(crate) use check::Check;
 pub(crate) use completions::Completions;
 pub(crate) use guidance::{Guide, Lint, New};
@@ -56,7 +56,7 @@ impl Arguments {
     /// Parses a command line, which starts with the program name.
     ///
     /// # Errors
-    /// If it asks for help, or is wrong.
+    /// If the command line is invalid, or requests help or the version.
     pub(crate) fn read(
         words: impl Iterator<Item = impl Into<OsString> + Clone>,
     ) -> Result<Self, clap::Error> {
@@ -188,7 +188,7 @@ pub(crate) struct Run {
     #[command(flatten)]
     pub(crate) selection: Selection,
     /// Stops after N seconds of wall-clock time and evaluates the run up to that point.
-    #[arg(long, value_name = "N", value_parser = patience, allow_negative_numbers = true)]
+    #[arg(long, value_name = "N", value_parser = max_seconds, allow_negative_numbers = true)]
     pub(crate) max_seconds: Option<u64>,
     /// Records one request in N, so that 100,000 requests per second fit in memory. A sampled run has no verdicts, because they need every request.
     #[arg(long, value_name = "N", value_parser = sample, allow_negative_numbers = true)]
@@ -398,10 +398,10 @@ impl Selection {
     /// Reads the scenario, and applies `--set`.
     ///
     /// # Errors
-    /// Everything that is wrong with the scenario or with a setting.
+    /// If the scenario or a setting is invalid.
     pub(crate) fn load(&self) -> Result<Link, Issues> {
         let mut link = source::open(&self.source)?;
-        show_step(&mut link);
+        apply_step_view(&mut link);
         products::apply_settings(&mut link.document, &self.set)?;
         link.seed = self.seed.unwrap_or(link.seed);
         embedded::with(|streams| streams.captured.selected = Some(link.clone()));
@@ -409,8 +409,8 @@ impl Selection {
     }
 }
 
-/// As on the page, a link's step supplies the time and the figure that the link does not name.
-fn show_step(link: &mut Link) {
+/// Fills in the time and figure from the link's walkthrough step, unless the link sets them. The page does the same.
+fn apply_step_view(link: &mut Link) {
     if let Some((_, step)) = netsplit_core::internal::linked_step(link) {
         link.at = link.at.or(step.at.map(Span::as_secs));
         let figure = step.figure.filter(|_| link.shown("figure").is_none());
@@ -438,15 +438,15 @@ fn request(text: &str) -> Result<u32, String> {
 }
 
 fn seeds(text: &str) -> Result<u32, String> {
-    const MOST: u32 = 10_000;
+    const MAX: u32 = 10_000;
     let number = text
         .parse()
         .ok()
-        .filter(|number| (1..=MOST).contains(number));
-    number.ok_or_else(|| format!("expected a whole number from 1 to {MOST}"))
+        .filter(|number| (1..=MAX).contains(number));
+    number.ok_or_else(|| format!("expected a whole number from 1 to {MAX}"))
 }
 
-fn patience(text: &str) -> Result<u64, String> {
+fn max_seconds(text: &str) -> Result<u64, String> {
     let number = text.parse().ok().filter(|number| *number > 0);
     number.ok_or_else(|| "expected a whole number of seconds, at least 1".to_owned())
 }
@@ -463,23 +463,23 @@ fn base(text: &str) -> Result<String, String> {
     Ok(text.to_owned())
 }
 
-/// Handles arguments that are no command: prints help, or one sentence of refusal.
-pub(crate) fn answer(error: &clap::Error) -> ExitCode {
+/// Handles a clap error: prints the requested help, or a one-sentence usage error.
+pub(crate) fn handle_parse_error(error: &clap::Error) -> ExitCode {
     if !error.use_stderr() || error.kind() == ErrorKind::DisplayHelpOnMissingArgumentOrSubcommand {
-        // If standard output is closed, nobody reads the help.
+        // Standard output may be closed; the error is ignored.
         let _ = error.print();
-        return ExitCode::from(if error.use_stderr() { REFUSED } else { 0 });
+        return ExitCode::from(if error.use_stderr() { EXIT_INVALID } else { 0 });
     }
-    output::complain(&refusal(error));
-    ExitCode::from(REFUSED)
+    output::print_issues(&usage_error(error));
+    ExitCode::from(EXIT_INVALID)
 }
 
-/// The problem of an invalid command line.
-pub(crate) fn refusal(error: &clap::Error) -> Issues {
+/// Converts a clap error to an issue.
+pub(crate) fn usage_error(error: &clap::Error) -> Issues {
     Issue::whole(sentence(&error.to_string())).into()
 }
 
-/// The message of clap as one sentence without the usage.
+/// Reduces a clap error message to one sentence, without the usage text.
 fn sentence(text: &str) -> String {
     let lines = text
         .lines()
@@ -497,12 +497,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_commands_are_declared_well() {
+    fn the_clap_definition_is_valid() {
         Arguments::program().debug_assert();
     }
 
     #[test]
-    fn refusals_are_one_sentence() {
+    fn usage_errors_are_one_sentence() {
         let error = Arguments::try_parse_from(["netsplit", "run", "start", "--seed", "-1"]);
         let said = sentence(&error.err().unwrap().to_string());
         assert_eq!(

@@ -70,16 +70,16 @@ pub fn invoke(
     interrupt: Interrupt,
 ) -> Result<Captured, String> {
     let words = std::iter::once("netsplit").chain(words.iter().map(String::as_str));
-    let parsed =
-        Arguments::read(words).map_err(|error| output::complaint(&arguments::refusal(&error)))?;
+    let parsed = Arguments::read(words)
+        .map_err(|error| output::format_issues(&arguments::usage_error(&error)))?;
     CURRENT.set(Some(Streams {
         inputs: inputs.into(),
         captured: Captured::default(),
         interrupt,
     }));
-    let result = commands::obey(&parsed.command);
+    let result = commands::execute(&parsed.command);
     let captured = CURRENT.take().map(|streams| streams.captured);
-    let holds = result.map_err(|issues| output::complaint(&source::positioned(issues)))?;
+    let holds = result.map_err(|issues| output::format_issues(&source::positioned(issues)))?;
     Ok(Captured {
         code: crate::exit_code(holds),
         files: source::take_files(),

@@ -15,7 +15,7 @@ const MAX_LINKS: usize = 40;
 /// Checks the output files of a command, each given with its flag, before the command starts its work.
 ///
 /// # Errors
-/// If one is the file that `scenario` names, or two are the same file.
+/// If an output is the scenario file, or two outputs are the same file.
 pub(crate) fn check(scenario: &str, outputs: &[(&str, Option<&Path>)]) -> Result<(), Issues> {
     let input = match scenario {
         "-" if embedded::with(|_| ()).is_none() => Handle::stdin().ok(),
@@ -27,14 +27,14 @@ pub(crate) fn check(scenario: &str, outputs: &[(&str, Option<&Path>)]) -> Result
         .iter()
         .filter_map(|(flag, file)| Some((flag, (*file)?)))
     {
-        let refuse = |what: &str| {
+        let refuse = |conflict: &str| {
             Err(issue(
                 file,
-                format!("{flag} would overwrite {what}; choose another file"),
+                format!("{flag} would overwrite {conflict}; choose another file"),
             ))
         };
-        let own = identity(file);
-        if own.is_some() && own == input {
+        let file_id = identity(file);
+        if file_id.is_some() && file_id == input {
             return refuse("the input scenario");
         }
         let Ok(Destination::File(path)) = destination(file) else {
@@ -42,11 +42,11 @@ pub(crate) fn check(scenario: &str, outputs: &[(&str, Option<&Path>)]) -> Result
         };
         let same = earlier
             .iter()
-            .find(|(_, other, handle)| *other == path || own.is_some() && own == *handle);
+            .find(|(_, other, handle)| *other == path || file_id.is_some() && file_id == *handle);
         if let Some((other, ..)) = same {
             return refuse(&format!("the output of {other}"));
         }
-        earlier.push((flag, path, own));
+        earlier.push((flag, path, file_id));
     }
     Ok(())
 }
@@ -54,7 +54,7 @@ pub(crate) fn check(scenario: &str, outputs: &[(&str, Option<&Path>)]) -> Result
 /// Replaces a file atomically, or writes to a pipe or a device.
 ///
 /// # Errors
-/// If it cannot be written.
+/// If the output cannot be written.
 pub(crate) fn write(file: &Path, text: &str) -> Result<(), Issues> {
     let written = destination(file).and_then(|destination| match destination {
         Destination::Standard(stream) => stream.as_file().write_all(text.as_bytes()),
@@ -80,9 +80,9 @@ fn destination(file: &Path) -> io::Result<Destination> {
     if fs::metadata(file).is_ok_and(|metadata| !metadata.is_file()) {
         return Ok(Destination::Stream);
     }
-    let own = identity(file);
+    let file_id = identity(file);
     let mut standard = [Handle::stdout(), Handle::stderr()].into_iter().flatten();
-    if let Some(stream) = standard.find(|stream| Some(stream) == own.as_ref()) {
+    if let Some(stream) = standard.find(|stream| Some(stream) == file_id.as_ref()) {
         return Ok(Destination::Standard(stream));
     }
     // `canonicalize` alone fails on a link whose target does not exist yet.
@@ -151,7 +151,7 @@ fn write_and_rename(path: &Path, text: &str, earlier: Option<&Metadata>) -> io::
         #[cfg(unix)]
         {
             use std::os::unix::fs::{MetadataExt, fchown};
-            // Only root may set the owner, and only a member the group.
+            // Only root may change the owner, and only a group's member may assign that group.
             let _ = fchown(file, None, Some(earlier.gid()));
             let _ = fchown(file, Some(earlier.uid()), None);
         }

@@ -22,23 +22,23 @@ use std::process::ExitCode;
 use arguments::Arguments;
 use netsplit_core::summary::Holds;
 
-/// Exit code for input that is refused.
-const REFUSED: u8 = 2;
+/// Exit code for invalid input.
+const EXIT_INVALID: u8 = 2;
 
 /// Exit code for an inconclusive result.
-const UNDECIDED: u8 = 3;
+const EXIT_INCONCLUSIVE: u8 = 3;
 
 /// Runs the command line of this process.
 pub fn main() -> ExitCode {
     let arguments = match Arguments::read(std::env::args_os()) {
         Ok(arguments) => arguments,
-        Err(error) => return arguments::answer(&error),
+        Err(error) => return arguments::handle_parse_error(&error),
     };
-    match commands::obey(&arguments.command) {
+    match commands::execute(&arguments.command) {
         Ok(holds) => ExitCode::from(exit_code(holds)),
         Err(issues) => {
-            output::complain(&source::positioned(issues));
-            ExitCode::from(REFUSED)
+            output::print_issues(&source::positioned(issues));
+            ExitCode::from(EXIT_INVALID)
         }
     }
 }
@@ -47,6 +47,6 @@ fn exit_code(holds: Holds) -> u8 {
     match holds {
         Holds::Yes => 0,
         Holds::No => 1,
-        Holds::Undecided => UNDECIDED,
+        Holds::Undecided => EXIT_INCONCLUSIVE,
     }
 }

@@ -10,10 +10,10 @@ use serde::Serialize;
 
 use crate::embedded;
 
-/// Prints text. Returns false if nobody reads any more: `netsplit ... | head` closes the pipe early.
+/// Prints text. Returns false if the reader has closed the pipe, as in `netsplit ... | head`.
 ///
 /// # Errors
-/// If it cannot be written, such as to a full disk.
+/// If the output cannot be written, such as to a full disk.
 pub(crate) fn print(text: &str) -> Result<bool, Issues> {
     if embedded::with(|streams| streams.captured.output.push_str(text)).is_some() {
         return Ok(true);
@@ -22,29 +22,29 @@ pub(crate) fn print(text: &str) -> Result<bool, Issues> {
     match out.write_all(text.as_bytes()).and_then(|()| out.flush()) {
         Ok(()) => Ok(true),
         Err(error) if error.kind() == ErrorKind::BrokenPipe => Ok(false),
-        Err(error) => Err(unwritable(&error.to_string())),
+        Err(error) => Err(write_error(&error.to_string())),
     }
 }
 
 /// Prints a value as indented JSON.
 ///
 /// # Errors
-/// If it cannot be written.
+/// If the output cannot be written.
 pub(crate) fn print_json(value: &impl Serialize) -> Result<bool, Issues> {
     let text =
-        serde_json::to_string_pretty(value).map_err(|error| unwritable(&error.to_string()))?;
-    print(&(escaped(&text) + "\n"))
+        serde_json::to_string_pretty(value).map_err(|error| write_error(&error.to_string()))?;
+    print(&(escape_json(&text) + "\n"))
 }
 
 /// Prints an edited scenario with the comments and the format of its `original` text, or else as JSON in standard terms.
 ///
 /// # Errors
-/// If it cannot be written.
+/// If the output cannot be written.
 pub(crate) fn print_edited(original: Option<&str>, edited: &Document) -> Result<bool, Issues> {
     match original.map(|text| update_source(text, edited)) {
         // An escape would change an unquoted YAML string.
         Some(Ok(text)) if is_yaml(&text) && !io::stdout().is_terminal() => print(&text),
-        Some(Ok(text)) => print(&escaped(&text)),
+        Some(Ok(text)) => print(&escape_json(&text)),
         Some(Err(_)) => {
             note(
                 "The scenario's text cannot be edited in place, so it is printed as JSON, without its comments.",
@@ -55,62 +55,65 @@ pub(crate) fn print_edited(original: Option<&str>, edited: &Document) -> Result<
     }
 }
 
-/// JSON in which letters that could steer a terminal are escaped: the same value, and harmless to look at.
-pub(crate) fn escaped(json: &str) -> String {
-    let escape = |letter: char| match letter {
-        '\n' | '\r' | '\t' => letter.to_string(),
-        _ if steers(letter) => format!("\\u{:04x}", u32::from(letter)),
-        _ => letter.to_string(),
+/// Escapes terminal control characters in JSON text, without changing its value.
+pub(crate) fn escape_json(json: &str) -> String {
+    let escape = |character: char| match character {
+        '\n' | '\r' | '\t' => character.to_string(),
+        _ if is_unsafe_character(character) => format!("\\u{:04x}", u32::from(character)),
+        _ => character.to_string(),
     };
     json.chars().map(escape).collect()
 }
 
-fn unwritable(why: &str) -> Issues {
+fn write_error(why: &str) -> Issues {
     Issue::whole(format!("cannot write the output: {why}")).into()
 }
 
-/// Prints problems, one sentence per line.
-pub(crate) fn complain(issues: &Issues) {
-    note(&complaint(issues));
+/// Prints issues on standard error, one per line.
+pub(crate) fn print_issues(issues: &Issues) {
+    note(&format_issues(issues));
 }
 
-/// The text that [`complain`] prints.
-pub(crate) fn complaint(issues: &Issues) -> String {
+/// The text that [`print_issues`] prints.
+pub(crate) fn format_issues(issues: &Issues) -> String {
     let lines = issues.0.iter().map(|issue| one_line(&issue.to_string()));
     lines.collect::<Vec<_>>().join("\n")
 }
 
-/// What to do about a truncated run.
+/// The advice that is printed for a truncated run.
 pub(crate) const RAISE_LIMITS: &str =
     "Raise --max-memory or --max-events, or shorten the scenario's `duration`.";
 
 /// Prints a note on standard error.
 pub(crate) fn note(text: &str) {
-    if embedded::with(|streams| streams.captured.notes.push(harmless(text))).is_some() {
+    if embedded::with(|streams| streams.captured.notes.push(sanitize(text))).is_some() {
         return;
     }
     // A failure to write to standard error cannot be reported.
-    let _ = writeln!(io::stderr(), "{}", harmless(text));
+    let _ = writeln!(io::stderr(), "{}", sanitize(text));
 }
 
-/// Text in which letters that could steer a terminal or fake output are shown as U+FFFD. Lines stay lines.
-pub(crate) fn harmless(text: &str) -> String {
-    text.replace(|letter: char| letter != '\n' && steers(letter), "\u{fffd}")
+/// Replaces characters that could control a terminal or spoof output with U+FFFD. Line breaks are kept.
+pub(crate) fn sanitize(text: &str) -> String {
+    text.replace(
+        |character: char| character != '\n' && is_unsafe_character(character),
+        "\u{fffd}",
+    )
 }
 
-/// The same of a title or a name, which is one line.
+/// Like [`sanitize`], but also replaces line breaks. Used for titles and names.
 pub(crate) fn one_line(text: &str) -> String {
-    harmless(text).replace('\n', "\u{fffd}")
+    sanitize(text).replace('\n', "\u{fffd}")
 }
 
-/// True for control characters, marks that change the direction of writing, and line separators.
-fn steers(letter: char) -> bool {
-    match letter {
+/// True for control characters, bidirectional text marks and line separators.
+fn is_unsafe_character(character: char) -> bool {
+    match character {
         ' '..='~' => false,
         '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}' => {
             true
         }
-        _ => letter.is_control(),
+        _ => character.is_control(),
     }
 }
 
@@ -119,10 +122,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn letters_that_fake_output_are_shown_as_such() {
+    fn terminal_control_characters_are_replaced() {
         let title = "a\u{1b}[2J\nb\u{202e}c\u{2066}\u{200f}\u{2028}\u{85}\u{7f}";
         let shown = format!("a{0}[2J\nb{0}c{0}{0}{0}{0}{0}", '\u{fffd}');
-        assert_eq!(harmless(title), shown);
+        assert_eq!(sanitize(title), shown);
         assert_eq!(one_line(title), shown.replace('\n', "\u{fffd}"));
         assert_eq!(
             one_line("caf\u{e9} \u{5e9}\u{5dc}"),
@@ -133,7 +136,7 @@ mod tests {
     #[test]
     fn escaped_json_is_the_same_value() {
         let value = serde_json::json!({ "title": "a\u{202e}b\u{9b}\n" });
-        let text = escaped(&value.to_string());
+        let text = escape_json(&value.to_string());
         assert_eq!(text, "{\"title\":\"a\\u202eb\\u009b\\n\"}");
         let read: serde_json::Value = serde_json::from_str(&text).unwrap();
         assert_eq!(read, value);

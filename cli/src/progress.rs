@@ -65,7 +65,6 @@ impl Progress {
         progress
     }
 
-    /// Replaces the message.
     pub(crate) fn set_message(&self, message: &str) {
         self.1.check();
         self.0.set_message(one_line(message));

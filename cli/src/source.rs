@@ -14,10 +14,10 @@ use netsplit_core::{experiment, history};
 use crate::{embedded, output};
 
 /// Maximum number of bytes that are read, so that a wrong file is refused before it fills the memory.
-const LARGEST: usize = 2_000_000;
+const MAX_BYTES: usize = 2_000_000;
 
 /// The byte order mark.
-pub(crate) const MARK: &str = "\u{feff}";
+pub(crate) const BYTE_ORDER_MARK: &str = "\u{feff}";
 
 thread_local! {
     /// The JSON of each scenario file that was read, for [`positioned`]. Standard input cannot be read twice.
@@ -28,7 +28,7 @@ thread_local! {
 /// scenarios through this function.
 ///
 /// # Errors
-/// If there is none of this name, or it cannot be read.
+/// If the scenario does not exist or cannot be read.
 pub(crate) fn open(text: &str) -> Result<Link, Issues> {
     open_with_text(text).map(|(link, _)| link)
 }
@@ -85,27 +85,27 @@ pub(crate) fn stream(source: &str) -> Result<Box<dyn Read>, Issues> {
     if source == "-" {
         return Ok(standard_input());
     }
-    let file = open_file(source).map_err(|problem| issue(source, &unread(problem)))?;
+    let file = open_file(source).map_err(|problem| issue(source, &file_error(problem)))?;
     Ok(Box::new(file))
 }
 
 /// Reads the bytes of a history from a file or standard input, up to the limit of the checker.
 ///
 /// # Errors
-/// If it cannot be read, or is too large.
+/// If the source cannot be read, or is too large.
 pub(crate) fn history(text: &str) -> Result<Vec<u8>, Issues> {
     let bytes = if text == "-" {
         read_bytes(standard_input(), history::LARGEST)
     } else {
         open_file(text).and_then(|file| read_bytes(file, history::LARGEST))
     };
-    bytes.map_err(|problem| issue(name(text), &unread(problem)))
+    bytes.map_err(|problem| issue(name(text), &file_error(problem)))
 }
 
 /// Reads a text from a file or standard input.
 ///
 /// # Errors
-/// If it cannot be read.
+/// If the source cannot be read.
 pub(crate) fn text(source: &str) -> Result<String, Issues> {
     contents(source).map(|contents| contents.text)
 }
@@ -113,14 +113,15 @@ pub(crate) fn text(source: &str) -> Result<String, Issues> {
 /// Reads a text that can only be a file.
 ///
 /// # Errors
-/// If it cannot be read.
+/// If the source cannot be read.
 pub(crate) fn file_text(path: &str) -> Result<String, Issues> {
-    let file = open_file(path).map_err(|problem| sentence(problem, "file not found".to_owned()));
+    let file =
+        open_file(path).map_err(|problem| error_message(problem, "file not found".to_owned()));
     let text = file.and_then(read).map(|contents| contents.text);
     text.map_err(|problem| issue(path, &problem))
 }
 
-/// A decoded text, and what decoding has removed.
+/// Decoded text, with the details needed to restore its original form.
 #[derive(Debug)]
 struct Contents {
     /// With LF line breaks, and without a byte order mark.
@@ -132,7 +133,7 @@ struct Contents {
 
 impl Contents {
     fn original(&self) -> String {
-        let mark = if self.has_mark { MARK } else { "" };
+        let mark = if self.has_mark { BYTE_ORDER_MARK } else { "" };
         let newline = if self.has_crlf { "\r\n" } else { "\n" };
         mark.to_owned() + &self.text.replace('\n', newline)
     }
@@ -163,7 +164,7 @@ pub(crate) fn name(text: &str) -> &str {
     }
 }
 
-/// A scenario that was read, as a link to itself, without a lab and without changes.
+/// Parses scenario text into a link that has no lab and no settings.
 fn document(name: &str, text: &str) -> Result<Link, Issues> {
     if text.trim().is_empty() {
         let problem = "expected a scenario in YAML or JSON, found empty input; note that `> FILE` empties a file before it is read";
@@ -172,17 +173,19 @@ fn document(name: &str, text: &str) -> Result<Link, Issues> {
     let text = scenario_json(text).map_err(|refusal| issue(name, &refusal.problem))?;
     let document = Document::parse(&text);
     SCENARIO_FILES.with_borrow_mut(|files| files.push(text));
-    Ok(Link::to(document.map_err(|issues| named(name, issues))?))
+    Ok(Link::to(
+        document.map_err(|issues| with_source_name(name, issues))?,
+    ))
 }
 
 /// Adds the line and column to each issue that a scenario file has by itself. An issue caused by `--set` gets none.
 pub(crate) fn positioned(mut issues: Issues) -> Issues {
     for text in take_files() {
         let planned = Document::parse(&text).and_then(|document| experiment::plan(&document));
-        let Err(own) = planned else { continue };
-        let with_positions = located(&text, own.clone());
+        let Err(file_issues) = planned else { continue };
+        let with_positions = located(&text, file_issues.clone());
         for issue in &mut issues.0 {
-            if let Some(index) = own.0.iter().position(|other| other == issue) {
+            if let Some(index) = file_issues.0.iter().position(|other| other == issue) {
                 issue.clone_from(&with_positions.0[index]);
             }
         }
@@ -195,82 +198,82 @@ pub(crate) fn take_files() -> Vec<String> {
     SCENARIO_FILES.take()
 }
 
-/// The issues, with the name of the document for those of the document as a whole.
-fn named(name: &str, mut issues: Issues) -> Issues {
+/// Sets `name` as the path of the issues that concern the whole document.
+fn with_source_name(name: &str, mut issues: Issues) -> Issues {
     for issue in issues.0.iter_mut().filter(|issue| issue.path.is_empty()) {
         name.clone_into(&mut issue.path);
     }
     issues
 }
 
-/// Reason why nothing was read.
-enum Unread {
-    /// An error of the system.
-    Refused(io::Error),
-    /// Unsuitable contents, as a sentence.
-    Unfit(String),
+/// An error in reading a source.
+enum ReadError {
+    /// An I/O error.
+    Io(io::Error),
+    /// The contents are unsuitable; holds the error message.
+    InvalidContents(String),
 }
 
-impl From<io::Error> for Unread {
+impl From<io::Error> for ReadError {
     fn from(error: io::Error) -> Self {
-        Self::Refused(error)
+        Self::Io(error)
     }
 }
 
 fn read_file(name: &str) -> Result<Contents, String> {
-    let file = open_file(name).map_err(unreadable)?;
+    let file = open_file(name).map_err(scenario_error)?;
     read(file)
 }
 
-fn open_file(name: &str) -> Result<File, Unread> {
+fn open_file(name: &str) -> Result<File, ReadError> {
     let file = File::open(name)?;
     if file.metadata()?.is_dir() {
         let problem = "expected a file, found a directory";
-        return Err(Unread::Unfit(problem.to_owned()));
+        return Err(ReadError::InvalidContents(problem.to_owned()));
     }
     Ok(file)
 }
 
-/// Problem of a scenario that was not read.
-fn unreadable(problem: Unread) -> String {
+/// The error message for an unreadable scenario.
+fn scenario_error(problem: ReadError) -> String {
     let labs: Vec<_> = presets::all().iter().map(|preset| preset.id).collect();
     let missing = format!(
         "no lab or file with this name exists; give a lab, a file, a link, or - for standard input. The labs are {}",
         labs.join(", ")
     );
-    sentence(problem, missing)
+    error_message(problem, missing)
 }
 
-/// Problem of a history that was not read.
-fn unread(problem: Unread) -> String {
+/// The error message for an unreadable file that is not a scenario.
+fn file_error(problem: ReadError) -> String {
     let missing = "file not found; give the path of an existing file, or - for standard input";
-    sentence(problem, missing.to_owned())
+    error_message(problem, missing.to_owned())
 }
 
-fn sentence(problem: Unread, missing: String) -> String {
+fn error_message(problem: ReadError, missing: String) -> String {
     match problem {
-        Unread::Unfit(problem) => problem,
-        Unread::Refused(error) if error.kind() == ErrorKind::NotFound => missing,
-        Unread::Refused(error) => format!("cannot read this file: {error}"),
+        ReadError::InvalidContents(problem) => problem,
+        ReadError::Io(error) if error.kind() == ErrorKind::NotFound => missing,
+        ReadError::Io(error) => format!("cannot read this file: {error}"),
     }
 }
 
 fn read(input: impl Read) -> Result<Contents, String> {
-    let bytes = read_bytes(input, LARGEST).map_err(unreadable)?;
+    let bytes = read_bytes(input, MAX_BYTES).map_err(scenario_error)?;
     Ok(Contents {
         text: decode(&bytes).map_err(|refusal| refusal.problem)?,
         has_crlf: bytes.windows(2).any(|pair| pair == b"\r\n"),
-        has_mark: bytes.starts_with(MARK.as_bytes()),
+        has_mark: bytes.starts_with(BYTE_ORDER_MARK.as_bytes()),
     })
 }
 
-/// Everything there is, or the refusal of more than that many bytes.
-fn read_bytes(input: impl Read, largest: usize) -> Result<Vec<u8>, Unread> {
+/// Reads the whole input, or fails if it exceeds `max_bytes`.
+fn read_bytes(input: impl Read, max_bytes: usize) -> Result<Vec<u8>, ReadError> {
     let mut bytes = Vec::new();
-    input.take(largest as u64 + 1).read_to_end(&mut bytes)?;
-    if bytes.len() > largest {
-        return Err(Unread::Unfit(format!(
-            "the input is too large: at most {largest} bytes are allowed"
+    input.take(max_bytes as u64 + 1).read_to_end(&mut bytes)?;
+    if bytes.len() > max_bytes {
+        return Err(ReadError::InvalidContents(format!(
+            "the input is too large: at most {max_bytes} bytes are allowed"
         )));
     }
     Ok(bytes)

@@ -1,4 +1,4 @@
-//! Columns that line up.
+//! Text tables with aligned columns.
 
 use std::ops::Range;
 
@@ -6,28 +6,28 @@ use crate::output::one_line;
 
 /// Rows whose columns are as wide as their widest cell.
 pub(crate) struct Table {
-    /// The columns that end, rather than begin, on one line.
+    /// The numeric columns, which are right-aligned.
     numbers: Range<usize>,
     rows: Vec<Vec<String>>,
 }
 
-/// Blanks before each row, and between its cells.
+/// The spaces before each row and between its cells.
 const GAP: &str = "  ";
 
 impl Table {
-    /// A table without rows, of which these columns are numbers.
+    /// Creates an empty table whose columns in `numbers` are right-aligned.
     pub(crate) fn new(numbers: Range<usize>) -> Self {
         let rows = Vec::new();
         Self { numbers, rows }
     }
 
-    /// Adds a row. A cell is one line, whatever is in it.
+    /// Adds a row. Line breaks and control characters in a cell are replaced.
     pub(crate) fn row(&mut self, cells: &[&str]) {
         let cells = cells.iter().copied().map(one_line);
         self.rows.push(cells.collect());
     }
 
-    /// The rows as lines, without ends of lines.
+    /// The formatted rows, without line breaks.
     pub(crate) fn lines(&self) -> Vec<String> {
         let columns = self.rows.iter().map(Vec::len).max().unwrap_or(0);
         let widths: Vec<_> = (0..columns).map(|column| self.width(column)).collect();
@@ -37,7 +37,7 @@ impl Table {
             .collect()
     }
 
-    /// The rows as text, each with the end of its line.
+    /// The formatted rows, each followed by a line break.
     pub(crate) fn text(&self) -> String {
         let lines = self.lines().into_iter();
         lines.map(|line| line + "\n").collect()

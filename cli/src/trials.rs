@@ -1,4 +1,4 @@
-//! Runs on several threads: those that an experiment asks for, one after the other, and those that are known at once.
+//! Parallel runs: the trials that an experiment requests as it proceeds, and batches that are known in advance.
 
 use std::num::NonZeroUsize;
 use std::panic::{self, AssertUnwindSafe};
@@ -9,17 +9,18 @@ use std::thread;
 use netsplit_core::experiment::Experiment;
 use rayon::ThreadPoolBuilder;
 
-/// Makes the runs of an experiment, so many at the same time; `seen` sees it after each.
-pub(crate) fn conduct<E: Experiment + Send>(
+/// Runs an experiment's trials on `jobs` threads, and calls `on_progress` after each trial.
+pub(crate) fn run_experiment<E: Experiment + Send>(
     experiment: E,
     jobs: Option<usize>,
-    seen: impl Fn(&E) + Sync,
+    on_progress: impl Fn(&E) + Sync,
 ) -> E {
     let cores = || thread::available_parallelism().map_or(1, NonZeroUsize::get);
     let shared = (Mutex::new(experiment), Condvar::new());
     let stopped = AtomicBool::new(false);
     let worker = || {
-        if let Err(cause) = panic::catch_unwind(AssertUnwindSafe(|| work(&shared, &stopped, &seen)))
+        if let Err(cause) =
+            panic::catch_unwind(AssertUnwindSafe(|| work(&shared, &stopped, &on_progress)))
         {
             // The other workers may be waiting for this worker's run.
             stopped.store(true, Ordering::Relaxed);
@@ -43,26 +44,26 @@ pub(crate) fn conduct<E: Experiment + Send>(
         .unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Does work that rayon shares out, on so many threads.
-pub(crate) fn on<T: Send>(jobs: Option<usize>, work: impl FnOnce() -> T + Send) -> T {
+/// Runs `work` in a rayon pool of `jobs` threads.
+pub(crate) fn with_threads<T: Send>(jobs: Option<usize>, work: impl FnOnce() -> T + Send) -> T {
     let pool = ThreadPoolBuilder::new().num_threads(jobs.unwrap_or(0));
     match pool.build() {
         Ok(pool) => pool.install(work),
-        // No more threads are to be had: the usual ones do it.
+        // If the threads cannot be created, fall back to the global pool.
         Err(_) => work(),
     }
 }
 
-/// Makes runs until no more are needed.
+/// Evaluates trials until the experiment is over or another worker has panicked.
 fn work<E: Experiment + Send>(
-    (shared, answered): &(Mutex<E>, Condvar),
+    (shared, trial_finished): &(Mutex<E>, Condvar),
     stopped: &AtomicBool,
-    seen: &impl Fn(&E),
+    on_progress: &impl Fn(&E),
 ) {
     let mut experiment = lock(shared);
     while !experiment.is_over() && !stopped.load(Ordering::Relaxed) {
         let Some((number, trial)) = experiment.next_trial() else {
-            experiment = answered
+            experiment = trial_finished
                 .wait(experiment)
                 .unwrap_or_else(PoisonError::into_inner);
             continue;
@@ -71,8 +72,8 @@ fn work<E: Experiment + Send>(
         let answer = trial.evaluate();
         experiment = lock(shared);
         experiment.record(number, answer);
-        seen(&experiment);
-        answered.notify_all();
+        on_progress(&experiment);
+        trial_finished.notify_all();
     }
 }
 

@@ -25,7 +25,7 @@ pub(crate) struct Completions {
 }
 
 impl Completions {
-    /// The command line to complete.
+    /// The command definition from which the completion script is generated.
     pub(crate) fn program(&self) -> Command {
         let program = Arguments::program();
         // Only Bash falls back to file names when no listed value matches.

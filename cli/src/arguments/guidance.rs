@@ -43,7 +43,7 @@ pub(crate) struct Lint {
     #[arg(long)]
     pub(crate) fix: bool,
     /// Number of seeds for measuring the scenario and each fix; 0 skips measuring. Defaults to 10, or fewer for long runs.
-    #[arg(long, value_name = "N", value_parser = measured, allow_negative_numbers = true)]
+    #[arg(long, value_name = "N", value_parser = seed_count, allow_negative_numbers = true)]
     pub(crate) seeds: Option<u32>,
     /// Prints JSON.
     #[arg(long)]
@@ -90,8 +90,8 @@ pub(crate) struct New {
     pub(crate) json: bool,
 }
 
-fn measured(text: &str) -> Result<u32, String> {
-    const MOST: u32 = 1000;
-    let number = text.parse().ok().filter(|number| *number <= MOST);
-    number.ok_or_else(|| format!("expected a whole number from 0 to {MOST}"))
+fn seed_count(text: &str) -> Result<u32, String> {
+    const MAX: u32 = 1000;
+    let number = text.parse().ok().filter(|number| *number <= MAX);
+    number.ok_or_else(|| format!("expected a whole number from 0 to {MAX}"))
 }

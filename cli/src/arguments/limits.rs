@@ -25,12 +25,12 @@ const SIMULATING: [&str; 14] = [
 ];
 
 /// Default limits, which suit a workstation.
-const MEMORY: Bytes = Bytes(1_000_000_000);
-const EVENTS: u64 = 100_000_000;
+const DEFAULT_MAX_MEMORY: Bytes = Bytes(1_000_000_000);
+const DEFAULT_MAX_EVENTS: u64 = 100_000_000;
 
 thread_local! {
     /// The flags of this thread's invocation.
-    static GIVEN: Cell<Option<Limits>> = const { Cell::new(None) };
+    static LIMIT_FLAGS: Cell<Option<Limits>> = const { Cell::new(None) };
 }
 
 #[derive(Args, Clone, Copy, Default)]
@@ -61,27 +61,27 @@ pub(super) fn remember(program: &ArgMatches) {
         .subcommand()
         .filter(|(name, _)| SIMULATING.contains(name));
     let limits = simulating.and_then(|(_, flags)| Limits::from_arg_matches(flags).ok());
-    GIVEN.set(Some(limits.unwrap_or_default()));
+    LIMIT_FLAGS.set(Some(limits.unwrap_or_default()));
 }
 
-fn given() -> Limits {
-    GIVEN
+fn limit_flags() -> Limits {
+    LIMIT_FLAGS
         .get()
         .expect("limits are read on the thread that parsed the arguments")
 }
 
 /// The limits of every run of this invocation.
 pub(crate) fn run_limits() -> RunLimits {
-    let given = given();
+    let given = limit_flags();
     let mut limits = RunLimits::default();
-    limits.memory = given.max_memory.unwrap_or(MEMORY);
-    limits.events = given.max_events.unwrap_or(EVENTS);
+    limits.memory = given.max_memory.unwrap_or(DEFAULT_MAX_MEMORY);
+    limits.events = given.max_events.unwrap_or(DEFAULT_MAX_EVENTS);
     limits
 }
 
 /// The value of `--max-events`, if it was given.
 pub(crate) fn max_events() -> Option<u64> {
-    given().max_events
+    limit_flags().max_events
 }
 
 fn memory(text: &str) -> Result<Bytes, String> {

@@ -26,14 +26,14 @@ pub(crate) struct Model {
     #[arg(value_name = "FILE", required = true)]
     pub(crate) sources: Vec<String>,
     /// Trace sampling rate, such as 10%. Used if the traces do not state their own.
-    #[arg(long, value_name = "SHARE", value_parser = share)]
+    #[arg(long, value_name = "SHARE", value_parser = sampling_rate)]
     pub(crate) sampling: Option<f64>,
     /// Prints the fit report as JSON, and the scenario with the stable keys that scripts read, such as `objectives` for `slos`.
     #[arg(long)]
     pub(crate) json: bool,
 }
 
-fn share(text: &str) -> Result<f64, String> {
+fn sampling_rate(text: &str) -> Result<f64, String> {
     let (number, whole) = text
         .strip_suffix('%')
         .map_or((text, 1.0), |number| (number, 100.0));

@@ -46,9 +46,9 @@ fn weakness(text: &str) -> Result<Weakness, String> {
         ("bottleneck", Weakness::Bottleneck),
         ("hard-dependency", Weakness::HardDependency),
     ];
-    let found = KINDS
+    let entry = KINDS
         .iter()
         .find(|(name, _)| *name == text)
         .map(|(_, kind)| *kind);
-    found.ok_or_else(|| format!("expected one of {}", KINDS.map(|(name, _)| name).join(", ")))
+    entry.ok_or_else(|| format!("expected one of {}", KINDS.map(|(name, _)| name).join(", ")))
 }

@@ -1,4 +1,4 @@
-//! Arguments of what looks for failures.
+//! Arguments of `search` and `inevitable`.
 
 use std::path::PathBuf;
 
@@ -96,17 +96,17 @@ fn faults(text: &str) -> Result<(u32, u32), String> {
 }
 
 pub(super) fn jobs(text: &str) -> Result<usize, String> {
-    const MOST: usize = 1000;
+    const MAX: usize = 1000;
     let number = text.parse().ok();
-    let number = number.filter(|number| (1..=MOST).contains(number));
-    number.ok_or_else(|| format!("expected a whole number from 1 to {MOST}"))
+    let number = number.filter(|number| (1..=MAX).contains(number));
+    number.ok_or_else(|| format!("expected a whole number from 1 to {MAX}"))
 }
 
 fn moments(text: &str) -> Result<u32, String> {
-    const MOST: u32 = 1000;
+    const MAX: u32 = 1000;
     let number = text.parse().ok();
-    let number = number.filter(|number| (2..=MOST).contains(number));
-    number.ok_or_else(|| format!("expected a whole number from 2 to {MOST}"))
+    let number = number.filter(|number| (2..=MAX).contains(number));
+    number.ok_or_else(|| format!("expected a whole number from 2 to {MAX}"))
 }
 
 #[cfg(test)]

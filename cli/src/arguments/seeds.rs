@@ -1,4 +1,4 @@
-//! Arguments of what runs one design or two on many seeds.
+//! Arguments of `compare` and `sweep`, which run on many seeds.
 
 use std::ops::Range;
 
@@ -93,7 +93,7 @@ pub(crate) enum Output {
     Json,
 }
 
-/// One part of several.
+/// The part of a sweep that `--shard I/N` selects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Shard {
     part: usize,
@@ -101,9 +101,9 @@ pub(crate) struct Shard {
 }
 
 impl Shard {
-    /// True if what has this place belongs to the part.
-    pub(crate) fn has(self, place: usize) -> bool {
-        place % self.of + 1 == self.part
+    /// True if the run with this index belongs to the shard.
+    pub(crate) fn has(self, index: usize) -> bool {
+        index % self.of + 1 == self.part
     }
 }
 
@@ -126,9 +126,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn shards_share_out_everything() {
+    fn shards_partition_the_runs() {
         let parts = ["1/3", "2/3", "3/3"].map(|text| shard(text).unwrap());
-        assert!((0..10).all(|place| parts.iter().filter(|part| part.has(place)).count() == 1));
+        assert!((0..10).all(|index| parts.iter().filter(|part| part.has(index)).count() == 1));
         for wrong in ["0/3", "4/3", "1/0", "1", "a/b", "-1/2"] {
             assert!(shard(wrong).is_err(), "{wrong}");
         }

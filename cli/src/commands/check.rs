@@ -1,4 +1,4 @@
-//! `check`: judges whether a history from elsewhere is linearizable, or what its workload promises.
+//! `check`: checks an external history against a consistency model or a workload's invariants.
 
 use std::borrow::Cow;
 use std::io::Read;
@@ -19,12 +19,12 @@ use crate::progress::Progress;
 use crate::report;
 use crate::source;
 
-/// Checks a history and says whether it is linearizable, or what its workload promises.
+/// Checks a history and prints the verdict.
 ///
 /// # Errors
-/// If it cannot be read, or has an operation that the model does not have.
+/// If the history cannot be read, or has an operation that the data model does not support.
 pub(super) fn check(check: &Check) -> Result<Holds, Issues> {
-    let result = checked(check)?;
+    let result = check_history(check)?;
     match &result.judged {
         Judged::Keys(judged) if check.json => output::print_json(&report::judged_json(judged)),
         Judged::Keys(judged) => output::print(&report::judged_text(judged)),
@@ -33,9 +33,9 @@ pub(super) fn check(check: &Check) -> Result<Holds, Issues> {
     Ok(result.judged.holds())
 }
 
-/// A judged workload as JSON.
+/// The JSON output for a checked workload.
 #[derive(Serialize)]
-struct Shown<'a> {
+struct WorkloadJson<'a> {
     holds: Option<bool>,
     says: &'a str,
     evidence: Vec<&'a str>,
@@ -45,30 +45,30 @@ struct Shown<'a> {
 }
 
 fn print_workload(judged: &JudgedWorkload, result: &Report, is_json: bool) -> Result<bool, Issues> {
-    let found = &judged.judgement;
-    let evidence = found.evidence.iter().map(|fault| fault.says.as_str());
+    let judgement = &judged.judgement;
+    let evidence = judgement.evidence.iter().map(|fault| fault.says.as_str());
     if is_json {
-        return output::print_json(&Shown {
-            holds: match found.holds {
+        return output::print_json(&WorkloadJson {
+            holds: match judgement.holds {
                 Holds::Yes => Some(true),
                 Holds::No => Some(false),
                 Holds::Undecided => None,
             },
-            says: &found.says,
+            says: &judgement.says,
             evidence: evidence.collect(),
             model: judged.workload.name(),
             consistency: result.level.map(IsolationLevel::name),
             anomalies: &result.anomalies,
         });
     }
-    let evidence = evidence.map(|one| format!("  {}\n", output::one_line(one)));
-    let text = format!("{}\n{}", found.says, evidence.collect::<String>());
-    output::print(&output::harmless(&text))
+    let evidence = evidence.map(|line| format!("  {}\n", output::one_line(line)));
+    let text = format!("{}\n{}", judgement.says, evidence.collect::<String>());
+    output::print(&output::sanitize(&text))
 }
 
-fn checked(check: &Check) -> Result<Report, Issues> {
+fn check_history(check: &Check) -> Result<Report, Issues> {
     let bytes = source::history(&check.source)?;
-    let placed = |issue| placed(&check.source, issue);
+    let placed = |issue| with_file_name(&check.source, issue);
     let question = Question {
         judge: check.model,
         consistency: None,
@@ -85,7 +85,7 @@ fn checked(check: &Check) -> Result<Report, Issues> {
         },
     };
     let progress = Progress::spinner("reading the history");
-    let text = decode(&unpacked(&bytes).map_err(placed)?);
+    let text = decode(&decompress(&bytes).map_err(placed)?);
     let text = text.map_err(|refusal| placed(Issue::whole(refusal.problem)))?;
     let begins =
         |count| progress.set_message(&format!("checking {}", report::counted(count, "operation")));
@@ -93,11 +93,11 @@ fn checked(check: &Check) -> Result<Report, Issues> {
 }
 
 /// First bytes of a file compressed by gzip.
-const GZIP: [u8; 2] = [0x1f, 0x8b];
+const GZIP_MAGIC: [u8; 2] = [0x1f, 0x8b];
 
-/// The bytes, unpacked if they are compressed by gzip, as tests store their logs.
-fn unpacked(bytes: &[u8]) -> Result<Cow<'_, [u8]>, Issue> {
-    if !bytes.starts_with(&GZIP) {
+/// Decompresses gzip input. Other input is returned unchanged.
+fn decompress(bytes: &[u8]) -> Result<Cow<'_, [u8]>, Issue> {
+    if !bytes.starts_with(&GZIP_MAGIC) {
         return Ok(Cow::Borrowed(bytes));
     }
     let mut text = Vec::new();
@@ -114,8 +114,8 @@ fn unpacked(bytes: &[u8]) -> Result<Cow<'_, [u8]>, Issue> {
     Ok(Cow::Owned(text))
 }
 
-/// The issue, with the name of the history before the line.
-fn placed(name: &str, issue: Issue) -> Issues {
+/// Prefixes the issue's position with the name of the history file.
+fn with_file_name(name: &str, issue: Issue) -> Issues {
     let gap = if issue.path.is_empty() { "" } else { ", " };
     Issue {
         path: format!("{}{gap}{}", source::name(name), issue.path),

@@ -19,9 +19,9 @@ use crate::progress::Progress;
 use crate::source;
 use caveats::ClaimCaveats;
 
-/// A listed claim.
+/// The result of one claim, as it is printed.
 #[derive(Serialize)]
-struct Tested {
+struct ClaimReport {
     lab: String,
     says: String,
     holds: bool,
@@ -54,32 +54,32 @@ pub(super) fn claims(claims: &Claims) -> Result<bool, Issues> {
 
 fn check_labs(scenario: Option<&str>, claims: &Claims) -> Result<bool, Issues> {
     let labs = source::open_or_all(scenario)?;
-    let mut all: Vec<Tested> = Vec::new();
+    let mut reports: Vec<ClaimReport> = Vec::new();
     for (lab, link) in labs {
         let results = test(&lab, &link.document, claims.seeds)?;
-        let first = all.len();
-        all.extend(
+        let first = reports.len();
+        reports.extend(
             results
                 .into_iter()
-                .map(|(result, warnings)| tested(&lab, result, warnings)),
+                .map(|(result, warnings)| claim_report(&lab, result, warnings)),
         );
         if !claims.json {
-            let lines: String = all[first..].iter().map(line).collect();
-            let said = heading(&lab, all.len() - first) + &lines;
-            if !output::print(&output::harmless(&said))? {
+            let lines: String = reports[first..].iter().map(line).collect();
+            let said = heading(&lab, reports.len() - first) + &lines;
+            if !output::print(&output::sanitize(&said))? {
                 break;
             }
         }
     }
-    if all.iter().any(|tested| tested.undecided > 0) {
+    if reports.iter().any(|report| report.undecided > 0) {
         output::note(
             "A run is inconclusive if it was truncated or produced no data for the claim. Repeat the run with `netsplit run` to see the reason.",
         );
     }
     if claims.json {
-        output::print_json(&all)?;
+        output::print_json(&reports)?;
     }
-    Ok(all.iter().all(|tested| tested.holds))
+    Ok(reports.iter().all(|report| report.holds))
 }
 
 fn heading(lab: &str, claims: usize) -> String {
@@ -89,8 +89,8 @@ fn heading(lab: &str, claims: usize) -> String {
     }
 }
 
-/// Runs every group of claims on every seed, on all cores; of each run only its answers are kept. Returns each claim's result
-/// and caveats. A notice is listed with the first claim that has it.
+/// Runs every group of claims on every seed in parallel, without keeping the recordings.
+/// Returns each claim's result and caveats. A notice is listed with the first claim that has it.
 fn test(
     lab: &str,
     document: &Document,
@@ -107,7 +107,11 @@ fn test(
     drop(progress);
     let (runs, claims) = (runs.concat(), &document.scenario()?.claims);
     let results = claim_results(claims, &runs);
-    for (claim, result) in results.iter().enumerate().filter(|(_, one)| !one.holds) {
+    for (claim, result) in results
+        .iter()
+        .enumerate()
+        .filter(|(_, result)| !result.holds)
+    {
         let is_failure = |run: &&ClaimRun| run.claim == claim && run.holds == Holds::No;
         let Some(run) = runs.iter().find(is_failure) else {
             continue;
@@ -123,22 +127,22 @@ fn test(
             .filter_map(|(claim, run)| (*claim == index).then_some(run))
             .collect();
         let passed = claims[index].holds.as_ref().filter(|_| result.holds);
-        let mut all = passed
+        let mut claim_caveats = passed
             .map(|slo| ClaimCaveats::of_pass(slo, &runs))
             .unwrap_or_default();
         for notice in runs.into_iter().flat_map(|run| &run.notices) {
             if !shown.contains(&notice) {
                 shown.push(notice);
-                all.add_notice(notice.clone());
+                claim_caveats.add_notice(notice.clone());
             }
         }
-        (result, all)
+        (result, claim_caveats)
     };
     Ok(results.into_iter().enumerate().map(with_warnings).collect())
 }
 
-fn tested(lab: &str, result: ClaimResult, caveats: ClaimCaveats) -> Tested {
-    Tested {
+fn claim_report(lab: &str, result: ClaimResult, caveats: ClaimCaveats) -> ClaimReport {
+    ClaimReport {
         caveats,
         lab: lab.to_owned(),
         outcome: result.outcome(),
@@ -160,28 +164,28 @@ fn outcome_word(outcome: Holds) -> &'static str {
     }
 }
 
-fn line(tested: &Tested) -> String {
-    let word = outcome_word(tested.outcome);
-    let share = Unit::Share.print(tested.share);
-    let seeds = crate::report::counted(tested.seeds as usize, "seed");
+fn line(report: &ClaimReport) -> String {
+    let word = outcome_word(report.outcome);
+    let share = Unit::Share.print(report.share);
+    let seeds = crate::report::counted(report.seeds as usize, "seed");
     format!(
         "  {word}  {share} of {seeds}{}  {}\n{}",
-        why(tested),
-        output::one_line(&tested.says),
-        tested.caveats.lines()
+        failure_reason(report),
+        output::one_line(&report.says),
+        report.caveats.lines()
     )
 }
 
-/// Reason why a claim fails.
-fn why(tested: &Tested) -> String {
+/// Explains why a claim failed.
+fn failure_reason(report: &ClaimReport) -> String {
     let mut reasons = Vec::new();
-    if tested.share < tested.needed {
-        reasons.push(format!("needs {}", Unit::Share.print(tested.needed)));
+    if report.share < report.needed {
+        reasons.push(format!("needs {}", Unit::Share.print(report.needed)));
     }
-    if tested.undecided > 0 {
-        reasons.push(format!("inconclusive on {}", tested.undecided));
+    if report.undecided > 0 {
+        reasons.push(format!("inconclusive on {}", report.undecided));
     }
-    if !tested.default_seed_agrees && !tested.holds {
+    if !report.default_seed_agrees && !report.holds {
         reasons.push("not on seed 1".to_owned());
     }
     if reasons.is_empty() {
@@ -196,7 +200,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_claim_that_fails_says_why() {
+    fn a_failed_claim_gives_its_reason() {
         let result = ClaimResult {
             says: "It holds.".to_owned(),
             share: 0.5,
@@ -207,7 +211,7 @@ mod tests {
             undecided: 2,
         };
         assert_eq!(
-            line(&tested("start", result, ClaimCaveats::default())),
+            line(&claim_report("start", result, ClaimCaveats::default())),
             "  failed  50.0 % of 10 seeds (needs 95.00 %, inconclusive on 2, not on seed 1)  It holds.\n"
         );
     }

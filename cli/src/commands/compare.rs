@@ -17,25 +17,25 @@ use crate::source;
 use crate::table::Table;
 use crate::trials;
 
-/// A compared metric in print.
+/// One compared metric in the JSON output.
 #[derive(Serialize)]
 struct Row<'a> {
     metric: &'a str,
-    a: Shown,
-    b: Shown,
-    difference: Shown,
+    a: EstimateJson,
+    b: EstimateJson,
+    difference: EstimateJson,
     differs: bool,
 }
 
-/// An estimate in print.
+/// An estimate in the JSON output.
 #[derive(Serialize)]
-struct Shown {
+struct EstimateJson {
     mean: f64,
     margin: Option<f64>,
     interval: Option<(f64, f64)>,
 }
 
-impl Shown {
+impl EstimateJson {
     fn new(estimate: Estimate, domain: Domain) -> Self {
         Self {
             mean: estimate.mean,
@@ -45,10 +45,10 @@ impl Shown {
     }
 }
 
-/// Runs both designs and prints what differs.
+/// Runs both designs and prints their differences.
 ///
 /// # Errors
-/// Everything that is wrong with either of them.
+/// If either design is invalid.
 pub(super) fn compare(compare: &Compare) -> Result<Holds, Issues> {
     let link = compare.selection.load()?;
     note_unused_seed(link.seed, compare.seeds);
@@ -70,14 +70,14 @@ pub(super) fn compare(compare: &Compare) -> Result<Holds, Issues> {
     let progress = Progress::bar("comparing", designs.len() * compare.seeds as usize, "runs");
     let [a, b] = designs
         .each_ref()
-        .map(|design| answers(design, compare, &progress));
+        .map(|design| run_seeds(design, compare, &progress));
     drop(progress);
     let rows = seeds::compare(&a, &b);
     if compare.json {
         output::print_json(&rows.iter().map(row).collect::<Vec<_>>())?;
     } else {
-        let why = why([&link.document, &other], [a.clone(), b.clone()])?;
-        output::print(&output::harmless(&format!(
+        let why = explain_difference([&link.document, &other], [a.clone(), b.clone()])?;
+        output::print(&output::sanitize(&format!(
             "{}\nWhy: {why}\n",
             text(&rows, &a, &b)
         )))?;
@@ -88,25 +88,28 @@ pub(super) fn compare(compare: &Compare) -> Result<Holds, Issues> {
     })))
 }
 
-/// The reason why the means of the second design differ. The first design's leading tiles weigh most.
-fn why(documents: [&Document; 2], runs: [Vec<Answers>; 2]) -> Result<String, Issues> {
+/// Explains why the second design's means differ. The first design's key metrics weigh most.
+fn explain_difference(
+    documents: [&Document; 2],
+    runs: [Vec<Answers>; 2],
+) -> Result<String, Issues> {
     let tiles = &documents[0].scenario()?.story.tiles;
     let focus = &tiles[..tiles.len().min(2)];
     Ok(ChangeStudy::explain(documents, Scope::Means(runs), focus)?.says)
 }
 
-fn answers(design: &Design, compare: &Compare, progress: &Progress) -> Vec<Answers> {
+fn run_seeds(design: &Design, compare: &Compare, progress: &Progress) -> Vec<Answers> {
     let runs = (1..=compare.seeds).into_par_iter();
     let runs = runs.map(|seed| progress.step(|| design.run(seed)));
-    trials::on(compare.jobs, || runs.collect())
+    trials::with_threads(compare.jobs, || runs.collect())
 }
 
 fn row(compared: &Compared) -> Row<'_> {
     Row {
         metric: &compared.id,
-        a: Shown::new(compared.a, compared.domain()),
-        b: Shown::new(compared.b, compared.domain()),
-        difference: Shown::new(compared.difference, compared.domain().difference()),
+        a: EstimateJson::new(compared.a, compared.domain()),
+        b: EstimateJson::new(compared.b, compared.domain()),
+        difference: EstimateJson::new(compared.difference, compared.domain().difference()),
         differs: compared.difference.is_clear(),
     }
 }
@@ -131,7 +134,7 @@ fn text(rows: &[Compared], a: &[Answers], b: &[Answers]) -> String {
     )
 }
 
-/// How often each objective and verdict of either design was violated, and how often undecided.
+/// Counts the failed and inconclusive runs of each SLO and verdict, for both designs.
 fn violations(a: &[Answers], b: &[Answers]) -> String {
     let violated = |answers: &[Answers], name: &str| {
         let count = |outcome| seeds::count(answers, name, outcome);

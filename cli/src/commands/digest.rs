@@ -24,7 +24,7 @@ struct Line {
 /// Prints the digests of runs.
 ///
 /// # Errors
-/// Everything that is wrong with a scenario.
+/// If a scenario is invalid.
 pub(super) fn digest(digest: &Digest) -> Result<bool, Issues> {
     let mut lines = Vec::new();
     let labs = source::open_or_all(digest.source.as_deref())?;
@@ -57,5 +57,5 @@ fn line(lab: &str, plan: &Arc<Plan>, seed: u32) -> Line {
 
 fn print(line: &Line) -> Result<bool, Issues> {
     let Line { lab, seed, digest } = line;
-    output::print(&output::harmless(&format!("{lab} {seed} {digest}\n")))
+    output::print(&output::sanitize(&format!("{lab} {seed} {digest}\n")))
 }

@@ -1,4 +1,4 @@
-//! `export`: prints the policies of calls as configuration of a product.
+//! `export`: prints call policies as a product's configuration.
 
 use netsplit_core::config_export;
 use netsplit_core::params::Issues;
@@ -6,15 +6,15 @@ use netsplit_core::params::Issues;
 use crate::arguments::Export;
 use crate::{output, source};
 
-/// Prints the configuration, and remarks on it where it has no comments.
+/// Prints the configuration. If its format has no comments, the notes go to standard error.
 ///
 /// # Errors
-/// The problems of the scenario.
+/// If the scenario is invalid.
 pub(super) fn export(export: &Export) -> Result<bool, Issues> {
     let link = source::open(&export.source)?;
-    let made = config_export::export(&link.document, export.product)?;
-    output::print(&output::harmless(&made.text))?;
-    for note in &made.notes {
+    let exported = config_export::export(&link.document, export.product)?;
+    output::print(&output::sanitize(&exported.text))?;
+    for note in &exported.notes {
         output::note(note);
     }
     Ok(true)

@@ -7,13 +7,13 @@ use serde_json::{Value, json};
 use crate::arguments::Guide;
 use crate::output;
 
-/// Prints the decisions for the answers that were given; without any the questions too.
+/// Prints the design decisions for the given answers. Without answers, also prints the questions.
 ///
 /// # Errors
 /// If there is no such question, or no such answer to it.
-pub(super) fn guide(asked: &Guide) -> Result<bool, Issues> {
-    if let Some(need) = &asked.need {
-        if asked.json {
+pub(super) fn guide(args: &Guide) -> Result<bool, Issues> {
+    if let Some(need) = &args.need {
+        if args.json {
             output::print_json(need)?;
         } else {
             output::print(&patterns(need))?;
@@ -21,11 +21,11 @@ pub(super) fn guide(asked: &Guide) -> Result<bool, Issues> {
         return Ok(true);
     }
     let guide = guide::guide();
-    let given: Answers = asked.answers.iter().cloned().collect();
+    let given: Answers = args.answers.iter().cloned().collect();
     let answers = guide.complete(&given)?;
     let decisions = guide.decide(&answers);
-    if asked.json {
-        let decisions: Vec<_> = decisions.iter().map(listed).collect();
+    if args.json {
+        let decisions: Vec<_> = decisions.iter().map(decision_json).collect();
         output::print_json(&json!({ "answers": answers, "decisions": decisions }))?;
         return Ok(true);
     }
@@ -35,7 +35,7 @@ pub(super) fn guide(asked: &Guide) -> Result<bool, Issues> {
         text += &questions(&guide);
     }
     text += "Recommendations:\n";
-    text.extend(decisions.iter().map(told));
+    text.extend(decisions.iter().map(decision_text));
     let words: Vec<_> = given
         .iter()
         .map(|(question, answer)| format!(" {question}={answer}"))
@@ -83,7 +83,7 @@ fn questions(guide: &guide::Guide) -> String {
     guide.questions.iter().map(question).collect()
 }
 
-fn told((topic, decision): &(&Topic, &Decision)) -> String {
+fn decision_text((topic, decision): &(&Topic, &Decision)) -> String {
     let Decision {
         says, because, lab, ..
     } = decision;
@@ -93,6 +93,6 @@ fn told((topic, decision): &(&Topic, &Decision)) -> String {
     )
 }
 
-fn listed((topic, decision): &(&Topic, &Decision)) -> Value {
+fn decision_json((topic, decision): &(&Topic, &Decision)) -> Value {
     json!({ "topic": topic.id, "decision": decision.id, "says": decision.says, "because": decision.because, "lab": decision.lab })
 }

@@ -11,10 +11,10 @@ use serde_json::json;
 use crate::arguments::Import;
 use crate::{output, source};
 
-/// Prints the policies, or the scenario with them. Standard error says what was read, skipped and kept.
+/// Prints the imported policies, or the scenario that they were merged into. Notes go to standard error.
 ///
 /// # Errors
-/// The problems of the configuration, or of the scenario.
+/// If the configuration or the scenario is invalid.
 pub(super) fn import(import: &Import) -> Result<bool, Issues> {
     let text = source::text(&import.file)?;
     let refuse = |refusal: Refusal| Issue {
@@ -37,9 +37,9 @@ pub(super) fn import(import: &Import) -> Result<bool, Issues> {
             let existing = WholeCall::of(&*document.scenario()?, call);
             let merge = merge(&read, format, call, &existing).map_err(refuse)?;
             change(&mut document, &merge.settings)?;
-            // Programs read the output for plain JSON, so that keeps every field.
+            // Scripts parse the output for a plain JSON input, so that output keeps every field.
             if original.as_ref().is_some_and(|text| {
-                read_json(text.trim_start_matches(source::MARK).as_bytes()).is_err()
+                read_json(text.trim_start_matches(source::BYTE_ORDER_MARK).as_bytes()).is_err()
             }) {
                 let paths: Vec<_> = merge
                     .settings

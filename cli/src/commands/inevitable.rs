@@ -1,4 +1,4 @@
-//! `inevitable`: the moment from which on no luck would have saved a run.
+//! `inevitable`: finds the time after which a run fails under every seed.
 
 use netsplit_core::experiment::inevitable::{Extent, Inquest, Turn};
 use netsplit_core::panel::LogLine;
@@ -7,34 +7,34 @@ use netsplit_core::summary::Holds;
 use serde_json::{Value, json};
 
 use crate::arguments;
-use crate::output::{self, harmless, one_line};
+use crate::output::{self, one_line, sanitize};
 use crate::progress::Progress;
 use crate::table::Table;
-use crate::trials::conduct;
+use crate::trials::run_experiment;
 
-/// Finds the moment, and says what happened around it. The outcome is undecided if any run was inconclusive.
+/// Finds when the failure became inevitable, and prints the events around that time. The result is inconclusive if any run was.
 ///
 /// # Errors
-/// The problems of the scenario, or if its run does not fail.
-pub(super) fn inevitable(asked: &arguments::Inevitable) -> Result<Holds, Issues> {
-    let link = asked.selection.load()?;
+/// If the scenario is invalid, or its run does not fail.
+pub(super) fn inevitable(args: &arguments::Inevitable) -> Result<Holds, Issues> {
+    let link = args.selection.load()?;
     super::study::note_caveats(&link.document);
     let extent = Extent {
-        moments: asked.moments,
-        lucks: asked.lucks,
-        want: asked.want.clone(),
+        moments: args.moments,
+        lucks: args.lucks,
+        want: args.want.clone(),
     };
-    let progress = Progress::bar("replaying", asked.moments as usize, "branch points");
+    let progress = Progress::bar("replaying", args.moments as usize, "branch points");
     let inquest = Inquest::new(&link.document, link.seed, extent)?;
-    let inquest = conduct(inquest, asked.jobs, |inquest| {
+    let inquest = run_experiment(inquest, args.jobs, |inquest| {
         progress.set_position(inquest.turns().len());
     });
     drop(progress);
-    if asked.json {
-        output::print_json(&listed(&inquest))?;
+    if args.json {
+        output::print_json(&to_json(&inquest))?;
     } else {
         let title = one_line(&link.document.scenario()?.title);
-        output::print(&harmless(&format!(
+        output::print(&sanitize(&format!(
             "{title}\n\n{}",
             text(&inquest, link.seed)
         )))?;
@@ -45,7 +45,7 @@ pub(super) fn inevitable(asked: &arguments::Inevitable) -> Result<Holds, Issues>
     })
 }
 
-fn listed(inquest: &Inquest) -> Value {
+fn to_json(inquest: &Inquest) -> Value {
     let turn = |turn: &Turn| {
         let chance = turn.chance();
         let (from, to) = chance.interval();
@@ -63,7 +63,7 @@ fn listed(inquest: &Inquest) -> Value {
     json!({
         "violated": inquest.want(),
         "moments": turns.collect::<Vec<_>>(),
-        "jump": jump.map(|(one, other)| [one.at.as_secs(), other.at.as_secs()]),
+        "jump": jump.map(|(before, after)| [before.at.as_secs(), after.at.as_secs()]),
         "says": inquest.says(),
         "events": inquest.events(),
         "inconclusive": inquest.inconclusive(),
@@ -82,7 +82,7 @@ fn text(inquest: &Inquest, seed: u32) -> String {
         let chance = turn.chance();
         let (from, to) = chance.interval();
         table.row(&[
-            &moment(turn.at.as_secs()),
+            &format_time(turn.at.as_secs()),
             &format!("{} of {}", chance.times, chance.runs),
             &format!("{:.0} to {:.0} %", from * 100.0, to * 100.0),
             &bar(chance.share()),
@@ -102,33 +102,33 @@ fn text(inquest: &Inquest, seed: u32) -> String {
         table.text(),
         inquest.says(),
         reasons.concat(),
-        happened(&inquest.events())
+        events_text(&inquest.events())
     )
 }
 
-/// Events of the jump, as many as one reads.
-fn happened(events: &[LogLine]) -> String {
-    const MOST: usize = 15;
+/// Formats a limited number of the events during which the failure probability jumped.
+fn events_text(events: &[LogLine]) -> String {
+    const MAX: usize = 15;
     if events.is_empty() {
         return String::new();
     }
     let mut table = Table::new(0..1);
-    for event in events.iter().take(MOST) {
-        table.row(&[&moment(event.at), &event.place, &event.says]);
+    for event in events.iter().take(MAX) {
+        table.row(&[&format_time(event.at), &event.place, &event.says]);
     }
-    let more = match events.len().saturating_sub(MOST) {
+    let more = match events.len().saturating_sub(MAX) {
         0 => String::new(),
         more => format!("  and {more} more\n"),
     };
     format!("\nEvents in that time range\n{}{more}", table.text())
 }
 
-/// A moment to the millisecond.
-fn moment(seconds: f64) -> String {
+/// Formats a time with millisecond precision.
+fn format_time(seconds: f64) -> String {
     format!("{seconds:.3} s")
 }
 
-/// A share as a bar of twenty signs.
+/// Draws a ratio as a bar of twenty characters.
 fn bar(share: f64) -> String {
     "#".repeat((share * 20.0).round() as usize)
 }

@@ -1,4 +1,4 @@
-//! `labs`: lists the gallery.
+//! `labs`: lists the built-in scenarios.
 
 use netsplit_core::params::{Issues, Kind};
 use netsplit_core::presets::{self, Preset};
@@ -9,25 +9,25 @@ use crate::arguments::Labs;
 use crate::output;
 use crate::table::Table;
 
-/// A listed lab.
+/// A lab's entry in the output.
 #[derive(Serialize)]
 struct Lab {
     id: &'static str,
     family: &'static str,
     title: String,
     claim: String,
-    controls: Vec<Listed>,
+    controls: Vec<ControlListing>,
     objectives: Vec<String>,
     /// The standard sliders that no control of the lab replaces.
     #[serde(skip)]
-    standard: Vec<Listed>,
+    standard: Vec<ControlListing>,
     #[serde(skip)]
     tries: Vec<Try>,
 }
 
-/// A listed control.
+/// A control's entry in the output.
 #[derive(Serialize)]
-struct Listed {
+struct ControlListing {
     name: String,
     label: String,
     help: String,
@@ -40,10 +40,10 @@ struct Listed {
     /// Maximum, if there is one.
     #[serde(skip_serializing_if = "Option::is_none")]
     max: Option<String>,
-    /// Options, if it is a choice.
+    /// The options of a choice control.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     options: Vec<String>,
-    /// What values mean, as `value: label`.
+    /// Labels of special values, as `value: label`.
     #[serde(skip)]
     meanings: Vec<String>,
 }
@@ -53,11 +53,11 @@ struct Listed {
 /// # Errors
 /// If a lab cannot be read, or the list cannot be written.
 pub(super) fn labs(labs: &Labs) -> Result<bool, Issues> {
-    let all: Vec<Lab> = presets::all().iter().map(lab).collect::<Result<_, _>>()?;
+    let listings: Vec<Lab> = presets::all().iter().map(lab).collect::<Result<_, _>>()?;
     if labs.json {
-        output::print_json(&all)?;
+        output::print_json(&listings)?;
     } else {
-        output::print(&text(&all, labs.verbose))?;
+        output::print(&text(&listings, labs.verbose))?;
     }
     Ok(true)
 }
@@ -67,15 +67,15 @@ fn lab(preset: &Preset) -> Result<Lab, Issues> {
     let scenario = document.scenario()?;
     let states = controls(&document, &document);
     let mut standard = standard_controls(&document, &document);
-    standard.retain(|slider| states.iter().all(|own| own.name != slider.name));
+    standard.retain(|slider| states.iter().all(|state| state.name != slider.name));
     Ok(Lab {
-        standard: standard.into_iter().map(listed).collect(),
+        standard: standard.into_iter().map(control_listing).collect(),
         tries: scenario.story.tries.0.clone(),
         id: preset.id,
         family: preset.family,
         title: scenario.title.clone(),
         claim: scenario.story.claim.clone(),
-        controls: states.into_iter().map(listed).collect(),
+        controls: states.into_iter().map(control_listing).collect(),
         objectives: scenario
             .objectives
             .iter()
@@ -84,7 +84,7 @@ fn lab(preset: &Preset) -> Result<Lab, Issues> {
     })
 }
 
-fn listed(control: ControlState) -> Listed {
+fn control_listing(control: ControlState) -> ControlListing {
     let (min, max) = bounds(&control.editor);
     let options = options(control.editor.clone());
     let values = options
@@ -96,12 +96,12 @@ fn listed(control: ControlState) -> Listed {
         .map(|value| format!("{value}: {}", control.label_of(value)))
         .collect();
     let allowed = if options.is_empty() {
-        allowed(min.as_deref(), max.as_deref())
+        range_text(min.as_deref(), max.as_deref())
     } else {
         format!("one of {}", options.join(", "))
     };
     let or_none = if control.optional { ", or none" } else { "" };
-    Listed {
+    ControlListing {
         name: control.name,
         label: control.label,
         help: control.help,
@@ -114,17 +114,17 @@ fn listed(control: ControlState) -> Listed {
     }
 }
 
-/// Ends of a slider as text; a slider may be open at an end.
+/// A slider's minimum and maximum as text; `None` for an unbounded end.
 fn bounds(editor: &Editor) -> (Option<String>, Option<String>) {
     let Editor::Slider { kind, min, max, .. } = editor else {
         return (None, None);
     };
-    let end = |magnitude: f64| is_end(magnitude).then(|| Kind::print(*kind, magnitude));
+    let end = |magnitude: f64| is_bounded(magnitude).then(|| Kind::print(*kind, magnitude));
     (end(*min), end(*max))
 }
 
-/// True if a magnitude is a real limit of a range.
-fn is_end(magnitude: f64) -> bool {
+/// True if a range limit is a real bound, not a placeholder for "unbounded".
+fn is_bounded(magnitude: f64) -> bool {
     magnitude.is_finite() && magnitude.abs() < f64::MAX
 }
 
@@ -136,7 +136,7 @@ fn options(editor: Editor) -> Vec<String> {
     }
 }
 
-fn allowed(min: Option<&str>, max: Option<&str>) -> String {
+fn range_text(min: Option<&str>, max: Option<&str>) -> String {
     match (min, max) {
         (Some(min), Some(max)) => format!("{min} to {max}"),
         (Some(min), None) => format!("{min} or more"),
@@ -197,9 +197,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn ranges_read_well_when_open() {
-        assert_eq!(allowed(Some("1"), Some("8")), "1 to 8");
-        assert_eq!(allowed(Some("1"), None), "1 or more");
+    fn open_ended_ranges_are_described_in_words() {
+        assert_eq!(range_text(Some("1"), Some("8")), "1 to 8");
+        assert_eq!(range_text(Some("1"), None), "1 or more");
         let slider = Editor::Slider {
             kind: Kind::Count,
             min: 1.0,

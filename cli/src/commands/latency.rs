@@ -1,4 +1,4 @@
-//! `latency`: makes a distribution of latencies that were measured elsewhere.
+//! `latency`: builds a latency distribution from measurements.
 
 use std::fmt::Write as _;
 use std::io::BufReader;
@@ -30,9 +30,9 @@ pub(super) fn latency(latency: &Latency) -> Result<bool, Issues> {
     if latency.verbose {
         said += "\n percentile   measured       fitted\n";
         for (share, span) in &measured.points {
-            let own = distribution.quantile(*share);
-            let (percent, span, own) = (share * 100.0, span.to_string(), own.to_string());
-            let _ = writeln!(said, "{percent:>7.3} % {span:>12} {own:>12}");
+            let fitted = distribution.quantile(*share);
+            let (percent, span, fitted) = (share * 100.0, span.to_string(), fitted.to_string());
+            let _ = writeln!(said, "{percent:>7.3} % {span:>12} {fitted:>12}");
         }
     }
     output::print(&said)?;

@@ -16,16 +16,16 @@ use crate::arguments::Lint;
 use crate::progress::Progress;
 use crate::{output, source};
 
-/// Events for measuring one piece of advice.
-const EVENTS: f64 = 2e7;
+/// The budget of simulated events for measuring one piece of advice.
+const MEASUREMENT_EVENTS: f64 = 2e7;
 
-/// Events for the search for one cure.
+/// The budget of simulated events for finding the fix of one failure.
 const SEARCH_EVENTS: f64 = 4e7;
 
 /// Reports on a scenario, or prints it with safe fixes. The result does not depend on what was measured.
 ///
 /// # Errors
-/// The problems of the scenario.
+/// If the scenario is invalid.
 pub(super) fn lint(lint: &Lint) -> Result<bool, Issues> {
     let (link, original) = source::open_with_text(&lint.source)?;
     let mut document = link.document;
@@ -35,7 +35,7 @@ pub(super) fn lint(lint: &Lint) -> Result<bool, Issues> {
     let is_clean = notices.is_empty() && (!lint.strict || advisor::advise(&document)?.is_empty());
     let seeds = lint
         .seeds
-        .unwrap_or_else(|| guidance::affordable(&plan, EVENTS));
+        .unwrap_or_else(|| guidance::affordable(&plan, MEASUREMENT_EVENTS));
     let progress = Progress::counter("measuring advice", "runs");
     let run = |jobs: &[Job]| {
         jobs.par_iter()
@@ -66,7 +66,7 @@ pub(super) fn lint(lint: &Lint) -> Result<bool, Issues> {
         return Ok(is_clean);
     }
     let failures = guidance::diagnose(&document, &simulator)?;
-    let print = |text: &str| progress.suspend(|| output::print(&output::harmless(text)));
+    let print = |text: &str| progress.suspend(|| output::print(&output::sanitize(text)));
     if !lint.json {
         print(&headline(&plan, &notices, &failures, not_run))?;
         if !assumptions.is_empty() {
@@ -93,7 +93,7 @@ pub(super) fn lint(lint: &Lint) -> Result<bool, Issues> {
 /// A measured finding, and the unmeasured findings that it stands for.
 type Group = (Assessment, Vec<Advice>);
 
-/// The advice, by measured benefit.
+/// Measures the advice and sorts it by benefit.
 fn measure(
     document: &Document,
     is_ungrouped: bool,
@@ -102,7 +102,7 @@ fn measure(
 ) -> Result<Vec<Group>, Issues> {
     let groups = if is_ungrouped {
         let advice = advisor::advise(document)?.into_iter();
-        advice.map(|one| (one, Vec::new())).collect()
+        advice.map(|advice| (advice, Vec::new())).collect()
     } else {
         advisor::grouped(document)?
     };
@@ -111,7 +111,7 @@ fn measure(
         progress.announce(&format!("Found: {} [{}]", first.path, first.rule));
         measured.push((guidance::assess(document, &first, simulator), alike));
     }
-    measured.sort_by(|one, other| one.0.order(&other.0));
+    measured.sort_by(|(left, _), (right, _)| left.order(right));
     Ok(measured)
 }
 
@@ -121,23 +121,23 @@ fn all_json(
     groups: &[Group],
     assumptions: &[String],
 ) -> Value {
-    let mut all: Vec<_> = notices.iter().map(|notice| json!(notice)).collect();
-    all.extend(failures.iter().map(failure_json));
+    let mut entries: Vec<_> = notices.iter().map(|notice| json!(notice)).collect();
+    entries.extend(failures.iter().map(failure_json));
     for (first, alike) in groups {
-        all.push(advice_json(first));
-        all.extend(
+        entries.push(advice_json(first));
+        entries.extend(
             alike
                 .iter()
-                .map(|one| advice_json(&Assessment::unmeasured(one))),
+                .map(|advice| advice_json(&Assessment::unmeasured(advice))),
         );
     }
     let remedy = Some("Supply the real values");
-    all.extend(
+    entries.extend(
         assumptions
             .iter()
             .map(|text| without_fix("assumption", "provenance", text, remedy)),
     );
-    all.into()
+    entries.into()
 }
 
 /// An entry with every field of advice, and an empty `fix`.
@@ -221,7 +221,7 @@ fn advice_text((assessment, alike): &Group) -> String {
     } = &assessment.advice;
     let mut lines = change_lines("", assessment);
     if !alike.is_empty() {
-        let paths: Vec<_> = alike.iter().map(|one| one.path.as_str()).collect();
+        let paths: Vec<_> = alike.iter().map(|advice| advice.path.as_str()).collect();
         lines.push(format!(
             "Also found at {}. Use --all for the details.",
             paths.join(", ")
@@ -253,30 +253,30 @@ fn fix_notes(fixed: &Fixed) -> impl Iterator<Item = String> {
     let named = |Advice {
                      path, rule, remedy, ..
                  }: &Advice| format!("{path} [{rule}]: {remedy}.");
-    let applied = fixed.applied.iter().map(move |one| {
-        let trials = one
+    let applied = fixed.applied.iter().map(move |assessment| {
+        let trials = assessment
             .trials
             .iter()
             .map(|(_, difference)| format!("\n  {difference}."));
         format!(
             "Applied {}{}",
-            named(&one.advice),
+            named(&assessment.advice),
             trials.collect::<String>()
         )
     });
-    let skipped = fixed.skipped.iter().map(move |one| {
-        let why = one.warning.as_deref().unwrap_or_default();
-        format!("Skipped {}\n  Reason: {why}.", named(&one.advice))
+    let skipped = fixed.skipped.iter().map(move |assessment| {
+        let why = assessment.warning.as_deref().unwrap_or_default();
+        format!("Skipped {}\n  Reason: {why}.", named(&assessment.advice))
     });
-    let failures = fixed.failures.iter().map(|one| {
-        let no_cure = one
+    let failures = fixed.failures.iter().map(|failure| {
+        let no_cure = failure
             .no_cure
             .iter()
             .map(|sentence| format!("\n  {sentence}."));
         format!(
             "Not passed: {} \"{}\".{}",
-            one.path,
-            one.check,
+            failure.path,
+            failure.check,
             no_cure.collect::<String>()
         )
     });

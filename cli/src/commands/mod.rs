@@ -34,11 +34,11 @@ use netsplit_core::summary::Holds;
 
 use crate::arguments::Command;
 
-/// Runs a command. The result says if all that it checks holds.
+/// Runs a command, and returns whether its checks passed.
 ///
 /// # Errors
-/// The problems of the input.
-pub(crate) fn obey(command: &Command) -> Result<Holds, Issues> {
+/// If the input is invalid.
+pub(crate) fn execute(command: &Command) -> Result<Holds, Issues> {
     let all_holds = match command {
         Command::Check(check) => return check::check(check),
         Command::Labs(labs) => labs::labs(labs),

@@ -15,11 +15,11 @@ use crate::progress::Progress;
 use crate::table::Table;
 use crate::{output, source};
 
-/// The endings of the files that are read from a folder.
-const ENDINGS: [&str; 6] = ["json", "jsonl", "ndjson", "yaml", "yml", "gz"];
+/// The file extensions that are read from a folder.
+const EXTENSIONS: [&str; 6] = ["json", "jsonl", "ndjson", "yaml", "yml", "gz"];
 
-/// The most files that the report lists one by one.
-const LISTED: usize = 12;
+/// Maximum number of files that the report lists one by one.
+const MAX_LISTED: usize = 12;
 
 /// Prints the scenario, and the fit report on standard error.
 ///
@@ -69,24 +69,24 @@ fn files(source: &str, skipped: &mut Vec<String>) -> Result<Vec<String>, Issues>
     })?;
     entries.retain(|entry| !entry.file_name().to_string_lossy().starts_with('.'));
     entries.sort_by_key(fs::DirEntry::file_name);
-    let mut found = Vec::new();
+    let mut paths = Vec::new();
     for entry in entries {
         let (path, name) = (entry.path(), entry.path().display().to_string());
         let ending = path.extension().unwrap_or_default();
         if entry.file_type().is_ok_and(|kind| kind.is_dir()) {
-            found.extend(files(&name, skipped)?);
+            paths.extend(files(&name, skipped)?);
         } else if path.is_file()
-            && (ENDINGS
+            && (EXTENSIONS
                 .iter()
                 .any(|known| ending.eq_ignore_ascii_case(known))
                 || fs::File::open(&path).is_ok_and(is_pod_usage))
         {
-            found.push(name);
+            paths.push(name);
         } else {
             skipped.push(name);
         }
     }
-    Ok(found)
+    Ok(paths)
 }
 
 fn lines(report: &FitReport) -> Vec<String> {
@@ -94,11 +94,11 @@ fn lines(report: &FitReport) -> Vec<String> {
         format!("Read {}: {}.", file.name, file.contents)
     };
     let mut lines = Vec::from_iter(report.coverage());
-    lines.extend(report.files.iter().take(LISTED).map(read));
-    if report.files.len() > LISTED {
+    lines.extend(report.files.iter().take(MAX_LISTED).map(read));
+    if report.files.len() > MAX_LISTED {
         lines.push(format!(
             "Read {}.",
-            counted(report.files.len() - LISTED, "more file")
+            counted(report.files.len() - MAX_LISTED, "more file")
         ));
     }
     let mut section = |title: &str, rows: Vec<String>| {

@@ -1,4 +1,4 @@
-//! `new`: a scenario to begin with.
+//! `new`: prints a starter scenario.
 
 use netsplit_core::guidance::design;
 use netsplit_core::guidance::guide::{self, Answers};
@@ -8,10 +8,10 @@ use crate::arguments::New;
 use crate::output;
 use crate::table::Table;
 
-/// Prints a place to begin as JSON, or lists them.
+/// Prints a starter scenario as JSON, or lists the templates.
 ///
 /// # Errors
-/// If there is no such place, question or answer.
+/// If a template, question or answer is unknown.
 pub(super) fn new(new: &New) -> Result<bool, Issues> {
     let guide = guide::guide();
     if new.wanted.is_empty() {

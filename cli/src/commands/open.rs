@@ -9,12 +9,15 @@ use crate::{output, source};
 /// Prints the scenario behind a link as JSON.
 ///
 /// # Errors
-/// The problems of the link.
+/// If the link is invalid.
 pub(super) fn open(open: &Open) -> Result<bool, Issues> {
     let link = source::open(&open.source)?;
-    output::print(&format!("{}\n", output::escaped(&link.document.pretty())))?;
+    output::print(&format!(
+        "{}\n",
+        output::escape_json(&link.document.pretty())
+    ))?;
     if link.seed != DEFAULT_SEED {
-        // A scenario has no seed, and with another seed the run differs.
+        // A scenario file stores no seed, so the user needs the link's seed to reproduce the run.
         output::note(&format!(
             "A scenario file does not store the seed. To reproduce this run, pass --seed {}.",
             link.seed

@@ -7,20 +7,20 @@ use crate::arguments::Products;
 use crate::output;
 use crate::table::Table;
 
-/// Prints a table, in which each value can be set as it stands. For a named product, it adds explanations and sources.
+/// Prints a table of values that `--set` accepts verbatim. For a named product, adds explanations and sources.
 ///
 /// # Errors
 /// If the output cannot be written.
 pub(super) fn products(products: &Products) -> Result<bool, Issues> {
     let name = products.product.as_deref().unwrap_or_default();
     let wanted = |policy: &Policy| policy.product.to_lowercase().contains(&name.to_lowercase());
-    let of_nodes = node_defaults().into_iter().map(|own| Policy {
-        part: format!("nodes.{}.{}", own.kind.to_uppercase(), own.part),
-        product: own.product,
-        version: own.version,
-        value: own.value,
-        about: own.about,
-        not_modelled: own.not_modelled,
+    let of_nodes = node_defaults().into_iter().map(|default| Policy {
+        part: format!("nodes.{}.{}", default.kind.to_uppercase(), default.part),
+        product: default.product,
+        version: default.version,
+        value: default.value,
+        about: default.about,
+        not_modelled: default.not_modelled,
     });
     let mut table = Table::new(0..0);
     let (mut explanations, mut differences) = (Vec::new(), Vec::new());

@@ -10,11 +10,11 @@ use crate::progress::Progress;
 /// Prints the run. The result is inconclusive if the run was truncated.
 ///
 /// # Errors
-/// The problems of the scenario, or if the run has nothing that the format could hold.
-pub(super) fn record(asked: &arguments::Record) -> Result<Holds, Issues> {
-    let link = asked.selection.load()?;
+/// If the scenario is invalid, or the run recorded no data for this format.
+pub(super) fn record(args: &arguments::Record) -> Result<Holds, Issues> {
+    let link = args.selection.load()?;
     let (run, _) = super::run::with_progress(&link)?;
-    let text = Progress::spinner("exporting").during(|| asked.format.write(&run));
+    let text = Progress::spinner("exporting").during(|| args.format.write(&run));
     let truncated = run.summary.truncated.as_ref();
     if truncated.is_some() {
         output::note(&format!(

@@ -38,18 +38,18 @@ struct Times {
 /// Writes the picture. A truncated run has none, and is inconclusive.
 ///
 /// # Errors
-/// The problems of the scenario or of a flag, or if the file cannot be written.
-pub(super) fn render(asked: &Render) -> Result<Holds, Issues> {
-    if !asked.documents.is_empty() || posters::is_document(&asked.selection.source) {
-        return posters::write(asked);
+/// If the scenario or a flag is invalid, or the file cannot be written.
+pub(super) fn render(args: &Render) -> Result<Holds, Issues> {
+    if !args.documents.is_empty() || posters::is_document(&args.selection.source) {
+        return posters::write(args);
     }
-    let file = asked
+    let file = args
         .output
         .as_deref()
         .filter(|path| path.as_os_str() != "-");
-    files::check(&asked.selection.source, &[("--output", file)])?;
-    let link = asked.selection.load()?;
-    let times = times(asked, &link)?;
+    files::check(&args.selection.source, &[("--output", file)])?;
+    let link = args.selection.load()?;
+    let times = times(args, &link)?;
     let (run, _) = super::run::with_progress(&link)?;
     if run.summary.truncated.is_some() {
         output::note(&format!(
@@ -58,7 +58,7 @@ pub(super) fn render(asked: &Render) -> Result<Holds, Issues> {
         ));
         return Ok(Holds::Undecided);
     }
-    let text = Progress::spinner("drawing").during(|| draw(asked, &link, &run, &times))?;
+    let text = Progress::spinner("drawing").during(|| draw(args, &link, &run, &times))?;
     match file {
         Some(file) => files::write(file, &text)?,
         None => _ = output::print(&text)?,
@@ -66,7 +66,7 @@ pub(super) fn render(asked: &Render) -> Result<Holds, Issues> {
     Ok(Holds::Yes)
 }
 
-fn times(asked: &Render, link: &Link) -> Result<Times, Issues> {
+fn times(args: &Render, link: &Link) -> Result<Times, Issues> {
     let scenario = link.document.scenario()?;
     let end = scenario.duration.as_secs();
     let within =
@@ -76,32 +76,29 @@ fn times(asked: &Render, link: &Link) -> Result<Times, Issues> {
             ))),
             time => Ok(time),
         };
-    let window = link
-        .window()
-        .filter(|_| asked.animate)
-        .unwrap_or((0.0, end));
-    let from = within("--from", asked.from, (0.0, end))?.unwrap_or(window.0);
-    let to = within("--to", asked.to, (0.0, end))?.unwrap_or(window.1.min(end));
+    let window = link.window().filter(|_| args.animate).unwrap_or((0.0, end));
+    let from = within("--from", args.from, (0.0, end))?.unwrap_or(window.0);
+    let to = within("--to", args.to, (0.0, end))?.unwrap_or(window.1.min(end));
     if from >= to {
         return Err(Issue::whole(format!(
             "--from: expected a time before {to}s, found {from}s"
         ))
         .into());
     }
-    let cursor = within("--at", asked.at, (from, to))?.or(link.at.map(|at| at.min(end)));
+    let cursor = within("--at", args.at, (from, to))?.or(link.at.map(|at| at.min(end)));
     Ok(Times {
         cursor,
         range: (from, to),
     })
 }
 
-fn draw(asked: &Render, link: &Link, run: &Run, times: &Times) -> Result<String, Issues> {
+fn draw(args: &Render, link: &Link, run: &Run, times: &Times) -> Result<String, Issues> {
     let scenario = link.document.scenario()?;
-    let footer = if asked.animate { FOOTER_HEIGHT } else { 0.0 };
-    let height = asked.height.map(|height| height - footer);
-    let renderer = Renderer::new(&link.document, run, asked.width, height)?;
-    let finding = finding(asked, link, run)?;
-    let (subject, clip) = (subject(asked, link, run, &finding), &finding.clip);
+    let footer = if args.animate { FOOTER_HEIGHT } else { 0.0 };
+    let height = args.height.map(|height| height - footer);
+    let renderer = Renderer::new(&link.document, run, args.width, height)?;
+    let finding = finding(args, link, run)?;
+    let (subject, clip) = (subject(args, link, run, &finding), &finding.clip);
     let moment = times
         .cursor
         .unwrap_or(clip.still)
@@ -109,11 +106,11 @@ fn draw(asked: &Render, link: &Link, run: &Run, times: &Times) -> Result<String,
     let scene = |at: Option<f64>| match subject {
         Subject::Figure(id) => {
             let at = at.unwrap_or(moment);
-            renderer.figure(&clip.query(id, at, asked.animate), at)
+            renderer.figure(&clip.query(id, at, args.animate), at)
         }
         Subject::Chart(id) => renderer.chart(id, at),
     };
-    let (frames, still) = if asked.animate {
+    let (frames, still) = if args.animate {
         let speed = clip.slow_down(speed_profile(link, &scenario, run), run.summary.duration);
         let mut instants = speed.instants(times.range, FRAMES);
         let still = instants.partition_point(|at| *at < moment).min(FRAMES - 1);
@@ -129,7 +126,7 @@ fn draw(asked: &Render, link: &Link, run: &Run, times: &Times) -> Result<String,
     } else {
         (vec![scene(times.cursor)?], 0)
     };
-    let theme = match asked.theme.as_deref().or(link.shown("theme")) {
+    let theme = match args.theme.as_deref().or(link.shown("theme")) {
         Some("auto") => None,
         Some("dark") => Some(Theme::Dark),
         _ => Some(Theme::Light),
@@ -139,23 +136,23 @@ fn draw(asked: &Render, link: &Link, run: &Run, times: &Times) -> Result<String,
         &frames,
         still,
         theme,
-        scale_to_fit(size, asked.width, asked.height),
+        scale_to_fit(size, args.width, args.height),
     ))
 }
 
 /// The finding that the page has for this link.
-fn finding(asked: &Render, link: &Link, run: &Run) -> Result<Finding, Issues> {
+fn finding(args: &Render, link: &Link, run: &Run) -> Result<Finding, Issues> {
     let mut brief = Brief::of(link);
-    brief.figure = asked.figure.clone().or(brief.figure);
+    brief.figure = args.figure.clone().or(brief.figure);
     let before = brief
         .step
         .and_then(|index| step_comparison(&link.original, index));
     Finder::default().find(&link.document, run, before.as_ref(), &brief)
 }
 
-/// The flags decide, then the link, then the finding.
+/// Chooses the picture to draw. Flags override the link, which overrides the finding.
 fn subject<'a>(
-    asked: &'a Render,
+    args: &'a Render,
     link: &'a Link,
     run: &'a Run,
     finding: &'a Finding,
@@ -167,8 +164,8 @@ fn subject<'a>(
         .first()
         .filter(|_| view == Some("charts"));
     let choices = [
-        asked.chart.as_deref().map(Subject::Chart),
-        asked.figure.as_deref().map(Subject::Figure),
+        args.chart.as_deref().map(Subject::Chart),
+        args.figure.as_deref().map(Subject::Figure),
         link.shown("chart").map(Subject::Chart),
         first_chart.map(|chart| Subject::Chart(&chart.id)),
         link.shown("figure").map(Subject::Figure),
@@ -181,7 +178,7 @@ fn subject<'a>(
         .unwrap_or(Subject::Figure(DIAGRAM))
 }
 
-/// Slows down at the story's cues in the run that they describe, and otherwise at the events of this run.
+/// The animation's speed. It slows down at the story's cues if they describe this run, and otherwise at the run's events.
 fn speed_profile(link: &Link, scenario: &Scenario, run: &Run) -> SpeedProfile {
     let is_story = link.seed == DEFAULT_SEED && link.document.value() == link.original.value();
     let cues = scenario.story.cues.iter().filter(|_| is_story);

@@ -14,13 +14,13 @@ use crate::arguments::Report;
 use crate::output;
 use crate::progress::Progress;
 
-/// Text output does not print longer links.
-const READABLE: usize = 2000;
+/// The longest link that the text output prints.
+const MAX_LINK_LENGTH: usize = 2000;
 
 /// Every design has a bottleneck. It fails `--fail-on-harm` at up to this multiple of the load.
 const HEADROOM: f64 = 2.0;
 
-/// A finding with what the report adds to it.
+/// A finding in the report, with its fix and link.
 struct Entry<'a> {
     finding: &'a Finding,
     /// `None` if the scenario is too large for a link.
@@ -32,7 +32,7 @@ struct Entry<'a> {
 /// Prints the report. Findings are its purpose, so they fail the command only with `--fail-on-harm`.
 ///
 /// # Errors
-/// The problems of the scenario.
+/// If the scenario is invalid.
 pub(super) fn report(options: &Report) -> Result<Holds, Issues> {
     let link = options.selection.load()?;
     if link.seed != netsplit_core::link::DEFAULT_SEED {
@@ -83,14 +83,15 @@ pub(super) fn report(options: &Report) -> Result<Holds, Issues> {
 fn gate(report: &StressReport, kinds: &[Weakness]) -> Holds {
     let is_selected =
         |kind| kinds.contains(&kind) || kinds.is_empty() && kind != Weakness::HardDependency;
-    let fails =
-        |own: &Finding| is_selected(own.weakness) && own.load.is_none_or(|load| load <= HEADROOM);
+    let fails = |finding: &Finding| {
+        is_selected(finding.weakness) && finding.load.is_none_or(|load| load <= HEADROOM)
+    };
     if report.findings.iter().any(fails) {
         Holds::No
     } else if report
         .not_tested
         .iter()
-        .any(|own| is_selected(own.weakness))
+        .any(|untested| is_selected(untested.weakness))
     {
         Holds::Undecided
     } else {
@@ -105,7 +106,7 @@ fn print_text<'a>(
     options: &Report,
     progress: &Progress,
 ) -> Result<(), Issues> {
-    let print = |text: String| progress.suspend(|| output::print(&output::harmless(&text)));
+    let print = |text: String| progress.suspend(|| output::print(&output::sanitize(&text)));
     let print_section =
         |title: &str, lines: &[String], link| print(section(title, lines, link, options.markdown));
     print(format!("{}.\n", report.headline()))?;
@@ -119,7 +120,7 @@ fn print_text<'a>(
         );
         let link = match &entry.link {
             Some(link) if options.markdown => Ok(format!("[Open this run](<{link}>)")),
-            Some(link) if link.len() <= READABLE => Ok(format!("Run: {link}")),
+            Some(link) if link.len() <= MAX_LINK_LENGTH => Ok(format!("Run: {link}")),
             Some(_) => Err("The URLs of the runs are too long to print; use --markdown or --json."),
             None => Err(
                 "The scenario is too large for a shareable URL; use --json to get the scenario of each run.",
@@ -129,10 +130,10 @@ fn print_text<'a>(
         print_section(&title, &entry.lines(), link.ok())?;
     }
     notes.extend(omitted.map(str::to_owned));
-    let all = report.findings.len();
-    if options.fixes.is_none() && !(0..all).all(|rank| report.is_top(rank)) {
+    let finding_count = report.findings.len();
+    if options.fixes.is_none() && !(0..finding_count).all(|rank| report.is_top(rank)) {
         notes.push(format!(
-            "Use --fixes {all} to search for a fix for every finding."
+            "Use --fixes {finding_count} to search for a fix for every finding."
         ));
     }
     print_section("Not tested", &report.not_tested_by_reason(), None)?;
@@ -141,7 +142,7 @@ fn print_text<'a>(
     Ok(())
 }
 
-/// Empty if there are no lines. Only the link is not escaped.
+/// Formats a report section; empty if there are no lines. Everything but the link is escaped.
 fn section(title: &str, lines: &[String], link: Option<String>, is_markdown: bool) -> String {
     let (heading, item) = if is_markdown {
         ("## ", "- ")

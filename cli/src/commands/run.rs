@@ -20,12 +20,12 @@ use crate::progress::Progress;
 use crate::report::{self, Report};
 
 /// Number of events between two updates of the progress: a few per second.
-const SLICE: u32 = 100_000;
+const EVENTS_PER_SLICE: u32 = 100_000;
 
 /// Runs a scenario. Returns true if its objectives hold.
 ///
 /// # Errors
-/// The problems of the scenario.
+/// If the scenario is invalid.
 pub(super) fn run(run: &Run) -> Result<bool, Issues> {
     let (junit, markdown) = (run.junit.as_deref(), run.markdown.as_deref());
     files::check(
@@ -69,7 +69,7 @@ pub(super) fn run(run: &Run) -> Result<bool, Issues> {
 /// Like [`experiment::run`], with a progress bar and the run's caveats.
 ///
 /// # Errors
-/// The problems of the scenario.
+/// If the scenario is invalid.
 pub(super) fn with_progress(link: &Link) -> Result<(experiment::Run, Vec<Caveat>), Issues> {
     let plan = Arc::new(experiment::plan(&link.document)?);
     let recording = record(experiment::simulation(&plan, link.seed, None), None);
@@ -101,7 +101,7 @@ fn record(mut simulation: Simulation, limit: Option<Duration>) -> Recording {
     let progress = Progress::percent("simulating");
     let is_over = stopwatch(limit);
     let mut log = ProgressLog::default();
-    while simulation.advance(SLICE) == simulation::Progress::Running {
+    while simulation.advance(EVENTS_PER_SLICE) == simulation::Progress::Running {
         progress.set_fraction(simulation.progress());
         if let Some(line) = log.next(simulation.progress()) {
             progress.log(&line);
@@ -121,17 +121,18 @@ struct ProgressLog {
 }
 
 impl ProgressLog {
-    /// The slices of a run that is too short for a line.
-    const QUIET: u32 = 20;
+    /// The number of slices before the first progress line.
+    const QUIET_SLICES: u32 = 20;
 
-    /// The most slices between two lines.
+    /// Maximum number of slices between two lines.
     const MAX_GAP: u32 = 300;
 
-    /// Counts a slice, and returns the line that is due.
+    /// Counts a slice, and returns a progress line if one is due.
     fn next(&mut self, fraction: f64) -> Option<String> {
         self.slices += 1;
         let tenths = Some((fraction * 10.0) as u32);
-        if self.slices < Self::QUIET || tenths == self.tenths && self.slices < Self::MAX_GAP {
+        if self.slices < Self::QUIET_SLICES || tenths == self.tenths && self.slices < Self::MAX_GAP
+        {
             return None;
         }
         (self.slices, self.tenths) = (0, tenths);
@@ -139,7 +140,7 @@ impl ProgressLog {
     }
 }
 
-/// Returns a function that is true once a time limit from now on is over.
+/// Starts a timer, and returns a function that tests whether `limit` has elapsed.
 #[expect(
     clippy::disallowed_types,
     reason = "whoever waits at a terminal has a clock of another kind than the simulation"
@@ -163,11 +164,13 @@ mod tests {
     }
 
     #[test]
-    fn only_a_long_run_says_that_it_is_working() {
+    fn only_a_long_run_logs_progress() {
         let lines = |slices: u32| -> Vec<_> {
             let mut log = ProgressLog::default();
             let fractions = (1..slices).map(|slice| f64::from(slice) / f64::from(slices));
-            fractions.filter_map(|own| log.next(own)).collect()
+            fractions
+                .filter_map(|fraction| log.next(fraction))
+                .collect()
         };
         assert_eq!(lines(20), [""; 0]);
         assert_eq!(lines(40), ["Still simulating: 50 % done."]);
@@ -176,7 +179,7 @@ mod tests {
     }
 
     #[test]
-    fn slices_change_nothing() {
+    fn simulating_in_slices_gives_the_same_run() {
         let document = presets::first().document();
         let (_, sliced) = simulated(&document, 5, None);
         let whole = experiment::run(&document, 5).unwrap().recording;
@@ -184,7 +187,7 @@ mod tests {
     }
 
     #[test]
-    fn a_limit_of_time_ends_a_run_that_is_marked() {
+    fn a_time_limit_marks_the_run_as_truncated() {
         let mut document = presets::first().document();
         document.set("duration", "600s".into()).unwrap();
         let (summary, _) = simulated(&document, 1, Some(Duration::ZERO));

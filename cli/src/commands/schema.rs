@@ -8,7 +8,7 @@ use crate::output;
 /// Prints the JSON Schema of scenarios.
 ///
 /// # Errors
-/// If it cannot be written.
+/// If the output cannot be written.
 pub(super) fn schema() -> Result<bool, Issues> {
     output::print_json(&scenario::schema())?;
     Ok(true)

@@ -1,4 +1,4 @@
-//! `search`: looks for a failure, and makes it small.
+//! `search`: finds a failure and shrinks it.
 
 use std::path::Path;
 
@@ -8,44 +8,41 @@ use netsplit_core::summary::Holds;
 use netsplit_core::unit::Unit;
 use serde_json::{Value, json};
 
-use crate::output::{self, harmless, one_line};
+use crate::output::{self, one_line, sanitize};
 use crate::progress::Progress;
-use crate::trials::conduct;
+use crate::trials::run_experiment;
 use crate::{arguments, files, source};
 
-/// Searches, and returns the outcome.
+/// Searches for a failure and prints the result.
 ///
 /// # Errors
-/// The problems of the scenario, or a file that cannot be written.
-pub(super) fn search(asked: &arguments::Search) -> Result<Holds, Issues> {
-    files::check(
-        &asked.selection.source,
-        &[("--save", asked.save.as_deref())],
-    )?;
-    let link = asked.selection.load()?;
+/// If the scenario is invalid, or the file cannot be written.
+pub(super) fn search(args: &arguments::Search) -> Result<Holds, Issues> {
+    files::check(&args.selection.source, &[("--save", args.save.as_deref())])?;
+    let link = args.selection.load()?;
     super::study::note_caveats(&link.document);
     let title = link.document.scenario()?.title.clone();
     let bounds = Bounds {
-        runs: asked.runs,
-        faults: asked.faults,
-        want: asked.want.clone(),
+        runs: args.runs,
+        faults: args.faults,
+        want: args.want.clone(),
     };
-    let progress = Progress::bar("searching", asked.runs as usize, "runs");
-    let search = conduct(Search::new(link, bounds)?, asked.jobs, |search| {
-        show(search, &progress);
+    let progress = Progress::bar("searching", args.runs as usize, "runs");
+    let search = run_experiment(Search::new(link, bounds)?, args.jobs, |search| {
+        show_progress(search, &progress);
     });
-    let told = progress.during(|| search.finding().map(Finding::tell).transpose())?;
-    let to_save = search.finding().zip(asked.save.as_deref());
+    let explanation = progress.during(|| search.finding().map(Finding::tell).transpose())?;
+    let to_save = search.finding().zip(args.save.as_deref());
     let saved = to_save.map_or(Ok(String::new()), |(finding, file)| save(finding, file));
-    if asked.json {
-        output::print_json(&listed(&search, told.as_ref()))?;
+    if args.json {
+        output::print_json(&to_json(&search, explanation.as_ref()))?;
     } else {
-        let text = match (search.finding(), &told) {
-            (Some(finding), Some(told)) => found(&search, finding, told),
-            _ => nothing(&search),
+        let text = match (search.finding(), &explanation) {
+            (Some(finding), Some(explanation)) => finding_text(&search, finding, explanation),
+            _ => no_finding_text(&search),
         };
         let saved = saved.as_deref().unwrap_or_default();
-        output::print(&harmless(&format!("{}\n\n{text}{saved}", one_line(&title))))?;
+        output::print(&sanitize(&format!("{}\n\n{text}{saved}", one_line(&title))))?;
     }
     saved.map(|_| search.outcome())
 }
@@ -69,21 +66,21 @@ fn save(finding: &Finding, file: &Path) -> Result<String, Issues> {
     ))
 }
 
-fn show(search: &Search, progress: &Progress) {
+fn show_progress(search: &Search, progress: &Progress) {
     match search.wants() {
         [want] if search.shrinks() => progress.spin(&format!("shrinking a violation of {want}")),
         _ => progress.set_position(search.tried() as usize),
     }
 }
 
-fn listed(search: &Search, told: Option<&Told>) -> Value {
+fn to_json(search: &Search, explanation: Option<&Told>) -> Value {
     let coverage = search.coverage();
     let mut space = json!(coverage);
     space["says"] = json!(coverage.lines());
     let wants = search.wants().iter();
     let checked = wants.map(|want| (want.clone(), json!(search.passed_for(want))));
     json!({
-        "found": told,
+        "found": explanation,
         "runs": search.tried(),
         "at_most": search.bound().map(|bound| bound.interval().1),
         "searched": search.wants(),
@@ -97,7 +94,7 @@ fn listed(search: &Search, told: Option<&Told>) -> Value {
 }
 
 /// The report of a search without a finding: the outcome, the confidence bound and the space that it covers.
-fn nothing(search: &Search) -> String {
+fn no_finding_text(search: &Search) -> String {
     let (headline, held) = match search.outcome() {
         Holds::Yes => ("No failure was found.", "Passed"),
         Holds::No => (
@@ -122,10 +119,10 @@ fn nothing(search: &Search) -> String {
             count(search.tried())
         ),
     };
-    let (mut passed, mut never) = (Vec::new(), Vec::new());
+    let (mut passed, mut never_checked) = (Vec::new(), Vec::new());
     for want in search.wants() {
         match search.passed_for(want) {
-            0 => never.push(want.clone()),
+            0 => never_checked.push(want.clone()),
             runs if runs == search.tried() => passed.push(want.clone()),
             runs => passed.push(format!(
                 "{want} (passed in {} of {} runs; the other runs could not check it)",
@@ -138,8 +135,8 @@ fn nothing(search: &Search) -> String {
         format!("{headline}\n{bound}{unchecked}"),
         inconclusive(search),
         section(held, &passed),
-        section("Checks that no run could evaluate", &never),
-        before(search),
+        section("Checks that no run could evaluate", &never_checked),
+        already_failing_text(search),
         section(
             "Fault space searched (other faults were not tested)",
             &search.coverage().lines(),
@@ -150,62 +147,62 @@ fn nothing(search: &Search) -> String {
 
 /// The runs that neither passed nor failed, by reason.
 fn inconclusive(search: &Search) -> String {
-    let (all, runs) = (count(search.tried()), count(search.inconclusive().runs));
-    let heading = format!("Inconclusive runs, which do not count as passing: {runs} of {all}");
+    let (total, runs) = (count(search.tried()), count(search.inconclusive().runs));
+    let heading = format!("Inconclusive runs, which do not count as passing: {runs} of {total}");
     section(&heading, &search.inconclusive().lines())
 }
 
-fn found(search: &Search, finding: &Finding, told: &Told) -> String {
-    let evidence = told.evidence.as_ref();
+fn finding_text(search: &Search, finding: &Finding, explanation: &Told) -> String {
+    let evidence = explanation.evidence.as_ref();
     let evidence = evidence.map(|evidence| format!("  {}\n", one_line(evidence)));
     format!(
         "Failed: {}\n  {}\n{}\n{}\n{}Link to the evidence (opens in the playground and in any command)\n  {}\n{}{}",
-        told.violated,
-        one_line(&told.says),
+        explanation.violated,
+        one_line(&explanation.says),
         evidence.unwrap_or_default(),
-        causes(search, finding, told),
-        without(told) + &effort(search, finding),
-        told.link,
+        causes(search, finding, explanation),
+        fault_free_text(explanation) + &effort(search, finding),
+        explanation.link,
         inconclusive(search),
-        before(search),
+        already_failing_text(search),
     )
 }
 
-/// The causes: faults, or luck alone.
-fn causes(search: &Search, finding: &Finding, told: &Told) -> String {
-    let seed = told.seed;
-    let beside = match finding.spared {
+/// Describes the cause of the failure: the injected faults, or the seed alone.
+fn causes(search: &Search, finding: &Finding, explanation: &Told) -> String {
+    let seed = explanation.seed;
+    let spared_note = match finding.spared {
         0 => "",
         _ => ", in addition to the scenario's own faults",
     };
-    let is_as_it_is = search.tried() == 1;
-    match told.faults.len() {
-        0 if is_as_it_is => format!("The unchanged scenario fails on seed {seed}.\n"),
+    let is_first_run = search.tried() == 1;
+    match explanation.faults.len() {
+        0 if is_first_run => format!("The unchanged scenario fails on seed {seed}.\n"),
         0 => format!("The scenario fails on seed {seed} without injected faults.\n"),
         1 => format!(
-            "One injected fault reproduces the failure on seed {seed}{beside}\n{}",
-            lines(&told.faults)
+            "One injected fault reproduces the failure on seed {seed}{spared_note}\n{}",
+            lines(&explanation.faults)
         ),
         count => format!(
-            "Together, {count} injected faults reproduce the failure on seed {seed}{beside}\n{}",
-            lines(&told.faults)
+            "Together, {count} injected faults reproduce the failure on seed {seed}{spared_note}\n{}",
+            lines(&explanation.faults)
         ),
     }
 }
 
-/// The same measurement without the faults, which says if it was close.
-fn without(told: &Told) -> String {
-    let without = told.without.as_ref();
-    let them = if told.faults.len() == 1 {
+/// Describes the same measurement without the faults, which shows the design's margin.
+fn fault_free_text(explanation: &Told) -> String {
+    let without = explanation.without.as_ref();
+    let fault_phrase = if explanation.faults.len() == 1 {
         "this fault"
     } else {
         "these faults"
     };
-    let without = without.map(|says| format!("Without {them}\n  {}\n\n", one_line(says)));
+    let without = without.map(|says| format!("Without {fault_phrase}\n  {}\n\n", one_line(says)));
     without.unwrap_or_default()
 }
 
-/// Runs that it took to find it, and to make it smaller.
+/// States how many runs it took to find the failure and to shrink it.
 fn effort(search: &Search, finding: &Finding) -> String {
     if search.tried() == 1 && finding.runs == 0 {
         return String::new();
@@ -216,35 +213,35 @@ fn effort(search: &Search, finding: &Finding) -> String {
         count => format!("with {count} faults"),
     };
     let run = count(search.tried());
-    let smaller = match finding.runs {
+    let shrinking = match finding.runs {
         0 => String::new(),
         runs => format!(
             "; shrinking took {}",
             crate::report::counted(runs as usize, "more run")
         ),
     };
-    format!("Found in run {run}, {faults}{smaller}.\n\n")
+    format!("Found in run {run}, {faults}{shrinking}.\n\n")
 }
 
-/// Objectives and verdicts that the search left out, because they are violated anyway.
-fn before(search: &Search) -> String {
+/// Lists the SLOs and verdicts that the search skipped because they already fail.
+fn already_failing_text(search: &Search) -> String {
     let heading = "Checks skipped because the unchanged scenario already fails them (to include one, use --for NAME)";
     section(heading, search.violated_before())
 }
 
-/// Lines under a heading; nothing if there are none.
-fn section(heading: &str, all: &[String]) -> String {
-    if all.is_empty() {
+/// Formats entries under a heading; empty if there are none.
+fn section(heading: &str, entries: &[String]) -> String {
+    if entries.is_empty() {
         return String::new();
     }
-    format!("\n{heading}\n{}", lines(all))
+    format!("\n{heading}\n{}", lines(entries))
 }
 
 fn count(number: u32) -> String {
     Unit::Count.print(f64::from(number))
 }
 
-fn lines(all: &[String]) -> String {
-    let lines = all.iter().map(|one| format!("  {}\n", one_line(one)));
+fn lines(entries: &[String]) -> String {
+    let lines = entries.iter().map(|line| format!("  {}\n", one_line(line)));
     lines.collect()
 }

@@ -22,14 +22,14 @@ pub(super) fn note_unused_seed(seed: u32, seeds: u32) {
     }
 }
 
-/// Prints each distinct notice of some named designs once, with the first design that has it unless all do.
+/// Prints each distinct notice once. It names the first design that has the notice, unless all designs do.
 pub(super) fn note_notices<'a>(designs: impl Iterator<Item = (String, &'a Design)>) {
     let (mut notices, mut total) = (BTreeMap::new(), 0);
     for (name, design) in designs {
         total += 1;
         for notice in plan_caveats(design.plan()) {
-            let own = notices.entry(notice.to_string());
-            own.or_insert_with(|| (name.clone(), 0)).1 += 1;
+            let entry = notices.entry(notice.to_string());
+            entry.or_insert_with(|| (name.clone(), 0)).1 += 1;
         }
     }
     for (notice, (first, count)) in notices {
@@ -41,17 +41,22 @@ pub(super) fn note_notices<'a>(designs: impl Iterator<Item = (String, &'a Design
     }
 }
 
-/// Prints each kind of assumption once, for the first of some named designs that has it.
+/// Prints each kind of assumption once, for the first design that makes it.
 pub(super) fn note_assumptions<'a>(
     designs: impl Iterator<Item = (String, &'a Design)>,
     shows_cost: bool,
 ) {
     let mut is_done = [false, false, false, !shows_cost];
     for (index, (name, design)) in designs.enumerate() {
-        let own = Assumptions::of(design.plan());
-        for (text, is_done) in [&own.fit, &own.capacity, &own.slos, &own.prices]
-            .into_iter()
-            .zip(&mut is_done)
+        let assumptions = Assumptions::of(design.plan());
+        for (text, is_done) in [
+            &assumptions.fit,
+            &assumptions.capacity,
+            &assumptions.slos,
+            &assumptions.prices,
+        ]
+        .into_iter()
+        .zip(&mut is_done)
         {
             if let Some(text) = text.as_ref().filter(|_| !*is_done) {
                 let scope = if index == 0 {
@@ -88,12 +93,12 @@ pub(super) fn note_run(plan: &Plan, caveats: &[Caveat]) {
 
 /// The result of a study over many runs. If it is inconclusive, a note says why.
 pub(super) fn conclude<'a>(runs: impl Iterator<Item = (&'a Design, &'a Answers)> + Clone) -> Holds {
-    let all = runs.clone().count();
+    let total = runs.clone().count();
     let truncated = runs.clone().filter(|(_, run)| run.is_truncated()).count();
     let missed = runs.clone().filter(|(_, run)| run.missed_a_fault()).count();
     if missed > 0 {
         output::note(&format!(
-            "In {missed} of {all} runs, no target of a fault existed while it was active, so that fault had no effect."
+            "In {missed} of {total} runs, no target of a fault existed while it was active, so that fault had no effect."
         ));
     }
     let inconclusive = runs
@@ -101,12 +106,12 @@ pub(super) fn conclude<'a>(runs: impl Iterator<Item = (&'a Design, &'a Answers)>
         .count();
     if truncated > 0 {
         output::note(&format!(
-            "Inconclusive: {truncated} of {all} runs were truncated by a resource limit, so their metrics are excluded. {}",
+            "Inconclusive: {truncated} of {total} runs were truncated by a resource limit, so their metrics are excluded. {}",
             output::RAISE_LIMITS
         ));
     } else if inconclusive > 0 {
         output::note(&format!(
-            "Inconclusive: an SLO could not be checked in {inconclusive} of {all} runs. Use `netsplit run` to see the reason."
+            "Inconclusive: an SLO could not be checked in {inconclusive} of {total} runs. Use `netsplit run` to see the reason."
         ));
     } else {
         return Holds::Yes;

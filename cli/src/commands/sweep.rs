@@ -20,7 +20,7 @@ use crate::table::Table;
 use crate::trials;
 
 /// Metrics that are shown if none are named.
-const USUAL: [&str; 3] = ["availability", "goodput", "p99"];
+const DEFAULT_METRICS: [&str; 3] = ["availability", "goodput", "p99"];
 
 /// The name and value of each varied parameter.
 type Settings = [(String, String)];
@@ -45,7 +45,7 @@ impl Run<'_> {
 /// Runs every value on every seed and prints the results.
 ///
 /// # Errors
-/// Everything that is wrong with the scenario at any of the values, and a metric that is not measured.
+/// If the scenario is invalid for any value, or a requested metric is not measured.
 pub(super) fn sweep(sweep: &Sweep) -> Result<Holds, Issues> {
     let link = sweep.selection.load()?;
     let space = Space::new(sweep.over.clone())?;
@@ -53,37 +53,41 @@ pub(super) fn sweep(sweep: &Sweep) -> Result<Holds, Issues> {
     let batch = sweep.batch.clone().unwrap_or(0..u32::MAX);
     let points = batch.start / sweep.seeds..batch.end.div_ceil(sweep.seeds).min(space.size());
     let first = points.start * sweep.seeds;
-    let all: Vec<_> = points.map(|one| space.settings(one)).collect();
-    let designs = all
+    let combinations: Vec<_> = points.map(|point| space.settings(point)).collect();
+    let designs = combinations
         .iter()
         .map(|settings| Ok((settings.as_slice(), Design::with(&link.document, settings)?)));
     let designs = designs.collect::<Result<Vec<_>, Issues>>()?;
     if sweep.batch.is_none() {
         note_unused_seed(link.seed, sweep.seeds);
-        let named = designs.iter().map(|(own, design)| (label(own), design));
+        let named = designs
+            .iter()
+            .map(|(settings, design)| (label(settings), design));
         note_notices(named.clone());
         note_assumptions(named, sweep.metrics.iter().any(|id| is_cost(id)));
     }
     let tasks = designs
         .iter()
         .flat_map(|design| (1..=sweep.seeds).map(move |seed| (design, seed)));
-    let own = tasks
+    let shard_tasks = tasks
         .zip(first..)
         .filter(|(_, index)| batch.contains(index) && sweep.shard.has(*index as usize))
         .take(if sweep.describe { 1 } else { usize::MAX });
-    let own: Vec<_> = own.map(|(task, _)| task).collect();
-    let asked: Vec<_> = match &sweep.metrics[..] {
-        [] => USUAL.into(),
+    let shard_tasks: Vec<_> = shard_tasks.map(|(task, _)| task).collect();
+    let args: Vec<_> = match &sweep.metrics[..] {
+        [] => DEFAULT_METRICS.into(),
         named => named.iter().map(String::as_str).collect(),
     };
-    let progress = Progress::bar("sweeping", own.len(), "runs");
-    let runs = own.into_par_iter().map(|((settings, design), seed)| Run {
-        settings,
-        design,
-        seed,
-        answers: progress.step(|| design.run_for(seed, &asked)),
-    });
-    let runs: Vec<_> = trials::on(sweep.jobs, || runs.collect());
+    let progress = Progress::bar("sweeping", shard_tasks.len(), "runs");
+    let runs = shard_tasks
+        .into_par_iter()
+        .map(|((settings, design), seed)| Run {
+            settings,
+            design,
+            seed,
+            answers: progress.step(|| design.run_for(seed, &args)),
+        });
+    let runs: Vec<_> = trials::with_threads(sweep.jobs, || runs.collect());
     drop(progress);
     if sweep.batch.is_some() {
         output::print(&json(&sweep.metrics, &runs))?;
@@ -98,8 +102,8 @@ pub(super) fn sweep(sweep: &Sweep) -> Result<Holds, Issues> {
             let plan = json!({ "axes": space.axes(), "seeds": sweep.seeds, "metrics": ids });
             return output::print_json(&plan).map(|_| Holds::Yes);
         }
-        output::print(&output::harmless(&match sweep.output {
-            Output::Text => text(space.axes(), &all, &metrics, &runs),
+        output::print(&output::sanitize(&match sweep.output {
+            Output::Text => text(space.axes(), &combinations, &metrics, &runs),
             Output::Csv => csv(space.axes(), &metrics, &runs),
             Output::Json => json(&ids, &runs),
         }))?;
@@ -107,27 +111,27 @@ pub(super) fn sweep(sweep: &Sweep) -> Result<Holds, Issues> {
     Ok(conclude(runs.iter().map(|run| (run.design, &run.answers))))
 }
 
-/// The metrics that are shown, as the first run has them. An empty shard runs `design` to learn them.
+/// The metrics to show, taken from the first run. An empty shard runs `design` to find them.
 fn metrics(
     wanted: &[String],
     runs: &[Run<'_>],
     design: Option<&Design>,
 ) -> Result<Vec<Metric>, Issues> {
-    let all = || {
+    let all_metrics = || {
         design
             .map(|design| design.run(1).metrics)
             .unwrap_or_default()
     };
     let known = runs
         .first()
-        .map_or_else(all, |run| run.answers.metrics.clone());
+        .map_or_else(all_metrics, |run| run.answers.metrics.clone());
     let find = |id: &str| known.iter().find(|metric| metric.id == id).cloned();
     if wanted.is_empty() {
-        return Ok(USUAL.iter().filter_map(|id| find(id)).collect());
+        return Ok(DEFAULT_METRICS.iter().filter_map(|id| find(id)).collect());
     }
-    let found = wanted.iter().map(|id| {
+    let selected = wanted.iter().map(|id| {
         find(id).ok_or_else(|| {
-            let ids: Vec<_> = all().into_iter().map(|metric| metric.id).collect();
+            let ids: Vec<_> = all_metrics().into_iter().map(|metric| metric.id).collect();
             let says = format!(
                 "expected a metric of this scenario ({}), found \"{id}\"",
                 ids.join(", ")
@@ -139,12 +143,12 @@ fn metrics(
             .into()
         })
     });
-    found.collect()
+    selected.collect()
 }
 
 fn text(
     axes: &[Axis],
-    all: &[Vec<(String, String)>],
+    combinations: &[Vec<(String, String)>],
     metrics: &[Metric],
     runs: &[Run<'_>],
 ) -> String {
@@ -156,20 +160,27 @@ fn text(
     let names = axes.iter().map(|axis| axis.name.as_str());
     let ids = metrics.iter().map(|metric| metric.id.as_str());
     table.row(&names.chain(ids).chain(["failed"]).collect::<Vec<_>>());
-    for settings in all {
-        let own = groups.get(settings.as_slice());
-        let own = own.map_or(&[][..], Vec::as_slice);
+    for settings in combinations {
+        let point_runs = groups.get(settings.as_slice());
+        let point_runs = point_runs.map_or(&[][..], Vec::as_slice);
         let cells = metrics.iter().map(|metric| {
             let estimate = mean(metric, settings, &groups);
             let domain = Domain::of(&metric.id, metric.unit);
             estimate.map_or_else(|| "-".to_owned(), |mean| print(metric.unit, domain, mean))
         });
-        let broken = own.iter().filter(|run| violates(&run.answers)).count();
-        let undecided = match own.iter().filter(|run| run.is_inconclusive()).count() {
+        let broken = point_runs
+            .iter()
+            .filter(|run| violates(&run.answers))
+            .count();
+        let undecided = match point_runs
+            .iter()
+            .filter(|run| run.is_inconclusive())
+            .count()
+        {
             0 => String::new(),
             count => format!(" ({count} inconclusive)"),
         };
-        let cells = cells.chain([format!("{broken} of {}{undecided}", own.len())]);
+        let cells = cells.chain([format!("{broken} of {}{undecided}", point_runs.len())]);
         let values = settings.iter().map(|(_, value)| value.clone());
         let cells: Vec<_> = values.chain(cells).collect();
         table.row(&cells.iter().map(String::as_str).collect::<Vec<_>>());
@@ -181,8 +192,8 @@ fn text(
             limits.map(move |limit| (metric, limit))
         });
         for (metric, limit) in limits {
-            let series = all.chunks(last.values.len());
-            text.extend(series.map(|series| tip(metric, &limit, series, &groups)));
+            let series = combinations.chunks(last.values.len());
+            text.extend(series.map(|series| tipping_point(metric, &limit, series, &groups)));
         }
     }
     text
@@ -190,12 +201,12 @@ fn text(
 
 /// The mean of a metric for a combination of values.
 fn mean(metric: &Metric, settings: &Settings, groups: &Groups<'_>) -> Option<Estimate> {
-    let own = groups.get(settings)?.iter();
-    Estimate::of_metric(&metric.id, own.map(|run| &run.answers))
+    let point_runs = groups.get(settings)?.iter();
+    Estimate::of_metric(&metric.id, point_runs.map(|run| &run.answers))
 }
 
-/// A line on the values of the last parameter between which an objective tips. The other parameters are constant in a series.
-fn tip(
+/// States between which values of the last parameter an SLO changes its result. The other parameters are constant in a series.
+fn tipping_point(
     metric: &Metric,
     limit: &Limit,
     series: &[Vec<(String, String)>],
@@ -204,12 +215,14 @@ fn tip(
     let confirmed = |settings: &Settings| {
         let mut runs = groups.get(settings)?.iter();
         let is_open = runs.any(|run| limit.is_inconclusive(&run.answers));
-        mean(metric, settings, groups).filter(|own| !(is_open && limit.holds(own.mean)))
+        mean(metric, settings, groups).filter(|estimate| !(is_open && limit.holds(estimate.mean)))
     };
-    let means = series.iter().map(|one| confirmed(one));
-    let values = series.iter().filter_map(|one| Some(one.last()?.1.clone()));
+    let means = series.iter().map(|settings| confirmed(settings));
+    let values = series
+        .iter()
+        .filter_map(|settings| Some(settings.last()?.1.clone()));
     let says = limit.says(&values.collect::<Vec<_>>(), &means.collect::<Vec<_>>());
-    let constant = series.first().and_then(|one| one.split_last());
+    let constant = series.first().and_then(|settings| settings.split_last());
     let constant = constant.map_or(&[][..], |(_, others)| others);
     if constant.is_empty() {
         says + "\n"
@@ -223,7 +236,7 @@ fn violates(answers: &Answers) -> bool {
     answers.holds.iter().any(|(_, holds)| *holds == Holds::No)
 }
 
-/// A line for each run, so that the outputs of shards are simply joined.
+/// One JSON line per run, so that the outputs of shards can be concatenated.
 fn json(metrics: &[String], runs: &[Run<'_>]) -> String {
     let line = |run: &Run<'_>| {
         let mut line = Map::new();
@@ -236,7 +249,7 @@ fn json(metrics: &[String], runs: &[Run<'_>]) -> String {
         }
         line.insert("violated".to_owned(), violates(&run.answers).into());
         line.insert("undecided".to_owned(), run.is_inconclusive().into());
-        output::escaped(&Value::Object(line).to_string()) + "\n"
+        output::escape_json(&Value::Object(line).to_string()) + "\n"
     };
     runs.iter().map(line).collect()
 }
@@ -251,10 +264,11 @@ fn csv(axes: &[Axis], metrics: &[Metric], runs: &[Run<'_>]) -> String {
         .chain(["violated", "undecided"])
         .collect();
     let line = |run: &Run<'_>| {
-        let found = metrics.iter().map(|metric| run.answers.value(&metric.id));
-        let found = found.map(|value| value.map_or_else(String::new, |value| value.to_string()));
+        let measured = metrics.iter().map(|metric| run.answers.value(&metric.id));
+        let measured =
+            measured.map(|value| value.map_or_else(String::new, |value| value.to_string()));
         let cells = run.settings.iter().map(|(_, value)| cell(value));
-        let cells = cells.chain([run.seed.to_string()]).chain(found);
+        let cells = cells.chain([run.seed.to_string()]).chain(measured);
         let cells: Vec<_> = cells
             .chain([violates(&run.answers), run.is_inconclusive()].map(|flag| flag.to_string()))
             .collect();
@@ -262,7 +276,7 @@ fn csv(axes: &[Axis], metrics: &[Metric], runs: &[Run<'_>]) -> String {
     };
     heading
         .iter()
-        .map(|one| cell(one))
+        .map(|title| cell(title))
         .collect::<Vec<_>>()
         .join(",")
         + "\n"

@@ -1,4 +1,4 @@
-//! `validate`: published figures and closed forms, beside the measurements of the engine.
+//! `validate`: compares simulation results with published figures and closed-form results.
 
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::scenario::RunLimits;
@@ -20,24 +20,24 @@ struct Task<'a> {
 /// Measures the selected references. Returns true if all figures pass, apart from known misses.
 ///
 /// # Errors
-/// If no row has the text, or the output cannot be written.
+/// If no row matches `--only`, or the output cannot be written.
 pub(super) fn validate(validate: &Validate) -> Result<bool, Issues> {
     let topics = if let Some(file) = &validate.rows {
         vec![Topic::parse(&source::text(file)?)?]
     } else {
-        let all = TOPICS.iter().map(|source| Topic::parse(source.text));
-        all.collect::<Result<_, _>>()?
+        let built_in = TOPICS.iter().map(|source| Topic::parse(source.text));
+        built_in.collect::<Result<_, _>>()?
     };
     let tasks = tasks(&topics, &validate.only.to_lowercase());
     if tasks.is_empty() {
-        return Err(nothing(&topics, &validate.only).into());
+        return Err(no_match_error(&topics, &validate.only).into());
     }
     let measured = measure(&tasks)?;
     if validate.json {
         let rows: Vec<_> = measured.iter().flatten().collect();
         output::print_json(&rows)?;
     } else {
-        output::print(&output::harmless(&text(&tasks, &measured)))?;
+        output::print(&output::sanitize(&text(&tasks, &measured)))?;
     }
     Ok(measured
         .iter()
@@ -45,7 +45,7 @@ pub(super) fn validate(validate: &Validate) -> Result<bool, Issues> {
         .all(|row| row.holds || row.is_known_miss()))
 }
 
-/// The references, with those figures that have this text in topic, name or source.
+/// Selects the reference figures whose topic, name or source contains `only`.
 fn tasks<'a>(topics: &'a [Topic], only: &str) -> Vec<Task<'a>> {
     let has = |text: &str| text.to_lowercase().contains(only);
     let task = |topic: &'a Topic, reference: &Reference| {
@@ -55,14 +55,14 @@ fn tasks<'a>(topics: &'a [Topic], only: &str) -> Vec<Task<'a>> {
         reference.figures.retain(|figure| whole || named(figure));
         (!reference.figures.is_empty()).then_some(Task { topic, reference })
     };
-    let of = |topic: &'a Topic| {
+    let topic_tasks = |topic: &'a Topic| {
         let references = topic.references.iter();
         references.filter_map(move |reference| task(topic, reference))
     };
-    topics.iter().flat_map(of).collect()
+    topics.iter().flat_map(topic_tasks).collect()
 }
 
-fn nothing(topics: &[Topic], only: &str) -> Issue {
+fn no_match_error(topics: &[Topic], only: &str) -> Issue {
     let titles: Vec<_> = topics.iter().map(|topic| topic.title.as_str()).collect();
     Issue {
         path: "--only".to_owned(),

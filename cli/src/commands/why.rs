@@ -1,4 +1,4 @@
-//! `why`: where the time of slow requests went, or that of one request; where requests failed; where events were delayed.
+//! `why`: explains tail latency, failed requests and delayed events, or traces one request.
 
 use netsplit_core::experiment;
 use netsplit_core::params::{Issue, Issues};
@@ -7,27 +7,27 @@ use netsplit_core::views::{EventDelays, Failures, Waterfall, Why};
 use serde::Serialize;
 
 use crate::arguments;
-use crate::output::{self, harmless, one_line};
+use crate::output::{self, one_line, sanitize};
 use crate::progress::Progress;
 use crate::table::Table;
 
-/// Prints where time went.
+/// Prints the latency breakdown.
 ///
 /// # Errors
-/// The problems of the scenario, or if there is no such request.
-pub(super) fn why(asked: &arguments::Why) -> Result<bool, Issues> {
-    let link = asked.selection.load()?;
+/// If the scenario is invalid, or the request does not exist.
+pub(super) fn why(args: &arguments::Why) -> Result<bool, Issues> {
+    let link = args.selection.load()?;
     super::study::note_caveats(&link.document);
     let (run, caveats) = super::run::with_progress(&link)?;
     super::study::note_run(&run.plan, &caveats);
     let progress = Progress::spinner("tracing requests");
-    if let Some(number) = asked.request {
-        let found = progress.during(|| experiment::waterfall(&run, link.seed, number));
-        let found = found.ok_or_else(|| missing(number, run.recording.operations.len()))?;
-        return if asked.json {
-            output::print_json(&found)
+    if let Some(number) = args.request {
+        let trace = progress.during(|| experiment::waterfall(&run, link.seed, number));
+        let trace = trace.ok_or_else(|| unknown_request(number, run.recording.operations.len()))?;
+        return if args.json {
+            output::print_json(&trace)
         } else {
-            output::print(&harmless(&waterfall(&found)))
+            output::print(&sanitize(&waterfall(&trace)))
         }
         .map(|_| true);
     }
@@ -41,10 +41,10 @@ pub(super) fn why(asked: &arguments::Why) -> Result<bool, Issues> {
     if report.why.slow.requests == 0 {
         return Err(Issue::whole("no request was sent in the measurement window").into());
     }
-    if asked.json {
+    if args.json {
         output::print_json(&report)?;
     } else {
-        output::print(&harmless(&report.text()))?;
+        output::print(&sanitize(&report.text()))?;
     }
     Ok(true)
 }
@@ -109,7 +109,7 @@ fn events(events: &EventDelays) -> String {
     format!("{}\n{}", one_line(&events.says), table.text())
 }
 
-fn missing(number: u32, count: usize) -> Issue {
+fn unknown_request(number: u32, count: usize) -> Issue {
     Issue {
         path: "--request".to_owned(),
         problem: match count.checked_sub(1) {
@@ -132,7 +132,11 @@ fn text(why: &Why) -> String {
     }
     row(&mut table, why.slow.mean, why.usual.mean, "latency");
     let slowest = why.shown.first().map(waterfall).unwrap_or_default();
-    let others = why.shown.iter().skip(1).map(|one| one.request.to_string());
+    let others = why
+        .shown
+        .iter()
+        .skip(1)
+        .map(|waterfall| waterfall.request.to_string());
     let others: Vec<_> = others.collect();
     let [p99, slow, usual] = [
         Unit::Seconds.print(why.slow.from),
@@ -148,16 +152,16 @@ fn text(why: &Why) -> String {
     )
 }
 
-/// Blanks before a nested row.
-const DEEPER: &str = "  ";
+/// The indentation of a nested row.
+const INDENT: &str = "  ";
 
 fn waterfall(request: &Waterfall) -> String {
     let mut table = Table::new(0..2);
     for row in &request.rows {
         let since = Unit::Seconds.print(request.since(row.from));
-        let lasts = row.lasts().map(|lasts| Unit::Seconds.print(lasts));
-        let says = DEEPER.repeat(row.depth as usize) + &row.says;
-        table.row(&[&since, &lasts.unwrap_or_default(), &says, &row.outcome]);
+        let duration = row.lasts().map(|duration| Unit::Seconds.print(duration));
+        let says = INDENT.repeat(row.depth as usize) + &row.says;
+        table.row(&[&since, &duration.unwrap_or_default(), &says, &row.outcome]);
     }
     let more = match request.more {
         0 => String::new(),

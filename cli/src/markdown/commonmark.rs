@@ -58,7 +58,7 @@ impl Fences {
     }
 }
 
-/// False if a fence may really be the end of another that `CommonMark` does not know. It is then unclosed, or ends at the next block.
+/// False if a fence may be the closing line of a construct that `CommonMark` does not know. Such a fence is unclosed, or ends at the next block.
 fn is_quotation(fence: &str, body: &str) -> bool {
     let fence = fence.trim();
     let marker = fence.chars().next().unwrap_or('`');
@@ -103,7 +103,8 @@ pub(super) fn opening(line: &str) -> Option<(&str, &str, &str)> {
         .min()?;
     let (prefix, rest) = line.split_at(start);
     let info = rest.trim_start_matches(rest.chars().next()?);
-    let is_container = |letter: char| letter.is_ascii_digit() || " \t>-*+:~.)".contains(letter);
+    let is_container =
+        |character: char| character.is_ascii_digit() || " \t>-*+:~.)".contains(character);
     let is_block = prefix.chars().all(is_container) && content(info.trim()) == Content::Block;
     is_block.then(|| (prefix, &rest[..rest.len() - info.len()], info))
 }

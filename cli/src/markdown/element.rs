@@ -10,7 +10,7 @@ const NEUTRAL: &str = "source src id class className style title height max-heig
 
 /// Reads and blanks the elements that have a block.
 pub(super) fn read(rest: &mut String) -> Vec<Embed> {
-    let mut found = Vec::new();
+    let mut embeds = Vec::new();
     let starts: Vec<_> = rest.match_indices(OPEN).map(|(at, _)| at).collect();
     for (index, &start) in starts.iter().enumerate() {
         let text = &rest[start..starts.get(index + 1).copied().unwrap_or(rest.len())];
@@ -19,9 +19,14 @@ pub(super) fn read(rest: &mut String) -> Vec<Embed> {
         };
         let inner = &text[OPEN.len() + tag_length..];
         let inner = inner.find(CLOSE).map_or("", |end| &inner[..end]);
-        let value = |name: &str| attributes.iter().find(|own| own.0 == name).map(|own| own.1);
+        let value = |name: &str| {
+            attributes
+                .iter()
+                .find(|&&(key, _)| key == name)
+                .map(|&(_, value)| value)
+        };
         let is_neutral = |name: &str| {
-            NEUTRAL.split(' ').any(|one| one == name)
+            NEUTRAL.split(' ').any(|neutral| neutral == name)
                 || name.starts_with("data-")
                 || name.starts_with("aria-")
         };
@@ -34,8 +39,9 @@ pub(super) fn read(rest: &mut String) -> Vec<Embed> {
             continue;
         } else if let Some(path) = value("src") {
             Content::File(decode(path), is_changed)
-        } else if let Some((block, is_raw)) =
-            value("source").map(|own| (own, false)).or(block_in(inner))
+        } else if let Some((block, is_raw)) = value("source")
+            .map(|source| (source, false))
+            .or(block_in(inner))
         {
             let offset = block.as_ptr().addr() - text.as_ptr().addr();
             let block = if is_raw {
@@ -56,19 +62,19 @@ pub(super) fn read(rest: &mut String) -> Vec<Embed> {
         } else {
             continue;
         };
-        found.push(Embed { line, content });
+        embeds.push(Embed { line, content });
         blank(rest, start..end);
     }
-    found
+    embeds
 }
 
 /// The attributes and the length of the rest of a start tag. `None` if it has an expression of a template or of JSX.
 fn attributes(tag: &str) -> Option<(Vec<(&str, &str)>, usize)> {
-    let (mut all, mut rest) = (Vec::new(), tag);
+    let (mut pairs, mut rest) = (Vec::new(), tag);
     loop {
         rest = rest.trim_start_matches([' ', '\t', '\n', '/']);
         if let Some(after) = rest.strip_prefix('>') {
-            return Some((all, tag.len() - after.len()));
+            return Some((pairs, tag.len() - after.len()));
         }
         let (name, after) = rest.split_at(rest.find([' ', '\t', '\n', '=', '>'])?);
         let (value, after) = match after.strip_prefix('=') {
@@ -82,7 +88,7 @@ fn attributes(tag: &str) -> Option<(Vec<(&str, &str)>, usize)> {
         if is_expression {
             return None;
         }
-        all.push((name, value));
+        pairs.push((name, value));
         rest = after;
     }
 }
@@ -127,7 +133,7 @@ fn decode(html: &str) -> String {
     ];
     references
         .iter()
-        .fold(html.to_owned(), |text, (reference, letter)| {
-            text.replace(reference, letter)
+        .fold(html.to_owned(), |text, (reference, character)| {
+            text.replace(reference, character)
         })
 }

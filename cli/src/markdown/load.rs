@@ -28,11 +28,11 @@ pub(crate) struct LoadedBlock {
 /// # Errors
 /// The errors of all blocks, or if there is none.
 pub(crate) fn load(files: &[String]) -> Result<Document, Issues> {
-    let (mut all, mut issues) = (Document::default(), Issues::default());
+    let (mut loaded, mut issues) = (Document::default(), Issues::default());
     for file in files {
         for embed in find(file, &source::file_text(file)?) {
             let line = embed.line;
-            let found = match embed.content {
+            let file_and_text = match embed.content {
                 // With the blank lines, every position in the block is a position in the file.
                 Content::Text(text) => Ok((file.clone(), "\n".repeat(line) + &text)),
                 Content::File(path, is_changed) => match read_beside(file, &path) {
@@ -41,27 +41,27 @@ pub(crate) fn load(files: &[String]) -> Result<Document, Issues> {
                 },
                 Content::Unknown(has_expect) => Err(has_expect),
             };
-            match found.map(|(file, text)| (resolve(&file, &text), file)) {
-                Ok((Ok(block), _)) => all.blocks.push(block),
+            match file_and_text.map(|(file, text)| (resolve(&file, &text), file)) {
+                Ok((Ok(block), _)) => loaded.blocks.push(block),
                 Ok((Err(errors), file)) => issues.0.extend(errors.into_iter().map(|error| Issue {
                     path: format!("{file}:{}", error.line),
                     problem: error.message,
                 })),
-                Err(true) => all.unchecked.push((file.clone(), line)),
+                Err(true) => loaded.unchecked.push((file.clone(), line)),
                 Err(false) => output::note(&format!(
                     "{file}:{line}: this block is not checked, because its form is not supported. Use an unindented code fence after a blank line."
                 )),
             }
         }
     }
-    if all.blocks.is_empty() && all.unchecked.is_empty() && issues.is_empty() {
+    if loaded.blocks.is_empty() && loaded.unchecked.is_empty() && issues.is_empty() {
         let files = listed(files.iter().map(String::as_str));
         return Err(Issue::whole(format!(
             "expected a ```netsplit block in {files}, found none"
         ))
         .into());
     }
-    issues.or(all)
+    issues.or(loaded)
 }
 
 fn resolve(file: &str, text: &str) -> Result<LoadedBlock, Vec<BlockError>> {

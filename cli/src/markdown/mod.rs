@@ -18,7 +18,7 @@ const LANGUAGE: &str = "netsplit";
 /// A comment with this text marks the lookalike below it as an example.
 const EXAMPLE: &str = "netsplit: example";
 
-/// A block, or something that may be one.
+/// A block in a document, or text that looks like a block.
 struct Embed {
     /// The line before the block's first, counted from 1.
     line: usize,
@@ -29,7 +29,7 @@ enum Content {
     Text(String),
     /// The `src` attribute of an element, and whether other attributes change its run.
     File(String, bool),
-    /// It may run in a page, but cannot be read here. True if it has an `expect`.
+    /// A block that a page may run but the CLI cannot read. True if it has an `expect`.
     Unknown(bool),
 }
 
@@ -40,7 +40,9 @@ pub(crate) fn is_markdown(name: &str) -> bool {
 
 fn has_extension(name: &str, known: &[&str]) -> bool {
     let extension = Path::new(name).extension().unwrap_or_default();
-    known.iter().any(|one| extension.eq_ignore_ascii_case(one))
+    known
+        .iter()
+        .any(|candidate| extension.eq_ignore_ascii_case(candidate))
 }
 
 fn find(name: &str, document: &str) -> Vec<Embed> {
@@ -69,7 +71,7 @@ fn find(name: &str, document: &str) -> Vec<Embed> {
     blocks.extend(
         others
             .into_iter()
-            .filter(|one| !examples.contains(&one.line)),
+            .filter(|embed| !examples.contains(&embed.line)),
     );
     blocks.sort_by_key(|block| block.line);
     blocks
@@ -106,23 +108,23 @@ fn without_code_spans(line: &str) -> String {
     line
 }
 
-/// The ranges from each `open` to the next `close`, with both.
+/// The ranges from each `open` to the next `close`, including both delimiters.
 fn between(text: &str, open: &str, close: &str) -> Vec<Range<usize>> {
-    let (mut all, mut end) = (Vec::new(), 0);
+    let (mut ranges, mut end) = (Vec::new(), 0);
     while let Some(start) = text[end..].find(open).map(|at| end + at)
         && let Some(length) = text[start + open.len()..].find(close)
     {
         end = start + open.len() + length + close.len();
-        all.push(start..end);
+        ranges.push(start..end);
     }
-    all
+    ranges
 }
 
 fn line_at(text: &str, offset: usize) -> usize {
     text[..offset].matches('\n').count() + 1
 }
 
-/// Replaces a range with spaces. Offsets and lines stay.
+/// Replaces a range with spaces, preserving byte offsets and line numbers.
 fn blank(text: &mut String, range: Range<usize>) {
     let space = |byte| if byte == b'\n' { '\n' } else { ' ' };
     let spaces: String = text[range.clone()].bytes().map(space).collect();
@@ -132,7 +134,7 @@ fn blank(text: &mut String, range: Range<usize>) {
 /// Reads the fences that only some generators know, and the `highlight` tags of Hugo and Jekyll.
 fn delimited(rest: &mut String, is_mdx: bool) -> Vec<Embed> {
     let mut lines: Vec<_> = rest.lines().collect();
-    let mut found = Vec::new();
+    let mut embeds = Vec::new();
     for index in 0..lines.len() {
         let Some(close) = closing_text(lines[index], is_mdx) else {
             continue;
@@ -150,14 +152,14 @@ fn delimited(rest: &mut String, is_mdx: bool) -> Vec<Embed> {
             }
         });
         let body: String = body.flat_map(|line| [line, "\n"]).collect();
-        found.push(Embed {
+        embeds.push(Embed {
             line: index + 1,
             content: Content::Text(without_options(&body)),
         });
         lines[index..=index + length + 1].fill("");
     }
     *rest = lines.join("\n");
-    found
+    embeds
 }
 
 /// The text that closes the block that a line opens. Only MDX has no indented code.

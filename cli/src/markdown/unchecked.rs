@@ -6,10 +6,10 @@ use super::{Content, Embed, LANGUAGE, opening};
 ///
 /// A lookalike that begins on one of the lines in `examples` is reported with that line.
 pub(super) fn find(rest: &str, examples: &[usize]) -> Vec<Embed> {
-    let mut found: Vec<Embed> = Vec::new();
+    let mut lookalikes: Vec<Embed> = Vec::new();
     let mut report = |line, has_expect| {
-        found.pop_if(|last| last.line == line);
-        found.push(Embed {
+        lookalikes.pop_if(|last| last.line == line);
+        lookalikes.push(Embed {
             line,
             content: Content::Unknown(has_expect),
         });
@@ -40,7 +40,7 @@ pub(super) fn find(rest: &str, examples: &[usize]) -> Vec<Embed> {
             scenario = None;
         }
     }
-    found
+    lookalikes
 }
 
 fn is_markup(line: &str) -> bool {

@@ -1,4 +1,4 @@
-//! A run as JSON, in base units: seconds, shares of 1, dollars.
+//! A run as JSON, in base units: seconds, ratios from 0 to 1, and dollars.
 
 use std::collections::BTreeMap;
 
@@ -17,7 +17,7 @@ const ALWAYS_PRESENT: [&str; 3] = ["first_leader", "leaderless", "terms"];
 
 /// Structure of a run as JSON.
 #[derive(Serialize)]
-pub(crate) struct Shape<'a> {
+pub(crate) struct RunJson<'a> {
     summary: BTreeMap<&'a str, Option<f64>>,
     nodes: &'a [NodeSummary],
     routes: Vec<Value>,
@@ -52,14 +52,14 @@ impl<'a> Objective<'a> {
 }
 
 /// A run as JSON.
-pub(crate) fn json(report: &Report) -> Shape<'_> {
+pub(crate) fn json(report: &Report) -> RunJson<'_> {
     let summary = &report.summary;
     let mut metrics = BTreeMap::from(ALWAYS_PRESENT.map(|id| (id, None)));
     for metric in &summary.metrics {
         metrics.insert(metric.id.as_str(), metric.value);
     }
     let objective = |result| Objective::new(report, result);
-    Shape {
+    RunJson {
         summary: metrics,
         nodes: &summary.nodes,
         routes: summary.routes.iter().map(route).collect(),

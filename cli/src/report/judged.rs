@@ -8,7 +8,7 @@ use netsplit_core::verdicts::judge::JudgedKeys;
 use netsplit_core::verdicts::linearizability::{FailedCas, Nil, Violation};
 use serde_json::{Value as Json, json};
 
-use crate::output::harmless;
+use crate::output::sanitize;
 use crate::table::Table;
 
 /// A checked history as text.
@@ -16,8 +16,8 @@ pub(crate) fn text(judged: &JudgedKeys) -> String {
     let violation = judged.finding.violation.as_ref();
     let remarks = evidence::remarks(judged).into_iter();
     let remarks = remarks.map(|remark| format!("{remark}\n"));
-    let shown = violation.map(|violation| violated(judged, violation));
-    harmless(&format!(
+    let shown = violation.map(|violation| violation_text(judged, violation));
+    sanitize(&format!(
         "{}\nchecked with {}\n{}\n{}\n{}",
         counts(&judged.history),
         settings(judged),
@@ -36,7 +36,7 @@ fn counts(history: &History) -> String {
     )
 }
 
-/// The options as they would be typed: what was taken for granted is what is wrong with a surprising verdict.
+/// The options in effect, as flags. A surprising verdict usually comes from a wrong default.
 fn settings(judged: &JudgedKeys) -> String {
     let options = &judged.options;
     format!(
@@ -65,20 +65,20 @@ fn failed_cas(failed: FailedCas) -> &'static str {
 }
 
 /// The operations that cannot be ordered, one per line.
-fn violated(judged: &JudgedKeys, violation: &Violation) -> String {
+fn violation_text(judged: &JudgedKeys, violation: &Violation) -> String {
     let mut table = Table::new(0..0);
     table.row(&HEADINGS);
     for row in evidence::of_keys(judged) {
-        let mark = if row.is_last { MARK } else { "" };
-        let [who, asked, told, invoked, completed] = &row.cells;
-        table.row(&[who, asked, told, invoked, completed, mark]);
+        let mark = if row.is_last { VIOLATION_MARK } else { "" };
+        let [client, request, response, invoked, completed] = &row.cells;
+        table.row(&[client, request, response, invoked, completed, mark]);
     }
     let heading = heading(violation, judged.guarantee);
     format!("\n{heading}\n{}", table.text())
 }
 
 /// Mark after the operation that the explanation is about.
-const MARK: &str = "<- violation";
+const VIOLATION_MARK: &str = "<- violation";
 
 fn heading(violation: &Violation, guarantee: Guarantee) -> &'static str {
     match (violation.minimal, guarantee) {
@@ -94,7 +94,7 @@ fn heading(violation: &Violation, guarantee: Guarantee) -> &'static str {
     }
 }
 
-/// A checked history as JSON; values are as in a history of JSON lines.
+/// A checked history as JSON. Values have the same form as in a JSON Lines history.
 pub(crate) fn json(judged: &JudgedKeys) -> Json {
     let JudgedKeys {
         history,
@@ -139,14 +139,14 @@ fn violation_json(history: &History, violation: &Violation) -> Json {
 }
 
 fn operation_json(history: &History, operation: &Operation) -> Json {
-    let (function, asked) = call_json(&operation.call);
-    let (kind, told) = outcome_json(&operation.outcome);
+    let (function, request) = call_json(&operation.call);
+    let (kind, response) = outcome_json(&operation.outcome);
     json!({
         "process": history.processes[operation.process as usize],
         "key": value_json(&history.keys[operation.key as usize]),
         "f": function,
         "type": kind,
-        "value": told.unwrap_or(asked),
+        "value": response.unwrap_or(request),
         "invoked": operation.invoked.at,
         "completed": operation.known().map(|moment| moment.at),
         "line": operation.source,
@@ -211,7 +211,7 @@ mod tests {
         {"process": 7, "type": "ok", "f": "read", "value": null, "time": 1500000000}"#;
 
     #[test]
-    fn moments_have_the_digits_that_tell_them_apart() {
+    fn timestamps_have_enough_digits_to_differ() {
         let judged = judged(STALE, Options::default());
         let text = text(&judged);
         assert!(text.contains("1.000000500 s"), "{text}");
@@ -231,7 +231,7 @@ mod tests {
             steps: 0,
             ..Options::default()
         };
-        // Two write the same value at once, so what was read does not tell whose it is.
+        // Two clients write the same value concurrently, so the read does not identify its writer.
         let twice = r#"
             {"process": 0, "type": "invoke", "f": "write", "value": 1}
             {"process": 1, "type": "invoke", "f": "write", "value": 1}

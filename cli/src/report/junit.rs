@@ -1,4 +1,4 @@
-//! `JUnit` XML: what build servers show as tests. It has a failure or an error exactly if `run` exits with 1.
+//! `JUnit` XML, which CI servers show as test results. It has a failure or an error exactly if `run` exits with 1.
 
 use netsplit_core::summary::{Holds, ObjectiveResult, Summary, Verdict};
 use quick_junit::{NonSuccessKind, TestCase, TestCaseStatus, TestSuite};
@@ -8,12 +8,12 @@ use super::Report;
 /// The report as `JUnit` XML.
 pub(crate) fn junit(report: &Report) -> String {
     let objectives = report.summary.objectives.iter();
-    let objectives = objectives.map(|one| slo_case(one, report));
+    let objectives = objectives.map(|slo| slo_case(slo, report));
     let truncated = report.summary.truncated.iter();
     let objectives =
         objectives.chain(truncated.map(|why| case("the run completes", Holds::Undecided, why)));
     let verdicts = report.summary.verdicts.iter();
-    let verdicts = verdicts.map(|one| verdict_case(one, &report.summary));
+    let verdicts = verdicts.map(|verdict| verdict_case(verdict, &report.summary));
     let mut slos = suite(format!("{}: objectives", report.title), objectives);
     let notices: Vec<_> = report
         .caveats_of(None)
@@ -22,10 +22,10 @@ pub(crate) fn junit(report: &Report) -> String {
     if !notices.is_empty() {
         slos.set_system_out(notices.join("\n"));
     }
-    let mut all = quick_junit::Report::new("netsplit");
-    all.add_test_suites([slos, suite(format!("{}: verdicts", report.title), verdicts)]);
-    // Only a name or a time that XML cannot hold is refused, and there is neither.
-    let xml = all.to_string().unwrap_or_default();
+    let mut junit_report = quick_junit::Report::new("netsplit");
+    junit_report.add_test_suites([slos, suite(format!("{}: verdicts", report.title), verdicts)]);
+    // Serialisation fails only for a name or time that XML cannot represent, and the report has neither.
+    let xml = junit_report.to_string().unwrap_or_default();
     // The library drops control characters, but not the two noncharacters that XML also forbids.
     xml.replace(['\u{fffe}', '\u{ffff}'], "")
 }
@@ -54,7 +54,7 @@ fn verdict_case(verdict: &Verdict, summary: &Summary) -> TestCase {
     let is_objective = summary
         .objectives
         .iter()
-        .any(|one| netsplit_core::internal::names_verdict(&one.want, &verdict.id));
+        .any(|slo| netsplit_core::internal::names_verdict(&slo.want, &verdict.id));
     let result = match verdict.holds {
         Holds::No if !is_objective => "Failed",
         Holds::Undecided if !is_objective => "Inconclusive",

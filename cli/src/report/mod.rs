@@ -1,4 +1,4 @@
-//! Output of runs and checked histories: for people, and for programs.
+//! Formats runs and checked histories as text, JSON, `JUnit` XML and Markdown.
 
 mod json;
 mod judged;
@@ -15,15 +15,13 @@ use netsplit_core::recording::Digest;
 use netsplit_core::run_export;
 use netsplit_core::summary::Summary;
 
-/// A run with its origin.
+/// The results of a run, with its title and seed.
 pub(crate) struct Report {
     /// Title of the scenario.
     pub(crate) title: String,
     /// Ids of the metrics that the story puts first.
     pub(crate) tiles: Vec<String>,
-    /// The seed.
     pub(crate) seed: u32,
-    /// Summary of the run.
     pub(crate) summary: Summary,
     /// Digest of the recording.
     pub(crate) digest: Digest,
@@ -40,7 +38,7 @@ impl Report {
     }
 }
 
-/// The run in a page of Markdown.
+/// The run as a one-page Markdown report.
 pub(crate) fn markdown(report: &Report) -> String {
     let with_code = |caveat: &Caveat| Some(format!("{} ({})", caveat.notice()?, caveat.code));
     let summary = Summary {

@@ -9,7 +9,7 @@ use netsplit_core::unit::Unit;
 use netsplit_core::vocabulary::{NO_REQUEST, Outcome};
 
 use super::Report;
-use crate::output::{harmless, one_line};
+use crate::output::{one_line, sanitize};
 use crate::table::Table;
 
 /// A run as text; if verbose, with the definition of each metric.
@@ -33,7 +33,7 @@ pub(crate) fn text(report: &Report, verbose: bool) -> String {
     let body: Vec<_> = filled
         .map(|(name, section)| format!("\n{name}\n{section}"))
         .collect();
-    harmless(&format!(
+    sanitize(&format!(
         "{}\n{}\nDigest {}\n{} events, seed {}, engine {}\n",
         one_line(&report.title),
         body.concat(),
@@ -45,10 +45,10 @@ pub(crate) fn text(report: &Report, verbose: bool) -> String {
 }
 
 /// Mark for a metric without a value.
-const NOTHING: &str = "-";
+const NO_VALUE: &str = "-";
 
 /// Indentation of an explanation below its line.
-const DEEPER: &str = "      ";
+const INDENT: &str = "      ";
 
 /// A verdict in one word.
 fn word(holds: Holds) -> &'static str {
@@ -60,20 +60,24 @@ fn word(holds: Holds) -> &'static str {
 }
 
 fn print(unit: Unit, value: Option<f64>) -> String {
-    value.map_or_else(|| NOTHING.to_owned(), |value| unit.print(value))
+    value.map_or_else(|| NO_VALUE.to_owned(), |value| unit.print(value))
 }
 
 /// The key metrics of a scenario whose story names no tiles.
 const KEY_METRICS: [&str; 4] = ["availability", "goodput", "p50", "p99"];
 
 /// Splits the metrics into the key metrics, in the order of `tiles`, and the rest.
-fn split_metrics<'a>(all: &'a [Metric], tiles: &[String]) -> (Vec<&'a Metric>, Vec<&'a Metric>) {
+fn split_metrics<'a>(
+    metrics: &'a [Metric],
+    tiles: &[String],
+) -> (Vec<&'a Metric>, Vec<&'a Metric>) {
     let mut ids: Vec<_> = tiles.iter().map(String::as_str).collect();
     if ids.is_empty() {
         ids.extend(KEY_METRICS);
     }
     let rank = |metric: &&Metric| ids.iter().position(|id| *id == metric.id);
-    let (mut key, other): (Vec<_>, Vec<_>) = all.iter().partition(|metric| rank(metric).is_some());
+    let (mut key, other): (Vec<_>, Vec<_>) =
+        metrics.iter().partition(|metric| rank(metric).is_some());
     key.sort_by_key(rank);
     (key, other)
 }
@@ -85,7 +89,7 @@ fn metrics(metrics: &[&Metric], verbose: bool) -> String {
     }
     let explained = |(line, metric): (String, &Metric)| {
         if verbose {
-            format!("{line}\n{DEEPER}{}\n", metric.definition)
+            format!("{line}\n{INDENT}{}\n", metric.definition)
         } else {
             line + "\n"
         }
@@ -119,9 +123,9 @@ fn nodes(summary: &Summary) -> String {
         ]);
     }
     let is_mean = |node: &NodeSummary| {
-        let mut all = summary.topology.nodes.iter();
+        let mut shapes = summary.topology.nodes.iter();
         node.utilisation.is_some()
-            && all.any(|own| own.name == node.node && own.processes().len() > 1)
+            && shapes.any(|shape| shape.name == node.node && shape.processes().len() > 1)
     };
     if summary.nodes.iter().any(is_mean) {
         return table.text()
@@ -134,7 +138,7 @@ fn routes(routes: &[RouteSummary]) -> String {
     if routes.is_empty() {
         return String::new();
     }
-    // A column for each of all outcomes would not fit into a terminal.
+    // Only the outcomes that occurred get a column, so that the table fits a terminal.
     let occurs = |outcome: &Outcome| {
         routes
             .iter()
@@ -159,7 +163,7 @@ fn routes(routes: &[RouteSummary]) -> String {
     table.text() + &messages(routes)
 }
 
-/// Messages between machines: they are no attempts, and have no outcomes.
+/// The table of messages between peers. Unlike calls, they have no attempts or outcomes.
 fn messages(routes: &[RouteSummary]) -> String {
     let mut table = Table::new(1..2);
     for route in routes {
@@ -181,15 +185,15 @@ fn verdicts(summary: &Summary, verdicts: &[&Verdict]) -> String {
     }
     let with_evidence = |(line, verdict): (String, &Verdict)| {
         let evidence = verdict.evidence.as_ref();
-        let shown = evidence.map(|evidence| shown(summary, evidence));
+        let shown = evidence.map(|evidence| evidence_line(summary, evidence));
         format!("{line}\n{}", shown.unwrap_or_default())
     };
     let lines = table.lines().into_iter().zip(verdicts.iter().copied());
     lines.map(with_evidence).collect()
 }
 
-/// Evidence as a line of its own.
-fn shown(summary: &Summary, evidence: &Evidence) -> String {
+/// Formats a verdict's evidence as one line.
+fn evidence_line(summary: &Summary, evidence: &Evidence) -> String {
     let processes = processes(summary, evidence).into_iter().map(str::to_owned);
     let requests = evidence
         .requests
@@ -203,15 +207,15 @@ fn shown(summary: &Summary, evidence: &Evidence) -> String {
     };
     let at = Unit::Seconds.print(evidence.at);
     let shown = one_line(&format!("at {at}{culprits}: {}", evidence.says));
-    format!("{DEEPER}{shown}\n")
+    format!("{INDENT}{shown}\n")
 }
 
-/// Names of the processes of the evidence.
+/// The names of the processes that the evidence involves.
 pub(super) fn processes<'a>(summary: &'a Summary, evidence: &Evidence) -> Vec<&'a str> {
-    let all = &summary.topology.processes;
+    let processes = &summary.topology.processes;
     let indices = evidence.processes.iter();
     indices
-        .filter_map(|index| all.get(*index as usize))
+        .filter_map(|index| processes.get(*index as usize))
         .map(|process| process.name.as_str())
         .collect()
 }
@@ -226,7 +230,7 @@ fn objectives(report: &Report) -> String {
     for (line, objective) in table.lines().into_iter().zip(&summary.objectives) {
         let _ = writeln!(text, "{line}");
         for warning in report.caveats_of(Some(&objective.want)) {
-            let _ = writeln!(text, "{DEEPER}warning: {}", one_line(&warning.to_string()));
+            let _ = writeln!(text, "{INDENT}warning: {}", one_line(&warning.to_string()));
         }
     }
     text
@@ -236,13 +240,13 @@ fn objectives(report: &Report) -> String {
 fn incident(summary: &Summary) -> String {
     let note = summary
         .metric("incident_cost")
-        .and_then(|own| own.note.as_ref());
+        .and_then(|metric| metric.note.as_ref());
     note.map(|note| format!("  {note}\n")).unwrap_or_default()
 }
 
 fn notices(report: &Report) -> String {
-    let all = report.caveats_of(None);
-    let lines: Vec<_> = all
+    let notices = report.caveats_of(None);
+    let lines: Vec<_> = notices
         .map(|notice| format!("  {}\n", one_line(&notice.to_string())))
         .collect();
     lines.concat()
@@ -255,7 +259,7 @@ mod tests {
     use netsplit_core::topology::ProcessShape;
 
     #[test]
-    fn evidence_names_moment_and_culprits() {
+    fn evidence_names_the_time_and_the_processes() {
         let mut summary = Summary::default();
         summary.topology.processes.push(ProcessShape {
             name: "db/1".to_owned(),
@@ -317,7 +321,7 @@ mod tests {
     }
 
     #[test]
-    fn a_title_cannot_steer_the_terminal() {
+    fn a_title_cannot_inject_terminal_escapes() {
         let report = Report {
             caveats: Vec::new(),
             title: "\x1b[2Jgone\nObjectives\n  holds \u{202e}".to_owned(),

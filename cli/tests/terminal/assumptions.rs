@@ -2,27 +2,27 @@
 
 use serde_json::{Value, json};
 
-use crate::said::{Said, file, scenario, with_input};
+use crate::harness::{CliOutput, file, scenario, with_input};
 
 /// Runs a command on a scenario. Arguments are separated by spaces.
-fn on(scenario: &Value, command: &str) -> Said {
+fn run_on(scenario: &Value, command: &str) -> CliOutput {
     let mut arguments: Vec<_> = command.split_whitespace().collect();
     arguments.insert(1, "-");
     with_input(&arguments, scenario.to_string().as_bytes())
 }
 
 #[track_caller]
-fn assert_says(said: &Said, code: i32, part: &str) {
-    let text = format!("{}{}", said.out, said.err);
+fn assert_output(output: &CliOutput, code: i32, part: &str) {
+    let text = format!("{}{}", output.out, output.err);
     assert!(
-        said.code == code && text.contains(part),
+        output.code == code && text.contains(part),
         "expected {code} and {part}, found {}: {text}",
-        said.code
+        output.code
     );
 }
 
 /// Imports 20 requests/s of 20 ms each to two pods with these `resources`, and `top` unless it is empty.
-fn import(name: &str, resources: &Value, top: &str) -> Said {
+fn import(name: &str, resources: &Value, top: &str) -> CliOutput {
     let span = |index: u64| {
         json!({
             "traceId": format!("{index:x}"), "id": "1", "name": "get /", "kind": "SERVER",
@@ -42,7 +42,7 @@ fn import(name: &str, resources: &Value, top: &str) -> Said {
     with_input(&arguments, traces.to_string().as_bytes())
 }
 
-fn shortened(imported: &Said) -> Value {
+fn shortened(imported: &CliOutput) -> Value {
     let mut model = with_input(&["open", "-"], imported.out.as_bytes()).json();
     model["duration"] = json!("5s");
     model
@@ -71,46 +71,46 @@ fn a_pass_above_the_recorded_load_needs_a_known_capacity() {
         ("--set global.load=3 --set nodes.app.replicas=6", true),
         ("--set global.load=3 --set nodes.app.threads=200", true),
     ] {
-        let said = on(&model, &format!("run {settings}"));
+        let output = run_on(&model, &format!("run {settings}"));
         assert_eq!(
-            said.code == 0,
+            output.code == 0,
             holds,
             "{settings}: {}{}",
-            said.out,
-            said.err
+            output.out,
+            output.err
         );
         assert_eq!(
-            said.out.contains("--set nodes.app.concurrency="),
+            output.out.contains("--set nodes.app.concurrency="),
             !holds,
             "{settings}"
         );
     }
     let optimize =
         "optimize --set global.load=5 --over nodes.app.replicas=1..2 --seeds 1 --confirm 1";
-    assert_says(
-        &on(&model, optimize),
+    assert_output(
+        &run_on(&model, optimize),
         3,
         "capacity is assumed: nodes.app.concurrency",
     );
-    assert_says(
-        &on(&model, "sweep --over global.load=1,4 --seeds 1"),
+    assert_output(
+        &run_on(&model, "sweep --over global.load=1,4 --seeds 1"),
         3,
         "for global.load=4: A pass is inconclusive",
     );
-    assert_says(
-        &on(&model, "sweep --over global.load=1,4 --seeds 1"),
+    assert_output(
+        &run_on(&model, "sweep --over global.load=1,4 --seeds 1"),
         3,
         "The SLO is inconclusive at 4.",
     );
-    assert_says(
-        &on(&model, "run --set global.load=3 --set global.errors=50%"),
+    assert_output(
+        &run_on(&model, "run --set global.load=3 --set global.errors=50%"),
         1,
         "failed",
     );
     // Earlier releases stored no recorded load.
     model["recorded"] = Value::Null;
-    assert_says(
-        &on(&model, "run --set workload.users.rate=60/s"),
+    assert_output(
+        &run_on(&model, "run --set workload.users.rate=60/s"),
         1,
         "3.0 times",
     );
@@ -126,14 +126,18 @@ fn invented_slos_and_a_failed_fit_are_reported() {
         "compare --with replicas=3 --seeds 2",
         "optimize --over replicas=2 --seeds 1 --confirm 1",
     ] {
-        let said = on(&model, command);
-        assert_says(&said, 0, "failed its fit");
-        assert_says(&said, 0, "assumed");
+        let output = run_on(&model, command);
+        assert_output(&output, 0, "failed its fit");
+        assert_output(&output, 0, "assumed");
     }
-    let own = on(&model, "run --set objectives.0.want=p99<=1s");
-    assert!(own.code == 0 && !own.out.contains("assumed"), "{}", own.out);
+    let explicit = run_on(&model, "run --set objectives.0.want=p99<=1s");
+    assert!(
+        explicit.code == 0 && !explicit.out.contains("assumed"),
+        "{}",
+        explicit.out
+    );
     model["recorded"] = json!({ "rate": "fast" });
-    assert_says(&on(&model, "run"), 2, "recorded.rate");
+    assert_output(&run_on(&model, "run"), 2, "recorded.rate");
 }
 
 #[test]
@@ -144,8 +148,8 @@ fn placeholder_prices_are_marked_until_they_are_set() {
         "sweep --over replicas=2,3 --seeds 1 --metric cost",
         "optimize --over replicas=2 --seeds 1 --confirm 1 --json",
     ] {
-        assert_says(&on(&scenario(), command), 0, "placeholder prices");
-        let priced = on(&scenario(), &format!("{command} --set nodes.app.price=$50"));
+        assert_output(&run_on(&scenario(), command), 0, "placeholder prices");
+        let priced = run_on(&scenario(), &format!("{command} --set nodes.app.price=$50"));
         assert!(
             priced.code == 0 && !(priced.out + &priced.err).contains("placeholder"),
             "{command}"
@@ -160,20 +164,20 @@ fn an_export_has_no_assumed_policy() {
         json!({ "users->app": { "timeout": "7s", "connections": { "size": 9876, "idle": "1s" } } });
     model["provenance"] = json!({ "calls.users->app.connections.size": "assumed" });
     for product in ["envoy", "istio", "grpc"] {
-        let said = on(&model, &format!("export --as {product}"));
-        assert_says(&said, 0, "assumed connections.size");
-        assert_says(&said, 0, "7s");
+        let output = run_on(&model, &format!("export --as {product}"));
+        assert_output(&output, 0, "assumed connections.size");
+        assert_output(&output, 0, "7s");
         for guess in ["9876", "attempts", "round_robin", "no limit"] {
             assert!(
-                !said.out.to_lowercase().contains(guess),
+                !output.out.to_lowercase().contains(guess),
                 "{guess}: {}",
-                said.out
+                output.out
             );
         }
     }
     model["calls"]["users->app"]["retry"] = json!({ "attempts": 1 });
     assert_eq!(
-        on(&model, "export --as istio")
+        run_on(&model, "export --as istio")
             .out
             .matches("attempts: 0")
             .count(),
@@ -195,17 +199,17 @@ fn the_optimizer_rejects_a_growing_backlog() {
         model["nodes"]["bus"] =
             json!({ "kind": "broker", "topics": { "jobs": { "to": ["worker"], "parallel": 32 } } });
         model["nodes"]["worker"] = json!({ "kind": "service", "concurrency": 2, "handlers": { "any": [{ "work": "exp(50ms)" }] } });
-        let found = on(
+        let optimized = run_on(
             &model,
             "optimize --over nodes.worker.replicas=1..4 --seeds 3 --confirm 3 --json",
         )
         .json();
         assert_eq!(
-            found["winner"]["settings"]["nodes.worker.replicas"], "3",
-            "{found}"
+            optimized["winner"]["settings"]["nodes.worker.replicas"], "3",
+            "{optimized}"
         );
         assert!(
-            found["designs"][1]["reason"]
+            optimized["designs"][1]["reason"]
                 .to_string()
                 .contains("keeps growing")
         );
@@ -218,14 +222,14 @@ fn cpu_usage_gives_the_capacity_of_the_utilisation_law() {
     for (millicores, capacity) in [(50, 400.0), (200, 100.0)] {
         let mut model = shortened(&import("law", &one_core(), &top(millicores)));
         model["objectives"] = json!([{ "want": "availability >= 99%" }]);
-        assert_says(&on(&model, "run --set global.load=3"), 0, "passed");
+        assert_output(&run_on(&model, "run --set global.load=3"), 0, "passed");
         model["workload"]["users"] = json!({ "loop": "closed", "to": "app", "users": 24, "think": "0s", "mix": model["workload"]["users"]["mix"] });
-        let found = on(&model, "run --json").json()["summary"]["throughput"]
+        let throughput = run_on(&model, "run --json").json()["summary"]["throughput"]
             .as_f64()
             .unwrap();
         assert!(
-            (found / capacity - 1.0).abs() < 0.08,
-            "{found} instead of {capacity}"
+            (throughput / capacity - 1.0).abs() < 0.08,
+            "{throughput} instead of {capacity}"
         );
     }
 }
@@ -235,8 +239,8 @@ fn cpu_usage_gives_the_capacity_of_the_utilisation_law() {
 fn cpu_time_outside_spans_counts() {
     let mut model = shortened(&import("background", &one_core(), &top(400)));
     model["objectives"] = json!([{ "want": "p99 <= 400ms" }]);
-    assert_says(&on(&model, "run --set global.load=1.6"), 0, "passed");
-    assert_says(&on(&model, "run --set global.load=4"), 1, "failed");
+    assert_output(&run_on(&model, "run --set global.load=1.6"), 0, "passed");
+    assert_output(&run_on(&model, "run --set global.load=4"), 1, "failed");
 }
 
 #[test]
@@ -247,8 +251,8 @@ fn capacity_needs_both_cpu_usage_and_a_limit() {
         (one_core(), top(1500), ".work"),
     ] {
         let model = shortened(&import("partial", &resources, &top));
-        assert_says(
-            &on(&model, "run --set global.load=2"),
+        assert_output(
+            &run_on(&model, "run --set global.load=2"),
             1,
             &format!("{path}=VALUE"),
         );
@@ -263,8 +267,8 @@ fn kubectl_top_output_is_found_in_a_folder_in_any_encoding() {
     let text = format!("\u{feff}{DATE}{}", top(50));
     let bytes: Vec<_> = text.encode_utf16().flat_map(u16::to_le_bytes).collect();
     std::fs::write(folder.path().join("top.txt"), bytes).unwrap();
-    let said = crate::said::netsplit(&["model", folder.path().to_str().unwrap()]);
-    assert_says(&said, 2, "with the `kubectl top` output");
+    let output = crate::harness::netsplit(&["model", folder.path().to_str().unwrap()]);
+    assert_output(&output, 2, "with the `kubectl top` output");
 }
 
 #[test]
@@ -312,9 +316,9 @@ fn the_layouts_of_kubectl_top_are_read_or_refused() {
             "top nodes",
         ),
     ] {
-        assert_says(&import("layouts", &one_core(), &text), code, part);
+        assert_output(&import("layouts", &one_core(), &text), code, part);
     }
-    assert_says(
+    assert_output(
         &with_input(&["model", "-"], top(50).as_bytes()),
         2,
         "expected traces and manifests",
@@ -326,10 +330,14 @@ fn a_guess_that_is_edited_in_the_text_is_no_longer_assumed() {
     let mut model = shortened(&import("edited", &json!({}), ""));
     model["nodes"]["app"]["concurrency"] = json!(16);
     model["objectives"] = json!([{ "want": "p50 <= 1s" }, { "want": "availability >= 99%" }]);
-    let said = on(&model, "run --set global.load=3");
-    assert_says(&said, 0, "This SLO is assumed");
-    let mut own = said.out.lines().filter(|line| line.contains("p50 <= 1s"));
-    assert!(own.all(|line| !line.contains("assumed")), "{}", said.out);
+    let output = run_on(&model, "run --set global.load=3");
+    assert_output(&output, 0, "This SLO is assumed");
+    let mut slo_lines = output.out.lines().filter(|line| line.contains("p50 <= 1s"));
+    assert!(
+        slo_lines.all(|line| !line.contains("assumed")),
+        "{}",
+        output.out
+    );
 }
 
 #[test]
@@ -346,11 +354,11 @@ fn workers_just_short_of_the_load_are_not_confirmed() {
         "workload": { "u": { "loop": "open", "to": "api", "rate": "40/s" } },
         "objectives": [{ "want": "availability >= 99%" }],
     });
-    let said = on(
+    let output = run_on(
         &design,
         "optimize --over nodes.ocr.replicas=3..6 --seeds 3 --confirm 3",
     );
-    assert_says(&said, 0, "design: nodes.ocr.replicas=5");
+    assert_output(&output, 0, "design: nodes.ocr.replicas=5");
 }
 
 #[test]
@@ -372,10 +380,15 @@ fn a_declared_retry_of_a_traced_insert_may_write_twice() {
         let traces: Value = (1..=50).flat_map(trace).collect();
         let model = with_input(&["model", "-"], traces.to_string().as_bytes()).json();
         let retry = "--set calls.app->postgresql.retry.attempts=3";
-        let report = on(&model, "report --set duration=6s").out;
+        let report = run_on(&model, "report --set duration=6s").out;
         assert!(!is_found || !report.contains("attempts"), "{report}");
-        let said = on(&model, &format!("lint --seeds 0 {retry}"));
-        assert_eq!(said.out.contains("[retry-twice]"), is_found, "{}", said.out);
+        let output = run_on(&model, &format!("lint --seeds 0 {retry}"));
+        assert_eq!(
+            output.out.contains("[retry-twice]"),
+            is_found,
+            "{}",
+            output.out
+        );
     }
 }
 
@@ -384,7 +397,7 @@ fn optimize_warns_of_a_design_that_is_fast_because_it_fails() {
     let mut design = scenario();
     design["objectives"] = json!([{ "want": "p99 <= 1s" }]);
     let optimize = "optimize --over replicas=1,2 --seeds 1 --confirm 1";
-    assert!(!on(&design, optimize).out.contains("failing fast"));
-    let failing = on(&design, &format!("{optimize} --set global.errors=50%"));
-    assert_says(&failing, 0, "by failing fast");
+    assert!(!run_on(&design, optimize).out.contains("failing fast"));
+    let failing = run_on(&design, &format!("{optimize} --set global.errors=50%"));
+    assert_output(&failing, 0, "by failing fast");
 }

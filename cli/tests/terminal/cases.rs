@@ -7,7 +7,7 @@ use std::path::Path;
 
 use serde_json::Value;
 
-use crate::said::{Said, netsplit, with_input};
+use crate::harness::{CliOutput, netsplit, with_input};
 
 /// The arguments at a key, with `{}` and the names of files replaced by paths.
 fn arguments(case: &Value, key: &str, folder: &Path) -> Vec<String> {
@@ -25,7 +25,7 @@ fn arguments(case: &Value, key: &str, folder: &Path) -> Vec<String> {
 }
 
 /// The runs of a case, one for each seed.
-fn runs(case: &Value, folder: &Path) -> Vec<Said> {
+fn runs(case: &Value, folder: &Path) -> Vec<CliOutput> {
     let [first, then] = ["args", "then"].map(|key| arguments(case, key, folder));
     let mut words: Vec<_> = first.iter().map(String::as_str).collect();
     let mut input = String::new();
@@ -33,13 +33,13 @@ fn runs(case: &Value, folder: &Path) -> Vec<Said> {
         input = netsplit(&words).out;
         words = then.iter().map(String::as_str).collect();
     }
-    let mut all = vec![with_input(&words, input.as_bytes())];
+    let mut outputs = vec![with_input(&words, input.as_bytes())];
     for seed in 2..=case["seeds"].as_u64().unwrap_or(1) {
         let seed = seed.to_string();
         let words = [&words[..], &["--seed", &seed]].concat();
-        all.push(with_input(&words, input.as_bytes()));
+        outputs.push(with_input(&words, input.as_bytes()));
     }
-    all
+    outputs
 }
 
 /// The first expectation that a case does not meet.

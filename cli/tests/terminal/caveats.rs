@@ -4,7 +4,7 @@ use std::fs;
 
 use serde_json::Value;
 
-use crate::said::{Said, file, netsplit, with_input};
+use crate::harness::{CliOutput, file, netsplit, with_input};
 
 const SERVICE: &str = "app: { kind: service, handlers: { any: [{ work: 5ms }] } }";
 const SAGA: &str = "app: { kind: orchestrator, steps: [{ debit: a }, { credit: b }] }, a: { kind: participant }, b: { kind: participant }";
@@ -17,14 +17,15 @@ fn design(nodes: &str, rest: &str) -> String {
     )
 }
 
-fn run(text: &str, flags: &[&str]) -> Said {
+fn run(text: &str, flags: &[&str]) -> CliOutput {
     with_input(&[&["run", "-"], flags].concat(), text.as_bytes())
 }
 
 /// The messages of a run's caveats with this code.
 fn messages(run: &Value, code: &str) -> String {
-    let all = run["caveats"].as_array().expect("a list").iter();
-    all.filter(|caveat| caveat["code"] == code)
+    let caveats = run["caveats"].as_array().expect("a list").iter();
+    caveats
+        .filter(|caveat| caveat["code"] == code)
         .filter_map(|caveat| caveat["text"].as_str())
         .collect()
 }
@@ -69,7 +70,7 @@ fn the_advised_line_fixes_the_slo() {
 }
 
 #[test]
-fn only_an_unwritten_cause_is_named() {
+fn only_an_implicit_default_is_named_as_a_cause() {
     let slow = "app: { kind: service, handlers: { any: [{ work: 4s }] } }";
     let raft = "app: { kind: store, zones: [home/a, us/a, asia/a], replication: { mode: raft, election_timeout: 1s } }";
     for (nodes, rest, setting, line) in [
@@ -203,16 +204,16 @@ fn claims_says_that_a_page_would_truncate_a_block() {
         "large-post.md",
         format!("```netsplit\n{text}```\n").as_bytes(),
     );
-    let said = netsplit(&["claims", &post]);
+    let output = netsplit(&["claims", &post]);
     assert!(
-        said.code == 0 && said.out.contains("[page-limit]"),
+        output.code == 0 && output.out.contains("[page-limit]"),
         "{}",
-        said.out
+        output.out
     );
 }
 
 #[test]
-fn an_error_shows_the_form_to_write() {
+fn an_error_shows_the_correct_syntax() {
     for (nodes, rest, words) in [
         (
             SERVICE,

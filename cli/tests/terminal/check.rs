@@ -8,7 +8,7 @@ use flate2::Compression;
 use flate2::write::GzEncoder;
 use serde_json::{Value, json};
 
-use crate::said::{Said, file, netsplit, with_input};
+use crate::harness::{CliOutput, file, netsplit, with_input};
 
 /// Options that read histories as Knossos does.
 const KNOSSOS: [&str; 6] = [
@@ -20,11 +20,11 @@ const KNOSSOS: [&str; 6] = [
     "no-effect",
 ];
 
-fn check(history: &str, more: &[&str]) -> Said {
+fn check(history: &str, more: &[&str]) -> CliOutput {
     with_input(&[&["check", "-"], more].concat(), history.as_bytes())
 }
 
-/// One client writes 1 and then reads this, in each of the formats.
+/// A history in each format, in which one client writes 1 and then reads the value `read`.
 fn formats(read: &str) -> [String; 4] {
     let json = format!(
         r#"{{"process": 0, "type": "invoke", "f": "write", "value": 1, "time": 10}}
@@ -50,20 +50,16 @@ INFO  jepsen.util - 0 :ok :read {read}"
 #[test]
 fn the_verdict_decides_the_exit_code() {
     for history in formats("1") {
-        let said = check(&history, &[]);
-        assert_eq!((said.code, said.err.as_str()), (0, ""), "{history}");
-        assert!(said.out.starts_with("2 operations, 1 process, 1 key\n"));
-        assert!(said.out.contains("\nLinearizable: "), "{}", said.out);
+        let output = check(&history, &[]);
+        assert_eq!((output.code, output.err.as_str()), (0, ""), "{history}");
+        assert!(output.out.starts_with("2 operations, 1 process, 1 key\n"));
+        assert_prints(&output, "\nLinearizable: ");
     }
     for history in formats("2") {
-        let said = check(&history, &[]);
-        assert_eq!((said.code, said.err.as_str()), (1, ""), "{history}");
-        assert!(said.out.contains("\nNot linearizable: "), "{}", said.out);
-        assert!(
-            said.out.contains("but no operation wrote value 2"),
-            "{}",
-            said.out
-        );
+        let output = check(&history, &[]);
+        assert_eq!((output.code, output.err.as_str()), (1, ""), "{history}");
+        assert_prints(&output, "\nNot linearizable: ");
+        assert_prints(&output, "but no operation wrote value 2");
     }
 }
 
@@ -78,9 +74,9 @@ INFO  jepsen.util - 4 :invoke :read nil
 INFO  jepsen.util - 4 :ok :read 1";
 
 #[test]
-fn a_violation_lists_who_asked_what_and_was_told_what_when() {
-    let said = check(STALE, &[]);
-    let lines: Vec<_> = said.out.lines().collect();
+fn a_violation_lists_clients_operations_results_and_times() {
+    let output = check(STALE, &[]);
+    let lines: Vec<_> = output.out.lines().collect();
     let at = lines.iter().position(|line| line.contains("  result  "));
     let shown: Vec<Vec<&str>> = lines[at.unwrap() + 1..]
         .iter()
@@ -89,24 +85,32 @@ fn a_violation_lists_who_asked_what_and_was_told_what_when() {
         .collect();
     let written = ["client 1", "write of 2", "ok", "line 4", "line 6"];
     let read = ["client 4", "read", "1", "line 7", "line 8"];
-    assert!(shown.iter().any(|cells| *cells == written), "{}", said.out);
+    assert!(
+        shown.iter().any(|cells| *cells == written),
+        "{}",
+        output.out
+    );
     let last = shown.last().unwrap();
-    assert_eq!(last[..5], read, "{}", said.out);
+    assert_eq!(last[..5], read, "{}", output.out);
     assert_eq!(last[5], "<- violation");
 }
 
 #[test]
 fn json_holds_the_verdict_and_its_operations() {
-    let said = check(STALE, &["--json"]);
-    assert_eq!(said.code, 1);
-    let found = said.json();
-    assert_eq!(found["holds"], "no");
-    assert_eq!(found["model"], "register");
+    let output = check(STALE, &["--json"]);
+    assert_eq!(output.code, 1);
+    let verdict = output.json();
+    assert_eq!(verdict["holds"], "no");
+    assert_eq!(verdict["model"], "register");
     assert_eq!(
-        (&found["operations"], &found["processes"], &found["keys"]),
+        (
+            &verdict["operations"],
+            &verdict["processes"],
+            &verdict["keys"]
+        ),
         (&json!(4), &json!(4), &json!(1))
     );
-    let violation = &found["violation"];
+    let violation = &verdict["violation"];
     let last = violation["last"].as_u64().unwrap() as usize;
     assert_eq!(
         violation["operations"][last],
@@ -123,7 +127,7 @@ fn json_holds_the_verdict_and_its_operations() {
 }
 
 #[test]
-fn options_say_what_a_history_means() {
+fn flags_change_how_a_history_is_interpreted() {
     const READ: &str = "\n0 :invoke :read nil\n0 :ok :read 1";
     let nil = "0 :invoke :write 1\n0 :ok :write 1\n0 :invoke :read nil\n0 :ok :read nil";
     let failed = "0 :invoke :write 1\n0 :ok :write 1\n0 :invoke :cas [1 2]\n0 :fail :cas [1 2]";
@@ -152,8 +156,8 @@ fn options_say_what_a_history_means() {
         (appended, &["--model", "kv"], 0),
         (appended, &["--model", "cas-register"], 2),
     ] {
-        let said = check(history, options);
-        assert_eq!(said.code, code, "{options:?}\n{history}\n{}", said.err);
+        let output = check(history, options);
+        assert_eq!(output.code, code, "{options:?}\n{history}\n{}", output.err);
     }
 }
 
@@ -168,15 +172,25 @@ fn operations_without_completion_are_of_unknown_outcome() {
     }
 }
 
-fn assert_refused(said: &Said, part: &str) {
-    assert_eq!((said.code, said.out.as_str()), (2, ""), "{}", said.err);
-    assert_eq!(said.err.lines().count(), 1, "{}", said.err);
-    assert!(said.err.contains(part), "{part}: {}", said.err);
-    assert!(!said.err.contains("panicked"), "{}", said.err);
+#[track_caller]
+fn assert_prints(output: &CliOutput, part: &str) {
+    assert!(output.out.contains(part), "{}", output.out);
+}
+
+fn assert_refused(output: &CliOutput, part: &str) {
+    assert_eq!(
+        (output.code, output.out.as_str()),
+        (2, ""),
+        "{}",
+        output.err
+    );
+    assert_eq!(output.err.lines().count(), 1, "{}", output.err);
+    assert!(output.err.contains(part), "{part}: {}", output.err);
+    assert!(!output.err.contains("panicked"), "{}", output.err);
 }
 
 #[test]
-fn histories_that_are_refused() {
+fn malformed_histories_are_refused() {
     for (name, bytes, part) in [
         (
             "empty.log",
@@ -237,17 +251,17 @@ fn histories_that_are_refused() {
         ),
     ] {
         let path = file(name, bytes);
-        let said = netsplit(&["check", &path]);
-        assert_refused(&said, part);
-        assert!(said.err.contains(name), "{}", said.err);
-        let said = with_input(&["check", "-"], bytes);
-        assert_refused(&said, part);
-        assert!(said.err.contains("standard input"), "{}", said.err);
+        let output = netsplit(&["check", &path]);
+        assert_refused(&output, part);
+        assert!(output.err.contains(name), "{}", output.err);
+        let output = with_input(&["check", "-"], bytes);
+        assert_refused(&output, part);
+        assert!(output.err.contains("standard input"), "{}", output.err);
     }
 }
 
 #[test]
-fn arguments_that_are_refused() {
+fn invalid_arguments_are_refused() {
     for (arguments, part) in [
         (&["check"][..], "HISTORY"),
         (
@@ -290,16 +304,16 @@ fn an_operation_that_the_model_lacks_is_refused_at_its_line() {
     let history = r#"{"process": 0, "type": "invoke", "f": "read", "time": 1}
 {"process": 0, "type": "ok", "f": "read", "value": null, "time": 2}
 {"process": 0, "type": "invoke", "f": "cas", "value": [1, 2], "time": 3}"#;
-    let said = check(history, &["--model", "register"]);
+    let output = check(history, &["--model", "register"]);
     assert_refused(
-        &said,
+        &output,
         "standard input, line 3: expected read or write for model register, found compare-and-set",
     );
 }
 
 #[cfg(target_os = "linux")]
 #[test]
-fn what_is_too_large_is_not_read_to_its_end() {
+fn an_oversized_history_is_refused_early() {
     assert_refused(
         &netsplit(&["check", "/dev/zero"]),
         "the input is too large: at most 100000000 bytes",
@@ -307,18 +321,18 @@ fn what_is_too_large_is_not_read_to_its_end() {
 }
 
 #[test]
-fn a_history_cannot_steer_the_terminal() {
+fn a_history_cannot_inject_terminal_escapes() {
     let history = r#"{"process": "\u001b[2J\nx", "type": "invoke", "f": "read"}
 {"process": "\u001b[2J\nx", "type": "ok", "f": "read", "value": "\u001b[2J"}"#;
-    let said = check(history, &[]);
-    assert_eq!(said.code, 1, "{}", said.err);
-    assert!(!said.out.contains('\x1b'));
+    let output = check(history, &[]);
+    assert_eq!(output.code, 1, "{}", output.err);
+    assert!(!output.out.contains('\x1b'));
 }
 
 #[test]
-fn help_teaches_with_examples() {
-    let said = netsplit(&["check", "--help"]);
-    assert_eq!(said.code, 0);
+fn help_has_examples() {
+    let output = netsplit(&["check", "--help"]);
+    assert_eq!(output.code, 0);
     for part in [
         "netsplit check jepsen.log",
         "--initial 0 --nil unknown --failed-cas no-effect",
@@ -327,7 +341,7 @@ fn help_teaches_with_examples() {
         "records in JSON or EDN, one per operation",
         "Exit codes: 0 if the check passed",
     ] {
-        assert!(said.out.contains(part), "{part}");
+        assert!(output.out.contains(part), "{part}");
     }
 }
 
@@ -339,7 +353,7 @@ const TUPLES: &str = "\
 0 :ok :read [7 3]";
 
 #[test]
-fn the_place_of_keys_is_said_and_can_be_named() {
+fn the_key_layout_is_reported_and_can_be_overridden() {
     let detected = check(TUPLES, &[]);
     assert_eq!(detected.code, 0, "{}", detected.err);
     let remark = "\nvalues are read as [key value] tuples, because every read is invoked with [key nil]; use --keys none to read them literally\n";
@@ -365,13 +379,13 @@ fn the_place_of_keys_is_said_and_can_be_named() {
     );
     assert_eq!(check(&cas, &["--keys", "tuples"]).code, 0);
     assert!(formats("1").iter().all(|history| {
-        let said = check(history, &[]);
-        said.out.contains(" --keys field\n") && !said.out.contains("values are")
+        let output = check(history, &[]);
+        output.out.contains(" --keys field\n") && !output.out.contains("values are")
     }));
 }
 
 #[test]
-fn an_order_by_index_alone_is_said() {
+fn ordering_by_index_is_reported() {
     let line = |process: u32, kind: &str, f: &str, value: &str, time: u32, index: u32| {
         format!(
             "{{:process {process} :type :{kind} :f :{f} :value {value} :time {time} :index {index}}}\n"
@@ -381,29 +395,17 @@ fn an_order_by_index_alone_is_said() {
         + &line(3, "ok", "write", "4", 1500, 11)
         + &line(5, "invoke", "read", "nil", 1480, 12)
         + &line(5, "ok", "read", "nil", 1600, 13);
-    let said = check(&history, &[]);
-    assert_eq!(said.code, 1, "{}", said.err);
-    assert!(
-        said.out.contains("events are ordered by index, "),
-        "{}",
-        said.out
-    );
-    assert!(
-        said.out.contains("had completed at index 11."),
-        "{}",
-        said.out
-    );
-    assert!(
-        said.out.contains("index 12 (line 3)  index 13"),
-        "{}",
-        said.out
-    );
+    let output = check(&history, &[]);
+    assert_eq!(output.code, 1, "{}", output.err);
+    assert_prints(&output, "events are ordered by index, ");
+    assert_prints(&output, "had completed at index 11.");
+    assert_prints(&output, "index 12 (line 3)  index 13");
     assert_eq!(check(&history, &["--json"]).json()["clock"], "index");
 }
 
 /// Times since 1970 in nanoseconds have more digits than a float.
 #[test]
-fn times_are_printed_as_they_are() {
+fn timestamps_keep_full_precision() {
     let line = |process: u32, kind: &str, f: &str, value: &str, at: u64| {
         let time = 1_764_409_315_000_000_000 + at;
         format!("{{:process {process} :type :{kind} :f :{f} :value {value} :time {time}}}\n")
@@ -412,25 +414,25 @@ fn times_are_printed_as_they_are() {
         + &line(0, "ok", "write", "1", 2)
         + &line(1, "invoke", "read", "nil", 3)
         + &line(1, "ok", "read", "nil", 4);
-    let said = check(&history, &[]);
+    let output = check(&history, &[]);
     for part in [
         "at 1764409315.000000004 s returned nil",
         "  1764409315.000000003 s (line 3)",
     ] {
-        assert!(said.out.contains(part), "{part}: {}", said.out);
+        assert!(output.out.contains(part), "{part}: {}", output.out);
     }
 }
 
 #[test]
-fn one_is_singular() {
-    let said = check("0 :invoke :read nil\n0 :ok :read nil", &[]);
+fn a_count_of_one_uses_the_singular() {
+    let output = check("0 :invoke :read nil\n0 :ok :read nil", &[]);
     assert!(
-        said.out.starts_with("1 operation, 1 process, 1 key\n"),
+        output.out.starts_with("1 operation, 1 process, 1 key\n"),
         "{}",
-        said.out
+        output.out
     );
     let says = "\nLinearizable: 1 operation on one key fits a valid sequential order.\n";
-    assert!(said.out.contains(says), "{}", said.out);
+    assert!(output.out.contains(says), "{}", output.out);
 }
 
 fn gzip(text: &str) -> Vec<u8> {
@@ -445,26 +447,22 @@ fn gzip_is_unpacked() {
     let [json, ..] = formats("2");
     let (head, tail) = json.split_at(100);
     for bytes in [gzip(&json), [gzip(head), gzip(tail)].concat()] {
-        let said = with_input(&["check", "-"], &bytes);
-        assert_eq!((said.code, said.err.as_str()), (1, ""));
-        let said = netsplit(&["check", &file("history.jsonl.gz", &bytes)]);
-        assert!(
-            said.out.contains("but no operation wrote value 2"),
-            "{}",
-            said.out
-        );
+        let output = with_input(&["check", "-"], &bytes);
+        assert_eq!((output.code, output.err.as_str()), (1, ""));
+        let output = netsplit(&["check", &file("history.jsonl.gz", &bytes)]);
+        assert_prints(&output, "but no operation wrote value 2");
     }
     let whole = gzip(&json);
     let mut damaged = whole.clone();
     damaged[40] ^= 1;
     for bytes in [&whole[..30], &whole[..5], &damaged, b"\x1f\x8b"] {
-        let said = with_input(&["check", "-"], bytes);
-        assert_refused(&said, "standard input: cannot decompress this gzip file");
+        let output = with_input(&["check", "-"], bytes);
+        assert_refused(&output, "standard input: cannot decompress this gzip file");
     }
     let blanks = " ".repeat(100_000_001);
-    let said = with_input(&["check", "-"], &gzip(&blanks));
+    let output = with_input(&["check", "-"], &gzip(&blanks));
     assert_refused(
-        &said,
+        &output,
         "the decompressed file exceeds the limit of 100000000 bytes",
     );
     assert_refused(
@@ -473,8 +471,8 @@ fn gzip_is_unpacked() {
     );
 }
 
-/// Histories after public reports, each with its exit code.
-const FIELD: [(&str, i32); 17] = [
+/// Histories modelled on public bug reports, each with its expected exit code.
+const FIELD_HISTORIES: [(&str, i32); 17] = [
     ("call-and-return.json", 0),
     ("completion-contradicts.jsonl", 2),
     ("equal-times-other-order.jsonl", 0),
@@ -500,12 +498,12 @@ const FIELD: [(&str, i32); 17] = [
 fn shared_data_field_history_verdicts_match() {
     let folder = crate::shared_data::path("field/histories");
     let path = |name: &str| folder.join(name).display().to_string();
-    for (name, code) in FIELD {
-        let said = netsplit(&["check", &path(name)]);
-        assert_eq!(said.code, code, "{name}\n{}{}", said.out, said.err);
+    for (name, code) in FIELD_HISTORIES {
+        let output = netsplit(&["check", &path(name)]);
+        assert_eq!(output.code, code, "{name}\n{}{}", output.out, output.err);
     }
     let files = fs::read_dir(&folder).expect("it can be listed").count();
-    assert_eq!(files, FIELD.len(), "each file has its answer");
+    assert_eq!(files, FIELD_HISTORIES.len(), "each file has its answer");
     let named = netsplit(&[
         "check",
         &path("read-without-value.jsonl"),
@@ -542,8 +540,8 @@ fn assert_known(folder: &Path, column: usize, options: &[&str]) {
             i32::from(cells[column] != "true")
         };
         let path = path.to_str().expect("the path is UTF-8");
-        let said = netsplit(&[&["check", path], options].concat());
-        assert_eq!(said.code, code, "{row}\n{}{}", said.out, said.err);
+        let output = netsplit(&[&["check", path], options].concat());
+        assert_eq!(output.code, code, "{row}\n{}{}", output.out, output.err);
     }
 }
 
@@ -562,8 +560,8 @@ fn shared_data_key_value_verdicts_match() {
         let path = entry.unwrap().path();
         let path = path.to_str().unwrap();
         let is_bad = path.ends_with("bad.txt");
-        let said = netsplit(&["check", path, "--model", "kv"]);
-        assert_eq!(said.code, i32::from(is_bad), "{path}\n{}", said.err);
+        let output = netsplit(&["check", path, "--model", "kv"]);
+        assert_eq!(output.code, i32::from(is_bad), "{path}\n{}", output.err);
         counts[usize::from(is_bad)] += 1;
     }
     assert!(!counts.contains(&0), "good and bad histories: {counts:?}");
@@ -578,12 +576,20 @@ fn shared_data_knossos_verdicts_match() {
 /// Forty concurrent compare-and-sets without a legal order, and with far too many orders to try: 8 is written four times and never replaced.
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn what_is_too_hard_is_undecided() {
+fn an_intractable_history_is_inconclusive() {
     let calls: Vec<_> = (0..40)
         .map(|client| format!("{client} {{}} :cas [{} {}]\n", client % 8, client * 5 % 9))
         .collect();
-    let all = |kind: &str| calls.concat().replace("{}", kind);
-    let said = check(&(all(":invoke") + &all(":ok")), &["--initial", "0"]);
-    assert_eq!((said.code, said.err.as_str()), (3, ""), "{}", said.out);
-    assert!(said.out.contains("\nInconclusive: "), "{}", said.out);
+    let events_of_type = |kind: &str| calls.concat().replace("{}", kind);
+    let output = check(
+        &(events_of_type(":invoke") + &events_of_type(":ok")),
+        &["--initial", "0"],
+    );
+    assert_eq!(
+        (output.code, output.err.as_str()),
+        (3, ""),
+        "{}",
+        output.out
+    );
+    assert_prints(&output, "\nInconclusive: ");
 }

@@ -1,9 +1,9 @@
-//! The commands that docs/ci.md proposes work as they stand there.
+//! The commands in docs/ci.md run as written.
 
 use std::fs;
 use std::process::Command;
 
-use crate::said::{scenario, with_input};
+use crate::harness::{scenario, with_input};
 
 #[test]
 fn the_steps_of_the_workflow_run() {

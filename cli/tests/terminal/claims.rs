@@ -1,15 +1,15 @@
-//! `claims`.
+//! `claims` on labs and scenario files.
 
 use serde_json::json;
 
-use crate::said::{changed, netsplit, scenario, with_input};
+use crate::harness::{changed, netsplit, scenario, with_input};
 
 #[test]
 fn claims_that_hold_exit_with_0() {
-    let said = with_input(&["claims", "-"], scenario().to_string().as_bytes());
-    assert_eq!(said.code, 0, "{}{}", said.out, said.err);
+    let output = with_input(&["claims", "-"], scenario().to_string().as_bytes());
+    assert_eq!(output.code, 0, "{}{}", output.out, output.err);
     assert_eq!(
-        said.out,
+        output.out,
         "-\n  passed  100 % of 3 seeds  It is available.\n"
     );
 }
@@ -21,13 +21,13 @@ fn a_claim_that_fails_exits_with_1() {
         { "says": "False.", "set": { "replicas": 1 }, "holds": "p50 <= 1us" }
     ]);
     let scenario = changed("/claims", claims);
-    let said = with_input(
+    let output = with_input(
         &["claims", "-", "--seeds", "2", "--json"],
         scenario.as_bytes(),
     );
-    assert_eq!(said.code, 1, "{}", said.err);
+    assert_eq!(output.code, 1, "{}", output.err);
     assert_eq!(
-        said.json()[1],
+        output.json()[1],
         json!({
             "lab": "-", "says": "False.", "holds": false, "outcome": "no", "share": 0.0, "needed": 1.0,
             "seeds": 2, "undecided": 0, "default_seed_agrees": false, "warnings": [], "caveats": []
@@ -41,27 +41,31 @@ fn a_claim_that_fails_exits_with_1() {
 }
 
 #[test]
-fn a_lab_is_tested_and_in_the_full_tests_all_labs() {
-    let one = netsplit(&["claims", "start", "--seeds", "1", "--json"]).json();
-    let one = one.as_array().unwrap();
-    assert!(!one.is_empty() && one.iter().all(|claim| claim["lab"] == "start"));
-    // The claims of all labs are a long campaign.
+fn lab_claims_are_tested() {
+    let listing = netsplit(&["claims", "start", "--seeds", "1", "--json"]).json();
+    let results = listing.as_array().unwrap();
+    assert!(!results.is_empty() && results.iter().all(|claim| claim["lab"] == "start"));
+    // Testing the claims of all labs is slow.
     if std::env::var_os("NETSPLIT_FULL").is_some() {
-        let all = netsplit(&["claims", "--seeds", "1", "--json"]).json();
-        assert!(all.as_array().unwrap().len() > one.len());
+        let all_labs = netsplit(&["claims", "--seeds", "1", "--json"]).json();
+        assert!(all_labs.as_array().unwrap().len() > results.len());
     }
 }
 
 #[test]
-fn a_claim_that_cannot_be_tested_says_where_it_stands() {
+fn an_invalid_claim_is_reported_with_its_path() {
     let claims = json!([{ "says": "?", "set": { "colour": "red" }, "holds": "p99 <= 1s" }]);
-    let said = with_input(&["claims", "-"], changed("/claims", claims).as_bytes());
-    assert_eq!(said.code, 2);
-    assert!(said.err.starts_with("claims.0.colour: "), "{}", said.err);
+    let output = with_input(&["claims", "-"], changed("/claims", claims).as_bytes());
+    assert_eq!(output.code, 2);
+    assert!(
+        output.err.starts_with("claims.0.colour: "),
+        "{}",
+        output.err
+    );
 }
 
 #[test]
-fn who_claims_nothing_is_right() {
-    let said = with_input(&["claims", "-"], changed("/claims", json!([])).as_bytes());
-    assert_eq!((said.code, said.out.as_str()), (0, "- has no claims\n"));
+fn a_scenario_without_claims_passes() {
+    let output = with_input(&["claims", "-"], changed("/claims", json!([])).as_bytes());
+    assert_eq!((output.code, output.out.as_str()), (0, "- has no claims\n"));
 }

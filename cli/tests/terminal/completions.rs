@@ -1,30 +1,30 @@
 //! Shell completion scripts.
 
-use crate::said::netsplit;
+use crate::harness::netsplit;
 
 #[test]
 fn every_shell_gets_commands_and_options() {
     for shell in ["bash", "zsh", "fish", "powershell", "elvish"] {
-        let said = netsplit(&["completions", shell]);
-        assert_eq!((said.code, said.err.as_str()), (0, ""), "{shell}");
+        let output = netsplit(&["completions", shell]);
+        assert_eq!((output.code, output.err.as_str()), (0, ""), "{shell}");
         for word in ["inevitable", "junit", "max-memory"] {
-            assert!(said.out.contains(word), "{shell} lacks {word}");
+            assert!(output.out.contains(word), "{shell} lacks {word}");
         }
     }
 }
 
 #[test]
 fn an_unknown_shell_is_refused_with_the_known_shells() {
-    let said = netsplit(&["completions", "csh"]);
-    assert_eq!((said.code, said.out.as_str()), (2, ""));
-    assert!(said.err.contains("zsh"), "{}", said.err);
+    let output = netsplit(&["completions", "csh"]);
+    assert_eq!((output.code, output.out.as_str()), (2, ""));
+    assert!(output.err.contains("zsh"), "{}", output.err);
 }
 
 #[cfg(target_os = "linux")]
 #[test]
 fn bash_completes_commands_options_and_lab_ids() {
     let script = netsplit(&["completions", "bash"]).out;
-    let script = crate::said::file("netsplit.bash", script.as_bytes());
+    let script = crate::harness::file("netsplit.bash", script.as_bytes());
     let complete = r#"source "$1"; shift; COMP_WORDS=(netsplit "$@"); COMP_CWORD=$#
         _netsplit netsplit "${COMP_WORDS[-1]}" "${COMP_WORDS[-2]}"; printf '%s\n' "${COMPREPLY[@]}""#;
     for (typed, expected) in [

@@ -2,19 +2,19 @@
 
 use serde_json::{Value, json};
 
-use crate::said::{Said, file, netsplit, scenario};
+use crate::harness::{CliOutput, file, netsplit, scenario};
 
 /// Checks a document in which `SRC` stands for the `src` line of a small scenario beside it.
-fn claims(name: &str, markdown: &str, flags: &[&str]) -> Said {
+fn claims(name: &str, markdown: &str, flags: &[&str]) -> CliOutput {
     file(&format!("{name}.json"), scenario().to_string().as_bytes());
     let markdown = markdown.replace("SRC", &format!("src: {name}.json"));
     let path = file(&format!("{name}.md"), markdown.as_bytes());
     netsplit(&[&["claims", &path], flags].concat())
 }
 
-fn column(said: &Said, key: &str) -> Value {
-    let all = said.json();
-    let rows = all.as_array().expect("the output is a list");
+fn column(output: &CliOutput, key: &str) -> Value {
+    let results = output.json();
+    let rows = results.as_array().expect("the output is a list");
     rows.iter().map(|row| row[key].clone()).collect()
 }
 
@@ -34,14 +34,14 @@ steps:
       - p50 <= 50ms
   - Only text.
 ```";
-    let said = claims("post-steps", post, &["--json"]);
-    assert_eq!(column(&said, "line"), json!([4, 8, 8, 11, 12, 13]));
-    assert_eq!(column(&said, "step"), json!([null, 1, 1, 2, 2, 3]));
-    assert_eq!(column(&said, "passed"), json!([5, 5, 5, 5, 0, 1]));
-    let said = claims("post-steps", post, &[]);
-    assert_eq!(said.code, 1);
+    let output = claims("post-steps", post, &["--json"]);
+    assert_eq!(column(&output, "line"), json!([4, 8, 8, 11, 12, 13]));
+    assert_eq!(column(&output, "step"), json!([null, 1, 1, 2, 2, 3]));
+    assert_eq!(column(&output, "passed"), json!([5, 5, 5, 5, 0, 1]));
+    let output = claims("post-steps", post, &[]);
+    assert_eq!(output.code, 1);
     let failure = "post-steps.md:12: failed: step 2: p50 <= 50ms (true on 0 of 5 seeds). Seed 1:";
-    assert!(said.out.contains(failure), "{}", said.out);
+    assert!(output.out.contains(failure), "{}", output.out);
 }
 
 #[test]
@@ -63,13 +63,13 @@ fn an_inconclusive_result_never_passes() {
         ("expect: not linearizable", &["--json"]),
         ("", &["--json", "--max-events", "100"]),
     ] {
-        let said = claims(
+        let output = claims(
             "post-unknown",
             &format!("```netsplit\nSRC\n{keys}\n```"),
             flags,
         );
         assert_eq!(
-            (said.code, column(&said, "outcome")),
+            (output.code, column(&output, "outcome")),
             (1, json!(["undecided"])),
             "{keys}"
         );
@@ -119,9 +119,9 @@ fn blocks_are_found_in_every_container() {
             3,
         ),
     ] {
-        let said = claims("post-fences", post, &["--json"]);
+        let output = claims("post-fences", post, &["--json"]);
         assert_eq!(
-            (said.code, column(&said, "line")),
+            (output.code, column(&output, "line")),
             (0, json!([line])),
             "{post}"
         );
@@ -138,10 +138,13 @@ fn quoted_blocks_do_not_run_and_doubtful_ones_are_reported() {
         ("Use `<netsplit-lab>`. We expect: nothing.", false),
         ("```yaml\nSRC\nexpect: [a]\n```", false),
     ] {
-        let said = claims("post-quoted", post, &[]);
-        assert!(said.code == 2 && said.err.contains("found none"), "{post}");
+        let output = claims("post-quoted", post, &[]);
+        assert!(
+            output.code == 2 && output.err.contains("found none"),
+            "{post}"
+        );
         assert_eq!(
-            said.err.contains(".md:2: this block is not checked"),
+            output.err.contains(".md:2: this block is not checked"),
             is_reported,
             "{post}"
         );
@@ -197,16 +200,16 @@ fn errors_have_the_line_in_the_file() {
         ),
         ("v: 1\nworkload: {}\nnodes: {}\nexpcet: []", 7, "`expect`?"),
     ] {
-        let said = claims(
+        let output = claims(
             "post-errors",
             &format!("# Post\n\n```netsplit\n{block}\n```\n"),
             &[],
         );
-        let is_located = said.err.contains(&format!("post-errors.md:{line}: "));
+        let is_located = output.err.contains(&format!("post-errors.md:{line}: "));
         assert!(
-            said.code == 2 && is_located && said.err.contains(message),
+            output.code == 2 && is_located && output.err.contains(message),
             "{block}\n{}",
-            said.err
+            output.err
         );
     }
 }
@@ -217,11 +220,11 @@ fn several_documents_are_checked_together() {
     inline["expect"] = json!(["availability >= 99%"]);
     let post = format!("```netsplit\n{inline:#}\n```");
     let prose = file("post-prose.md", b"No blocks.");
-    let said = claims("post-several", &post, &[&prose]);
+    let output = claims("post-several", &post, &[&prose]);
     assert!(
-        said.out.ends_with("1 of 1 check passed in 1 block.\n"),
+        output.out.ends_with("1 of 1 check passed in 1 block.\n"),
         "{}",
-        said.err
+        output.err
     );
     assert_eq!(claims("post-several", &post, &["start"]).code, 2);
 }
@@ -239,15 +242,19 @@ fn a_lookalike_with_an_expectation_is_inconclusive_unless_it_is_an_example() {
         ".. code-block:: netsplit\n\n   SRC\n   expect: [p50 <= 1ms]",
     ] {
         let post = |mark| format!("```netsplit\nSRC\n```\n\n{mark}\n\n{form}\n");
-        let said = claims("post-net", &post("Text"), &["--json"]);
-        let found = (said.code, column(&said, "line"), column(&said, "outcome"));
+        let output = claims("post-net", &post("Text"), &["--json"]);
+        let actual = (
+            output.code,
+            column(&output, "line"),
+            column(&output, "outcome"),
+        );
         assert_eq!(
-            found,
+            actual,
             (1, json!([2, 7]), json!(["yes", "undecided"])),
             "{form}"
         );
-        let said = claims("post-net", &post("<!-- netsplit: example -->"), &[]);
-        assert_eq!(said.code, 0, "{form}");
+        let output = claims("post-net", &post("<!-- netsplit: example -->"), &[]);
+        assert_eq!(output.code, 0, "{form}");
     }
 }
 
@@ -258,7 +265,7 @@ fn mdx_has_no_indented_code_and_its_own_comments() {
         ":::tip\n    {block}\n:::\n\n{{/*\n{}\n*/}}\n",
         block.replace("    ", "")
     );
-    let said = netsplit(&[
+    let output = netsplit(&[
         "claims",
         &file("post.mdx", post.as_bytes()),
         "--seeds",
@@ -266,7 +273,7 @@ fn mdx_has_no_indented_code_and_its_own_comments() {
         "--json",
     ]);
     assert_eq!(
-        (column(&said, "line"), column(&said, "outcome")),
+        (column(&output, "line"), column(&output, "outcome")),
         (json!([4]), json!(["no"]))
     );
 }
@@ -285,14 +292,14 @@ steps:
 
 #[test]
 fn an_expectation_addresses_one_design_or_all() {
-    let said = claims("post-race", RACE, &["--json", "--seeds", "1"]);
+    let output = claims("post-race", RACE, &["--json", "--seeds", "1"]);
     assert_eq!(
-        column(&said, "design"),
+        column(&output, "design"),
         json!(["Near", "Far", "Far", "Near", "Far"])
     );
-    assert_eq!(column(&said, "line"), json!([7, 8, 8, 10, 10]));
+    assert_eq!(column(&output, "line"), json!([7, 8, 8, 10, 10]));
     assert_eq!(
-        column(&said, "holds"),
+        column(&output, "holds"),
         json!([true, true, false, true, false])
     );
 }

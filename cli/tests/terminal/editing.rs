@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::said::{file, netsplit, with_input};
+use crate::harness::{file, netsplit, with_input};
 
 const YAML: &str = "\
 # Sizing agreed in the spring review

@@ -1,22 +1,22 @@
 //! `check` shows the operations that explain a violation, although a minimal counterexample omits them.
 
-use crate::said::{Said, with_input};
+use crate::harness::{CliOutput, with_input};
 
 /// Checks events that are separated by commas.
-fn check(events: &str, flags: &[&str]) -> Said {
+fn check(events: &str, flags: &[&str]) -> CliOutput {
     let lines = events.split(", ");
     let lines: Vec<_> = lines
         .map(|line| format!("INFO  jepsen.util - {line}"))
         .collect();
     let arguments = [&["check", "-"], flags].concat();
-    let said = with_input(&arguments, lines.join("\n").as_bytes());
-    assert_eq!(said.code, 1, "{}{}", said.out, said.err);
-    said
+    let output = with_input(&arguments, lines.join("\n").as_bytes());
+    assert_eq!(output.code, 1, "{}{}", output.out, output.err);
+    output
 }
 
 /// The client of each row of the table.
-fn clients(said: &Said) -> String {
-    let rows = said
+fn clients(output: &CliOutput) -> String {
+    let rows = output
         .out
         .lines()
         .filter_map(|row| row.strip_prefix("  client "));
@@ -38,9 +38,9 @@ fn the_chain_of_writes_behind_a_stale_value_is_listed() {
 fn an_aborted_read_names_the_failed_write() {
     let events = "1 :invoke :write 42, 1 :fail :write 42, 2 :invoke :read nil, 2 :ok :read 42";
     for level in ["linearizable", "sequential", "causal"] {
-        let said = check(events, &["--consistency", level]);
-        assert_eq!(clients(&said), "12", "{}", said.out);
-        assert!(said.out.contains("recorded as failed"), "{}", said.out);
+        let output = check(events, &["--consistency", level]);
+        assert_eq!(clients(&output), "12", "{}", output.out);
+        assert!(output.out.contains("recorded as failed"), "{}", output.out);
     }
     let later = "2 :invoke :read nil, 2 :ok :read 42, 1 :invoke :write 42, 1 :fail :write 42";
     assert_eq!(clients(&check(later, &[])), "2");

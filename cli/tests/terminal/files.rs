@@ -7,7 +7,7 @@ use std::process::Command;
 
 use serde_json::json;
 
-use crate::said::changed;
+use crate::harness::changed;
 
 /// Each way to write a file, without the file's name.
 const WRITERS: [&str; 4] = [

@@ -2,13 +2,13 @@
 
 use serde_json::json;
 
-use crate::said::{changed, netsplit, with_input};
+use crate::harness::{changed, netsplit, with_input};
 
 #[test]
 fn answers_lead_to_decisions_with_reasons_and_labs() {
-    let all = netsplit(&["guide"]);
-    assert_eq!(all.code, 0, "{}", all.err);
-    assert!(all.out.contains("data=money"), "{}", all.out);
+    let overview = netsplit(&["guide"]);
+    assert_eq!(overview.code, 0, "{}", overview.err);
+    assert!(overview.out.contains("data=money"), "{}", overview.out);
     let money = netsplit(&["guide", "data=money"]).out;
     assert!(money.contains("Consistency: Strong"), "{money}");
     assert!(money.contains("netsplit run flash-sale"), "{money}");
@@ -33,8 +33,8 @@ fn answers_lead_to_decisions_with_reasons_and_labs() {
 #[test]
 fn a_need_leads_to_its_patterns_and_labs() {
     assert!(netsplit(&["guide"]).out.contains("--need fault-tolerance"));
-    let said = netsplit(&["guide", "--need", "throughput"]).out;
-    assert!(said.contains("netsplit run read-replicas"), "{said}");
+    let output = netsplit(&["guide", "--need", "throughput"]).out;
+    assert!(output.contains("netsplit run read-replicas"), "{output}");
     let json = netsplit(&["guide", "--need", "consistency", "--json"]).json();
     assert_eq!(json["patterns"][3]["lab"], "idempotency-keys");
     assert_eq!(netsplit(&["guide", "--need", "speed"]).code, 2);
@@ -42,7 +42,7 @@ fn a_need_leads_to_its_patterns_and_labs() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn a_place_to_begin_is_a_scenario_without_advice() {
+fn starter_scenarios_have_no_lint_advice() {
     let places = netsplit(&["new"]).out;
     assert!(
         places
@@ -51,15 +51,15 @@ fn a_place_to_begin_is_a_scenario_without_advice() {
         "{places}"
     );
     let design = netsplit(&["new", "payments", "load=reads"]);
-    let said = with_input(&["lint", "-", "--strict"], design.out.as_bytes());
-    assert_eq!(said.code, 0, "{}{}", said.out, said.err);
+    let output = with_input(&["lint", "-", "--strict"], design.out.as_bytes());
+    assert_eq!(output.code, 0, "{}{}", output.out, output.err);
     for wrong in [
         &["new", "gold"][..],
         &["new", "payments", "orders"],
         &["new", "colour=red"],
     ] {
-        let said = netsplit(wrong);
-        assert_eq!((said.code, said.out.as_str()), (2, ""), "{wrong:?}");
+        let output = netsplit(wrong);
+        assert_eq!((output.code, output.out.as_str()), (2, ""), "{wrong:?}");
     }
 }
 
@@ -77,14 +77,14 @@ fn new_prints_the_stable_keys_for_scripts() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn lint_says_what_a_change_is_worth() {
+fn lint_reports_the_measured_benefit_of_a_fix() {
     let busy = changed("/workload/users/rate", json!("3000/s"));
-    let said = with_input(&["lint", "-", "--seeds", "3"], busy.as_bytes()).out;
-    let (_, queue) = said
+    let output = with_input(&["lint", "-", "--seeds", "3"], busy.as_bytes()).out;
+    let (_, queue) = output
         .split_once("nodes.app [endless-queue]: ")
         .expect("it is found");
-    assert!(queue.contains("As configured: "), "{said}");
-    assert!(queue.contains("Related lab: backpressure"), "{said}");
+    assert!(queue.contains("As configured: "), "{output}");
+    assert!(queue.contains("Related lab: backpressure"), "{output}");
     let without = with_input(&["lint", "-", "--seeds", "0"], busy.as_bytes()).out;
     assert!(!without.contains("As configured: "), "{without}");
     assert_eq!(with_input(&["lint", "-", "--seeds", "-1"], b"{}").code, 2);

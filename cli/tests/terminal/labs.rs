@@ -2,13 +2,13 @@
 
 use netsplit_core::{presets, products};
 
-use crate::said::{netsplit, scenario, with_input};
+use crate::harness::{netsplit, scenario, with_input};
 
 #[test]
 fn labs_are_listed_with_all_that_a_script_needs() {
-    let said = netsplit(&["labs", "--json"]);
-    assert_eq!(said.code, 0, "{}", said.err);
-    let labs = said.json();
+    let output = netsplit(&["labs", "--json"]);
+    assert_eq!(output.code, 0, "{}", output.err);
+    let labs = output.json();
     let labs = labs.as_array().unwrap();
     assert!(labs.iter().any(|lab| lab["id"] == "start"));
     for lab in labs {
@@ -26,7 +26,7 @@ fn labs_are_listed_with_all_that_a_script_needs() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn what_labs_says_is_allowed_can_be_set() {
+fn listed_control_values_are_accepted() {
     for lab in netsplit(&["labs", "--json"]).json().as_array().unwrap() {
         let id = lab["id"].as_str().unwrap();
         let document = presets::find(id).unwrap().document();
@@ -53,7 +53,7 @@ fn what_labs_says_is_allowed_can_be_set() {
 }
 
 #[test]
-fn labs_read_as_a_table() {
+fn labs_are_printed_as_a_table() {
     let short = netsplit(&["labs"]).out;
     assert!(short.starts_with("welcome\n  start  "), "{short}");
     let long = netsplit(&["labs", "--verbose"]).out;
@@ -61,7 +61,7 @@ fn labs_read_as_a_table() {
 }
 
 #[test]
-fn the_schema_says_what_it_is() {
+fn schema_prints_a_json_schema() {
     let schema = netsplit(&["schema"]).json();
     assert_eq!(
         schema["$schema"],
@@ -73,14 +73,14 @@ fn the_schema_says_what_it_is() {
 }
 
 #[test]
-fn digests_stand_one_a_line_and_are_those_of_the_runs() {
-    let said = netsplit(&["digest", "start", "--seeds", "3"]);
-    let lines: Vec<Vec<_>> = said
+fn digest_prints_one_matching_line_per_run() {
+    let output = netsplit(&["digest", "start", "--seeds", "3"]);
+    let lines: Vec<Vec<_>> = output
         .out
         .lines()
         .map(|line| line.split(' ').collect())
         .collect();
-    assert_eq!((said.code, lines.len()), (0, 3), "{}", said.err);
+    assert_eq!((output.code, lines.len()), (0, 3), "{}", output.err);
     for (index, line) in lines.iter().enumerate() {
         let seed = (index + 1).to_string();
         assert_eq!(line[..2], ["start", &seed]);
@@ -102,24 +102,33 @@ fn without_a_lab_the_digests_of_all_are_printed() {
     let labs = netsplit(&["labs", "--json"]).json();
     let lines = netsplit(&["digest"]).out.lines().count();
     assert_eq!(lines, labs.as_array().unwrap().len());
-    let own = with_input(&["digest", "-"], scenario().to_string().as_bytes());
-    assert!(own.out.starts_with("- 1 "), "{}{}", own.out, own.err);
+    let from_stdin = with_input(&["digest", "-"], scenario().to_string().as_bytes());
+    assert!(
+        from_stdin.out.starts_with("- 1 "),
+        "{}{}",
+        from_stdin.out,
+        from_stdin.err
+    );
 }
 
 #[test]
-fn help_teaches_by_examples() {
-    let said = netsplit(&["--help"]);
-    assert_eq!(said.code, 0);
-    assert!(said.out.contains("netsplit run start"), "{}", said.out);
+fn help_has_examples() {
+    let output = netsplit(&["--help"]);
+    assert_eq!(output.code, 0);
+    assert!(output.out.contains("netsplit run start"), "{}", output.out);
     for command in [
         "labs", "run", "claims", "link", "open", "lint", "guide", "new", "export", "latency",
         "validate", "digest",
     ] {
-        let said = netsplit(&[command, "--help"]);
-        assert_eq!(said.code, 0);
-        assert!(said.out.contains("Examples:"), "{command}: {}", said.out);
+        let output = netsplit(&[command, "--help"]);
+        assert_eq!(output.code, 0);
+        assert!(
+            output.out.contains("Examples:"),
+            "{command}: {}",
+            output.out
+        );
     }
-    let nothing = netsplit(&[]);
-    assert_eq!(nothing.code, 2);
-    assert!(nothing.err.contains("Getting started"));
+    let without_arguments = netsplit(&[]);
+    assert_eq!(without_arguments.code, 2);
+    assert!(without_arguments.err.contains("Getting started"));
 }

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::said::{changed, file, netsplit, scenario, with_input};
+use crate::harness::{changed, file, netsplit, scenario, with_input};
 
 fn preset(id: &str) -> Value {
     netsplit(&["open", id]).json()
@@ -10,12 +10,12 @@ fn preset(id: &str) -> Value {
 
 #[test]
 fn the_link_of_a_lab_names_only_what_differs() {
-    let said = netsplit(&["link", "start", "--set", "rate=300/s", "--seed", "7"]);
-    assert_eq!(said.code, 0, "{}", said.err);
+    let output = netsplit(&["link", "start", "--set", "rate=300/s", "--seed", "7"]);
+    assert_eq!(output.code, 0, "{}", output.err);
     assert!(
-        said.out.starts_with("?lab=start&rate=300/s&seed=7&e="),
+        output.out.starts_with("?lab=start&rate=300/s&seed=7&e="),
         "{}",
-        said.out
+        output.out
     );
     let based = netsplit(&["link", "start", "--base", "https://example.org/n/"]);
     assert!(
@@ -26,9 +26,9 @@ fn the_link_of_a_lab_names_only_what_differs() {
 }
 
 #[test]
-fn own_scenarios_survive_the_journey() {
-    let own = file("journey.json", scenario().to_string().as_bytes());
-    let link = netsplit(&["link", &own, "--base", "https://example.org/"]).out;
+fn custom_scenarios_round_trip_through_a_link() {
+    let path = file("journey.json", scenario().to_string().as_bytes());
+    let link = netsplit(&["link", &path, "--base", "https://example.org/"]).out;
     assert!(link.contains("#s1="), "{link}");
     assert_eq!(netsplit(&["open", link.trim()]).json(), scenario());
     let (_, fragment) = link.trim().split_once('#').unwrap();
@@ -39,7 +39,7 @@ fn own_scenarios_survive_the_journey() {
 }
 
 #[test]
-fn open_applies_what_the_link_changes() {
+fn open_applies_the_settings_of_a_link() {
     let mut expected = preset("start");
     expected["workload"]["users"]["rate"] = json!("300/s");
     assert_eq!(
@@ -50,12 +50,12 @@ fn open_applies_what_the_link_changes() {
 
 #[test]
 fn broken_links_are_refused_with_every_problem() {
-    let said = netsplit(&[
+    let output = netsplit(&[
         "run",
         "https://example.org/?lab=start&rate=fast&seed=-3&colour=red",
     ]);
-    assert_eq!((said.code, said.out.as_str()), (2, ""));
-    assert_eq!(said.err.lines().count(), 3, "{}", said.err);
+    assert_eq!((output.code, output.out.as_str()), (2, ""));
+    assert_eq!(output.err.lines().count(), 3, "{}", output.err);
     for link in [
         "https://example.org/",
         "?rate=300/s",
@@ -66,23 +66,32 @@ fn broken_links_are_refused_with_every_problem() {
         "?lab=start&e=999",
     ] {
         for command in ["open", "run", "link"] {
-            let said = netsplit(&[command, link]);
-            assert_eq!((said.code, said.out.as_str()), (2, ""), "{command} {link}");
+            let output = netsplit(&[command, link]);
             assert_eq!(
-                said.err.lines().count(),
+                (output.code, output.out.as_str()),
+                (2, ""),
+                "{command} {link}"
+            );
+            assert_eq!(
+                output.err.lines().count(),
                 1,
                 "{command} {link}: {}",
-                said.err
+                output.err
             );
         }
     }
 }
 
 #[test]
-fn no_link_is_given_away_that_does_not_open() {
+fn a_link_that_would_not_open_is_not_printed() {
     let large = changed("/title", json!("x".repeat(1_100_000)));
-    let said = with_input(&["link", "-"], large.as_bytes());
-    assert_eq!((said.code, said.out.as_str()), (2, ""), "{}", said.err);
+    let output = with_input(&["link", "-"], large.as_bytes());
+    assert_eq!(
+        (output.code, output.out.as_str()),
+        (2, ""),
+        "{}",
+        output.err
+    );
     let wrong = changed("/workload/users/to", json!("nobody"));
     assert_eq!(with_input(&["link", "-"], wrong.as_bytes()).code, 2);
 }
@@ -109,8 +118,8 @@ const COMMANDS: [&str; 15] = [
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn every_command_runs_a_link_from_an_older_engine_with_a_notice() {
-    let own = file("older.json", scenario().to_string().as_bytes());
-    let current = netsplit(&["link", &own]).out;
+    let path = file("older.json", scenario().to_string().as_bytes());
+    let current = netsplit(&["link", &path]).out;
     let (_, packed) = current.trim().split_once('#').unwrap();
     let older = format!("?e=1#{packed}");
     let mut codes = Vec::new();
@@ -135,9 +144,9 @@ fn every_command_runs_a_link_from_an_older_engine_with_a_notice() {
 
 #[test]
 fn an_older_link_to_a_lab_keeps_its_settings_when_shared_again() {
-    let said = netsplit(&["link", "?lab=start&rate=300/s&e=1"]);
-    assert_eq!(said.code, 0, "{}", said.err);
-    let opened = netsplit(&["open", said.out.trim()]);
+    let output = netsplit(&["link", "?lab=start&rate=300/s&e=1"]);
+    assert_eq!(output.code, 0, "{}", output.err);
+    let opened = netsplit(&["open", output.out.trim()]);
     assert_eq!(opened.json()["workload"]["users"]["rate"], "300/s");
 }
 
@@ -145,9 +154,9 @@ fn an_older_link_to_a_lab_keeps_its_settings_when_shared_again() {
 fn every_command_applies_a_step_and_then_the_settings_beside_it() {
     for command in [&["open"][..], &["digest"], &["export", "--as", "envoy"]] {
         let output = |link| {
-            let said = netsplit(&[command, &[link]].concat());
-            assert_eq!(said.code, 0, "{}", said.err);
-            said.out
+            let output = netsplit(&[command, &[link]].concat());
+            assert_eq!(output.code, 0, "{}", output.err);
+            output.out
         };
         assert_eq!(
             output("?lab=start&rate=20/s&step=1"),

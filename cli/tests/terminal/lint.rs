@@ -2,16 +2,16 @@
 
 use serde_json::{Value, json};
 
-use crate::said::{Said, changed, file, netsplit, scenario, with_input};
+use crate::harness::{CliOutput, changed, file, netsplit, scenario, with_input};
 
 /// The small scenario with these faults, objectives or calls.
-fn with(name: &str, value: Value) -> String {
+fn scenario_with(name: &str, value: Value) -> String {
     let mut scenario = scenario();
     scenario[name] = value;
     scenario.to_string()
 }
 
-fn lint(text: &str) -> Said {
+fn lint(text: &str) -> CliOutput {
     with_input(&["lint", "-"], text.as_bytes())
 }
 
@@ -19,46 +19,46 @@ fn crash(at: &str, target: &str) -> Value {
     json!({ "fault": "crash", "at": at, "target": target })
 }
 
-/// A scenario, and the place, reason and advice of the one notice on it.
-type Noticed = (String, &'static str, &'static str, &'static str);
+/// A scenario, and the path, problem and remedy of its only notice.
+type NoticeCase = (String, &'static str, &'static str, &'static str);
 
-/// Faults that do nothing.
-fn idle_faults() -> Vec<Noticed> {
+/// Faults that have no effect.
+fn ineffective_faults() -> Vec<NoticeCase> {
     let cut = |from: Value, to: Value| json!({ "name": "split", "fault": "cut", "at": "1s", "from": from, "to": to });
     let rollout = json!({ "fault": "rollout", "at": "1s", "target": "app", "serve": 2 });
     vec![
         (
-            with("faults", json!([crash("3s", "app")])),
+            scenario_with("faults", json!([crash("3s", "app")])),
             "faults.0",
             "the run ends at 3s",
             "earlier",
         ),
         (
-            with("faults", json!([crash("1h", "app")])),
+            scenario_with("faults", json!([crash("1h", "app")])),
             "faults.0",
             "starts at 3600s",
             "earlier",
         ),
         (
-            with("faults", json!([crash("1s", "app/7")])),
+            scenario_with("faults", json!([crash("1s", "app/7")])),
             "faults.0",
             "targets app/7, but the node has no such instance",
             "target an existing instance",
         ),
         (
-            with("faults", json!([cut(json!([]), Value::Null)])),
+            scenario_with("faults", json!([cut(json!([]), Value::Null)])),
             "faults.split",
             "no link connects the two sides",
             "processes that exchange messages",
         ),
         (
-            with("faults", json!([cut(json!(["app"]), json!(["app"]))])),
+            scenario_with("faults", json!([cut(json!(["app"]), json!(["app"]))])),
             "faults.split",
             "no link connects the two sides",
             "opposite sides",
         ),
         (
-            with("faults", json!([rollout])),
+            scenario_with("faults", json!([rollout])),
             "faults.0",
             "the rollout cannot replace any",
             "add a replica",
@@ -66,23 +66,23 @@ fn idle_faults() -> Vec<Noticed> {
     ]
 }
 
-/// Objectives that say nothing, and a breaker that may wait for ever.
-fn idle_policies() -> Vec<Noticed> {
+/// Vacuous SLOs, and a circuit breaker without a timeout.
+fn ineffective_policies() -> Vec<NoticeCase> {
     vec![
         (
-            with("objectives", json!([{ "want": "availability >= 101%" }])),
+            scenario_with("objectives", json!([{ "want": "availability >= 101%" }])),
             "slos.0",
             "always fails",
             "choose a threshold",
         ),
         (
-            with("objectives", json!([{ "want": "p99 <= -1ms" }])),
+            scenario_with("objectives", json!([{ "want": "p99 <= -1ms" }])),
             "slos.0",
             "always fails",
             "choose a threshold",
         ),
         (
-            with("objectives", json!([{ "want": "availability >= 0%" }])),
+            scenario_with("objectives", json!([{ "want": "availability >= 0%" }])),
             "slos.0",
             "always passes",
             "choose a threshold",
@@ -94,7 +94,7 @@ fn idle_policies() -> Vec<Noticed> {
             "choose a threshold",
         ),
         (
-            with(
+            scenario_with(
                 "calls",
                 json!({ "users->app": { "breaker": { "failures": 5 } } }),
             ),
@@ -107,25 +107,32 @@ fn idle_policies() -> Vec<Noticed> {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn what_does_nothing_is_told_with_place_reason_and_advice() {
-    for (text, place, reason, advice) in idle_faults().into_iter().chain(idle_policies()) {
-        let said = lint(&text);
-        assert_eq!((said.code, said.err.as_str()), (1, ""), "{text}");
-        // Advice on policies stands apart.
-        let notices = said.out.split("\n\n").next().unwrap_or_default();
-        assert_eq!(notices.lines().count(), 1, "{}", said.out);
-        assert!(said.out.starts_with(&format!("{place}: ")), "{}", said.out);
+fn ineffective_settings_are_reported_with_path_reason_and_advice() {
+    for (text, place, reason, advice) in ineffective_faults()
+        .into_iter()
+        .chain(ineffective_policies())
+    {
+        let output = lint(&text);
+        assert_eq!((output.code, output.err.as_str()), (1, ""), "{text}");
+        // Policy advice follows the notices after a blank line.
+        let notices = output.out.split("\n\n").next().unwrap_or_default();
+        assert_eq!(notices.lines().count(), 1, "{}", output.out);
         assert!(
-            said.out.contains(reason) && said.out.contains(advice),
+            output.out.starts_with(&format!("{place}: ")),
             "{}",
-            said.out
+            output.out
+        );
+        assert!(
+            output.out.contains(reason) && output.out.contains(advice),
+            "{}",
+            output.out
         );
     }
 }
 
 #[test]
-fn notices_are_told_by_a_run_too_and_as_json() {
-    let late = with("faults", json!([crash("4s", "app")]));
+fn notices_appear_in_run_output_and_json() {
+    let late = scenario_with("faults", json!([crash("4s", "app")]));
     let run = with_input(&["run", "-", "--json"], late.as_bytes()).json();
     let notice = run["notices"][0].as_str().expect("a sentence");
     assert!(
@@ -138,34 +145,38 @@ fn notices_are_told_by_a_run_too_and_as_json() {
         (1, Some("faults.0"))
     );
     let fine = with_input(&["lint", "-", "--json"], scenario().to_string().as_bytes());
-    let found = fine.json();
-    let all = found.as_array().expect("a list");
+    let listing = fine.json();
+    let findings = listing.as_array().expect("a list");
     assert_eq!(fine.code, 0);
-    assert!(all.iter().all(|one| one["rule"].is_string()), "{found}");
+    assert!(
+        findings.iter().all(|finding| finding["rule"].is_string()),
+        "{listing}"
+    );
 }
 
 #[test]
 fn a_timeout_or_a_deadline_is_enough_for_a_breaker() {
     for field in ["timeout", "deadline"] {
         let calls = json!({ "users->app": { "breaker": { "failures": 5 }, field: "1s" } });
-        assert_eq!(lint(&with("calls", calls)).code, 0, "{field}");
+        assert_eq!(lint(&scenario_with("calls", calls)).code, 0, "{field}");
     }
 }
 
 #[test]
-fn a_key_that_stands_twice_is_refused() {
+fn a_duplicate_key_is_refused() {
     let twice =
         scenario()
             .to_string()
             .replacen(r#""rate":"50/s""#, r#""rate":"50/s","rate":"5/s""#, 1);
     for command in ["run", "lint", "open", "link"] {
-        let said = with_input(&[command, "-"], twice.as_bytes());
-        assert_eq!((said.code, said.out.as_str()), (2, ""));
+        let output = with_input(&[command, "-"], twice.as_bytes());
+        assert_eq!((output.code, output.out.as_str()), (2, ""));
         assert!(
-            said.err
+            output
+                .err
                 .starts_with("workload.users.rate: expected each key once, found this key twice"),
             "{}",
-            said.err
+            output.err
         );
     }
     let path = file("twice.json", br#"{"v": 1, "v": 1}"#);
@@ -179,12 +190,12 @@ fn a_key_that_stands_twice_is_refused() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_failed_slo_comes_first_with_its_cause_and_cure() {
-    let said = netsplit(&["lint", "start", "--seeds", "2"]);
-    assert_eq!(said.code, 0, "{}", said.err);
+    let output = netsplit(&["lint", "start", "--seeds", "2"]);
+    assert_eq!(output.code, 0, "{}", output.err);
     assert!(
-        said.out.contains("), but does not pass 1 check."),
+        output.out.contains("), but does not pass 1 check."),
         "{}",
-        said.out
+        output.out
     );
     for part in [
         "slos.0 [slo-failed]: \"availability >= 95%\" failed on 2 of 2 seeds",
@@ -193,7 +204,7 @@ fn a_failed_slo_comes_first_with_its_cause_and_cure() {
         "Fix: Retry lb->app",
         "passes on 2 of 2 seeds instead of 0",
     ] {
-        assert!(said.out.contains(part), "{part}: {}", said.out);
+        assert!(output.out.contains(part), "{part}: {}", output.out);
     }
     let json = netsplit(&["lint", "start", "--seeds", "2", "--json"]).json();
     assert_eq!(
@@ -219,11 +230,11 @@ fn a_failed_slo_comes_first_with_its_cause_and_cure() {
 #[test]
 fn without_seeds_nothing_is_called_fine_or_fixed() {
     let text = scenario().to_string();
-    let said = with_input(&["lint", "-", "--seeds", "0"], text.as_bytes());
+    let output = with_input(&["lint", "-", "--seeds", "0"], text.as_bytes());
     assert!(
-        said.out.starts_with("This scenario is valid") && said.out.contains("not checked"),
+        output.out.starts_with("This scenario is valid") && output.out.contains("not checked"),
         "{}",
-        said.out
+        output.out
     );
     let fixed = with_input(&["lint", "-", "--fix", "--seeds", "0"], text.as_bytes());
     assert_eq!((fixed.code, fixed.json()), (0, scenario()));
@@ -243,8 +254,8 @@ fn without_seeds_nothing_is_called_fine_or_fixed() {
 fn durations_in_advice_are_rounded() {
     let mut odd = scenario();
     odd["duration"] = json!("7666666667ns");
-    let said = lint(&odd.to_string()).out;
-    assert!(said.contains(" for 1.67 s: "), "{said}");
+    let output = lint(&odd.to_string()).out;
+    assert!(output.contains(" for 1.67 s: "), "{output}");
 }
 
 #[test]
@@ -275,13 +286,13 @@ fn shared_data_field_scenarios_get_the_expected_diagnostics() {
         ),
     ] {
         let path = folder.join(format!("{name}.json"));
-        let said = netsplit(&["lint", path.to_str().expect("the path is UTF-8")]);
-        assert_eq!(said.code, code, "{name}");
+        let output = netsplit(&["lint", path.to_str().expect("the path is UTF-8")]);
+        assert_eq!(output.code, code, "{name}");
         assert!(
-            (said.out.clone() + &said.err).contains(says),
+            (output.out.clone() + &output.err).contains(says),
             "{name}: {}{}",
-            said.out,
-            said.err
+            output.out,
+            output.err
         );
     }
 }
@@ -305,15 +316,15 @@ fn a_rollout_counts_against_the_connection_limit() {
         (r#"{"strategy":"blue-green"}"#, Some("80")),
     ] {
         let set = format!("nodes.app.rollout={rollout}");
-        let said = with_input(
+        let output = with_input(
             &["lint", "-", "--seeds", "0", "--set", &set],
             text.to_string().as_bytes(),
         );
-        let found = said
+        let actual = output
             .out
             .split_once("db can get ")
             .map(|(_, rest)| &rest[..2]);
-        assert_eq!((found, &*said.err), (total, ""), "{rollout}");
+        assert_eq!((actual, &*output.err), (total, ""), "{rollout}");
     }
 }
 

@@ -1,4 +1,4 @@
-//! The command line as people, scripts and pipelines use it: the tests run the binary and import nothing.
+//! End-to-end tests, which run the `netsplit` binary as users and scripts do.
 
 mod assumptions;
 mod cases;
@@ -15,6 +15,7 @@ mod evidence;
 mod export;
 mod files;
 mod guidance;
+mod harness;
 mod labs;
 mod links;
 mod lint;
@@ -27,7 +28,6 @@ mod refusals;
 mod released_flags;
 mod render;
 mod run;
-mod said;
 mod search;
 mod seeds;
 #[path = "../../../tests/shared_data.rs"]

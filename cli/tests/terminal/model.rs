@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
-use crate::said::{netsplit, with_input};
+use crate::harness::{netsplit, with_input};
 
 /// The scenario and the fit report for files of the shared data.
 fn model(files: &[&str]) -> (String, Value) {
@@ -16,10 +16,10 @@ fn model(files: &[&str]) -> (String, Value) {
             .iter()
             .map(|path| path.to_str().expect("a UTF-8 path")),
     );
-    let said = netsplit(&arguments);
-    assert_eq!(said.code, 0, "{files:?}: {}", said.err);
-    let report = serde_json::from_str(&said.err).expect("the report is JSON");
-    (said.out, report)
+    let output = netsplit(&arguments);
+    assert_eq!(output.code, 0, "{files:?}: {}", output.err);
+    let report = serde_json::from_str(&output.err).expect("the report is JSON");
+    (output.out, report)
 }
 
 fn sorted(list: &Value) -> Vec<&str> {
@@ -54,20 +54,20 @@ fn assert_manifest(file: &str, report: &Value, expected: &Value) {
     if let Some(services) = expected.get("services") {
         assert_eq!(&report["selectors"], services, "{file}");
     }
-    let (found, wanted) = (
+    let (actual, wanted) = (
         entries(&report["workloads"]),
         entries(&expected["workloads"]),
     );
-    assert!(found.keys().eq(wanted.keys()), "{file}");
+    assert!(actual.keys().eq(wanted.keys()), "{file}");
     for (name, workload) in wanted {
-        assert_eq!(found[name]["replicas"], workload["replicas"], "{name}");
+        assert_eq!(actual[name]["replicas"], workload["replicas"], "{name}");
         let Some(containers) = workload.get("containers") else {
             continue;
         };
-        assert_eq!(found[name]["kind"], workload["kind"], "{name}");
+        assert_eq!(actual[name]["kind"], workload["kind"], "{name}");
         let millicores = |key: &str| {
             json!(
-                found[name][key]
+                actual[name][key]
                     .as_f64()
                     .map(|cores| (cores * 1000.0).round() as u64)
             )

@@ -2,10 +2,10 @@
 
 use serde_json::{Value, json};
 
-use crate::said::{Said, file, netsplit, with_input};
+use crate::harness::{CliOutput, file, netsplit, with_input};
 
 /// Runs a command line, whose words contain no spaces, on a scenario.
-fn said(command: &str, scenario: &Value, flags: &str) -> Said {
+fn run_on(command: &str, scenario: &Value, flags: &str) -> CliOutput {
     let words: Vec<_> = [command, "-"].into_iter().chain(flags.split(' ')).collect();
     with_input(&words, scenario.to_string().as_bytes())
 }
@@ -54,9 +54,9 @@ fn staffing_matches_erlang_c() {
         let mut scenario = service(rate, &["mean <= 28ms"]);
         scenario["duration"] = json!("60s");
         let flags = "--over nodes.app.concurrency=1..16 --seeds 3 --confirm 3 --json";
-        let result = said("optimize", &scenario, flags).json();
-        let found = &result["winner"]["settings"]["nodes.app.concurrency"];
-        assert_eq!(*found, expected.unwrap().to_string(), "{rate}/s");
+        let result = run_on("optimize", &scenario, flags).json();
+        let winning_threads = &result["winner"]["settings"]["nodes.app.concurrency"];
+        assert_eq!(*winning_threads, expected.unwrap().to_string(), "{rate}/s");
         assert_eq!(result["equal_costs"], true);
     }
 }
@@ -64,7 +64,7 @@ fn staffing_matches_erlang_c() {
 /// Compares the optimizer with a sweep of every design on its 20 shared and 20 fresh seeds. Returns which designs pass.
 fn assert_matches_exhaustive_search(scenario: &Value, over: &str) -> Vec<bool> {
     let flags = format!("{over} --seeds 40 --metric cost --output json");
-    let sweep = said("sweep", scenario, &flags).out;
+    let sweep = run_on("sweep", scenario, &flags).out;
     let rows: Result<Vec<Value>, _> = sweep.lines().map(serde_json::from_str).collect();
     let rows = rows.expect("every row is JSON");
     let passes = |runs: &[Value]| {
@@ -82,7 +82,7 @@ fn assert_matches_exhaustive_search(scenario: &Value, over: &str) -> Vec<bool> {
         .min_by(|a, b| cost(a).total_cmp(&cost(b)))
         .expect("a design passes");
 
-    let result = said("optimize", scenario, &format!("{over} --json")).json();
+    let result = run_on("optimize", scenario, &format!("{over} --json")).json();
     assert_eq!(result["holds"], "yes");
     let frontier = result["frontier"]
         .as_array()
@@ -154,7 +154,7 @@ fn a_measured_cost_decides_between_autoscalers() {
     scenario["nodes"]["app"]["replicas"] = json!(4);
     scenario["nodes"]["app"]["autoscale"] = json!({ "min": 2, "max": 12, "period": "2s" });
     let flags = "--over nodes.app.autoscale.target=20%,30%,60% --seeds 8 --confirm 2 --json";
-    let result = said("optimize", &scenario, flags).json();
+    let result = run_on("optimize", &scenario, flags).json();
     assert_eq!(
         result["winner"]["settings"]["nodes.app.autoscale.target"],
         "60%"
@@ -171,15 +171,15 @@ fn a_measured_cost_decides_between_autoscalers() {
 fn a_failed_confirmation_moves_on_and_widens_the_bound() {
     let scenario = service(100, &["p99 <= 200ms"]);
     let flags = "--over nodes.app.replicas=1..12 --seeds 1 --confirm 30";
-    let [one, three] = [1, 3].map(|jobs| {
-        said(
+    let [serial, three] = [1, 3].map(|jobs| {
+        run_on(
             "optimize",
             &scenario,
             &format!("{flags} --json --jobs {jobs}"),
         )
     });
-    assert_eq!((one.code, &one.out), (0, &three.out));
-    let confirmation = &one.json()["confirmation"];
+    assert_eq!((serial.code, &serial.out), (0, &three.out));
+    let confirmation = &serial.json()["confirmation"];
     let attempts = confirmation["attempts"].as_f64().unwrap();
     assert!(
         attempts > 1.0 && confirmation["first_seed"] == 2,
@@ -190,12 +190,12 @@ fn a_failed_confirmation_moves_on_and_widens_the_bound() {
     let alpha: f64 = [bound; 30].iter().product();
     assert!((alpha * attempts * (attempts + 1.0) - 0.05).abs() < 1e-6);
 
-    let lenient = said(
+    let lenient = run_on(
         "optimize",
         &scenario,
         &format!("{flags} --json --pass-rate 50%"),
     );
-    assert!(lenient.json()["winner"]["cost"].as_f64() < one.json()["winner"]["cost"].as_f64());
+    assert!(lenient.json()["winner"]["cost"].as_f64() < serial.json()["winner"]["cost"].as_f64());
 }
 
 #[test]
@@ -236,30 +236,30 @@ fn the_printed_command_and_the_link_run_the_winner() {
 
 #[test]
 fn the_closest_design_is_named_if_nothing_passes() {
-    let said = said(
+    let output = run_on(
         "optimize",
         &service(100, &["p99 <= 1ms"]),
         "--over nodes.app.replicas=1,9,2",
     );
-    assert_eq!(said.code, 1, "{}", said.err);
+    assert_eq!(output.code, 1, "{}", output.err);
     for part in [
         "No design meets",
         "Closest design: nodes.app.replicas=9",
         "p99 <= 1ms failed with",
     ] {
-        assert!(said.out.contains(part), "{}", said.out);
+        assert!(output.out.contains(part), "{}", output.out);
     }
 }
 
 #[test]
 fn invalid_combinations_are_skipped_and_reported() {
     let over = "--over slots=1,3 --over replicas=2,4 --seeds 2 --confirm 2";
-    let said = said("optimize", &crate::said::scenario(), over);
-    assert_eq!(said.code, 0, "{}", said.err);
+    let output = run_on("optimize", &crate::harness::scenario(), over);
+    assert_eq!(output.code, 0, "{}", output.err);
     assert!(
-        said.out.contains("Skipped 1 invalid combination"),
+        output.out.contains("Skipped 1 invalid combination"),
         "{}",
-        said.out
+        output.out
     );
 }
 
@@ -281,13 +281,13 @@ fn a_search_without_an_answer_is_refused() {
             "at most 10000 combinations",
         ),
     ] {
-        let said = said(
+        let output = run_on(
             "optimize",
             &scenario,
             &format!("--over nodes.app.replicas=1..3 {flags}"),
         );
-        assert_eq!((said.code, said.out.as_str()), (2, ""), "{flags}");
-        assert!(said.err.contains(part), "{flags}: {}", said.err);
+        assert_eq!((output.code, output.out.as_str()), (2, ""), "{flags}");
+        assert!(output.err.contains(part), "{flags}: {}", output.err);
     }
 }
 
@@ -297,7 +297,7 @@ fn a_design_cannot_win_by_lacking_the_target_of_a_fault() {
     let mut scenario = service(5, &["availability >= 10%"]);
     scenario["faults"] = json!([{ "fault": "crash", "at": "1s", "target": "app/2" }]);
     let flags = "--over nodes.app.replicas=1,2,2,3 --seeds 2 --confirm 2 --json";
-    let result = said("optimize", &scenario, flags).json();
+    let result = run_on("optimize", &scenario, flags).json();
     assert_eq!(result["winner"]["settings"]["nodes.app.replicas"], "2");
     assert_eq!(result["designs"].as_array().unwrap().len(), 3);
     for (flags, problem) in [
@@ -307,7 +307,7 @@ fn a_design_cannot_win_by_lacking_the_target_of_a_fault() {
             "lower values of this metric are not better",
         ),
     ] {
-        let refused = said("optimize", &scenario, flags);
+        let refused = run_on("optimize", &scenario, flags);
         assert!(refused.err.contains(problem), "{}", refused.err);
     }
 }
@@ -317,7 +317,7 @@ fn the_closest_design_has_the_smallest_gap_to_a_bound_of_100_percent() {
     let mut scenario = service(150, &["availability >= 100%"]);
     scenario["faults"] =
         json!([{ "fault": "crash", "at": "2s", "lasts": "100ms", "target": "app" }]);
-    let result = said(
+    let result = run_on(
         "optimize",
         &scenario,
         "--over nodes.app.replicas=1,8 --json",
@@ -329,7 +329,7 @@ fn the_closest_design_has_the_smallest_gap_to_a_bound_of_100_percent() {
 #[test]
 fn the_frontier_refuses_a_metric_for_which_higher_is_better() {
     let scenario = service(50, &["p99 <= 1s"]);
-    let result = said(
+    let result = run_on(
         "optimize",
         &scenario,
         "--over nodes.app.replicas=1,2 --latency goodput",

@@ -2,16 +2,16 @@
 
 use serde_json::json;
 
-use crate::said::{Said, changed, file, netsplit, scenario, with_input};
+use crate::harness::{CliOutput, changed, file, netsplit, scenario, with_input};
 
 /// Runs a command on the small scenario, truncated after 100 events.
-fn truncated(command: &str, flags: &[&str]) -> Said {
+fn truncated(command: &str, flags: &[&str]) -> CliOutput {
     let arguments = [&[command, "-", "--max-events", "100"], flags].concat();
     with_input(&arguments, scenario().to_string().as_bytes())
 }
 
 #[test]
-fn a_truncated_run_passes_nowhere() {
+fn no_command_passes_a_truncated_run() {
     for (command, flags, code, says) in [
         ("run", &[][..], 1, "truncated"),
         ("run", &["--sample", "2"], 1, "truncated"),
@@ -48,18 +48,18 @@ fn a_truncated_run_passes_nowhere() {
             "truncated",
         ),
     ] {
-        let said = truncated(command, flags);
-        let all = said.out + &said.err;
-        assert_eq!(said.code, code, "{command}: {all}");
-        assert!(all.contains(says), "{command}: {all}");
+        let output = truncated(command, flags);
+        let printed = output.out + &output.err;
+        assert_eq!(output.code, code, "{command}: {printed}");
+        assert!(printed.contains(says), "{command}: {printed}");
     }
 }
 
 #[test]
 fn the_history_of_a_truncated_run_is_not_offered_for_checking() {
-    let said = netsplit(&["record", "start", "--as", "edn", "--max-events", "500"]);
-    assert_eq!((said.code, said.out.as_str()), (2, ""));
-    assert!(said.err.contains("truncated"), "{}", said.err);
+    let output = netsplit(&["record", "start", "--as", "edn", "--max-events", "500"]);
+    assert_eq!((output.code, output.out.as_str()), (2, ""));
+    assert!(output.err.contains("truncated"), "{}", output.err);
 }
 
 #[test]
@@ -129,10 +129,10 @@ fn junit_has_a_failure_exactly_if_the_exit_code_does() {
         ),
     ] {
         let arguments = [&["run", "-", "--junit", &report], flags].concat();
-        let said = with_input(&arguments, input.as_bytes());
+        let output = with_input(&arguments, input.as_bytes());
         let xml = std::fs::read_to_string(&report).expect("it was written");
         let has_failure = xml.contains("<failure") || xml.contains("<error");
-        assert_eq!((said.code, has_failure), (code, code != 0), "{xml}");
+        assert_eq!((output.code, has_failure), (code, code != 0), "{xml}");
         assert!(xml.contains(element), "{xml}");
     }
 }

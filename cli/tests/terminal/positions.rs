@@ -1,6 +1,6 @@
 //! Errors in a scenario file name their line and column.
 
-use crate::said::{Said, file, netsplit, with_input};
+use crate::harness::{CliOutput, file, netsplit, with_input};
 
 const SCENARIO: &str = r#"{
   "v": 1,
@@ -16,11 +16,20 @@ const SCENARIO: &str = r#"{
 }"#;
 
 /// Asserts that the input was refused with one error, at this path and with this ending.
-fn assert_error(said: &Said, path: &str, ending: &str) {
-    assert_eq!((said.code, said.out.as_str()), (2, ""), "{}", said.err);
-    assert_eq!(said.err.lines().count(), 1, "{}", said.err);
-    assert!(said.err.starts_with(&format!("{path}: ")), "{}", said.err);
-    assert!(said.err.trim_end().ends_with(ending), "{}", said.err);
+fn assert_error(output: &CliOutput, path: &str, ending: &str) {
+    assert_eq!(
+        (output.code, output.out.as_str()),
+        (2, ""),
+        "{}",
+        output.err
+    );
+    assert_eq!(output.err.lines().count(), 1, "{}", output.err);
+    assert!(
+        output.err.starts_with(&format!("{path}: ")),
+        "{}",
+        output.err
+    );
+    assert!(output.err.trim_end().ends_with(ending), "{}", output.err);
 }
 
 #[test]
@@ -66,18 +75,18 @@ fn an_error_caused_by_set_has_no_position() {
             "; expected one of app, users",
         ),
     ] {
-        let said = netsplit(&["run", &name, "--set", &format!("{path}={value}")]);
-        assert_error(&said, path, &format!("\"{value}\"{fix}"));
+        let output = netsplit(&["run", &name, "--set", &format!("{path}={value}")]);
+        assert_error(&output, path, &format!("\"{value}\"{fix}"));
     }
 }
 
 #[test]
-fn a_wrong_value_that_set_replaces_lends_it_no_position() {
+fn an_overridden_value_has_no_file_position() {
     let text = SCENARIO.replace(r#""to": "app""#, r#""to": "nowhere""#);
     let arguments = ["run", "-", "--set", "workload.users.to=elsewhere"];
-    let said = with_input(&arguments, text.as_bytes());
+    let output = with_input(&arguments, text.as_bytes());
     assert_error(
-        &said,
+        &output,
         "workload.users.to",
         "\"elsewhere\"; expected one of app, users",
     );
@@ -110,6 +119,6 @@ fn every_format_and_encoding_gives_the_same_run() {
 #[test]
 fn an_error_in_yaml_has_the_position_of_its_key() {
     let text = YAML.replace("to: app", "to: nowhere");
-    let said = with_input(&["run", "-"], text.as_bytes());
-    assert_error(&said, "workload.users.to", "(line 7, column 36)");
+    let output = with_input(&["run", "-"], text.as_bytes());
+    assert_error(&output, "workload.users.to", "(line 7, column 36)");
 }

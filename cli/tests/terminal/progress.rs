@@ -1,6 +1,6 @@
 //! Progress bars appear on a terminal and nowhere else.
 
-use crate::said::{changed, command, file, scenario};
+use crate::harness::{changed, command, file, scenario};
 
 /// Each long command with little work to do, and a text that its progress bar shows. `name` prefixes the input files.
 fn long_commands(name: &str) -> Vec<(Vec<String>, &'static str)> {
@@ -84,7 +84,7 @@ fn a_terminal_shows_a_bar_that_is_erased_before_the_result() {
         let parts = bars.split(ERASE_LINE);
         let kept = parts.filter_map(|part| Some(&part[..=part.rfind('\n')?]));
         let result: String = kept.chain([last]).collect();
-        let piped = crate::said::netsplit(&words).out;
+        let piped = crate::harness::netsplit(&words).out;
         assert!(result.contains(&piped), "{words:?}: {screen:?}");
     }
 }

@@ -3,17 +3,22 @@
 use netsplit_core::link::pack;
 use serde_json::{Value, json};
 
-use crate::said::{Said, changed, file, netsplit, scenario, with_input};
+use crate::harness::{CliOutput, changed, file, netsplit, scenario, with_input};
 
-fn assert_refused(said: &Said, part: &str) {
-    assert_eq!((said.code, said.out.as_str()), (2, ""), "{}", said.err);
-    assert_eq!(said.err.lines().count(), 1, "{}", said.err);
-    assert!(said.err.contains(part), "{part}: {}", said.err);
-    assert!(!said.err.contains("panicked"), "{}", said.err);
+fn assert_refused(output: &CliOutput, part: &str) {
+    assert_eq!(
+        (output.code, output.out.as_str()),
+        (2, ""),
+        "{}",
+        output.err
+    );
+    assert_eq!(output.err.lines().count(), 1, "{}", output.err);
+    assert!(output.err.contains(part), "{part}: {}", output.err);
+    assert!(!output.err.contains("panicked"), "{}", output.err);
 }
 
 #[test]
-fn arguments_that_make_no_sense() {
+fn invalid_arguments_are_refused() {
     for (arguments, part) in [
         (
             &["run", "nowhere"][..],
@@ -59,7 +64,7 @@ fn arguments_that_make_no_sense() {
 }
 
 #[test]
-fn settings_that_are_not_allowed() {
+fn invalid_settings_are_refused() {
     for (setting, part) in [
         ("rate", "NAME=VALUE"),
         ("=5", "NAME=VALUE"),
@@ -90,7 +95,7 @@ fn settings_that_are_not_allowed() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn files_that_are_no_scenario() {
+fn non_scenario_files_are_refused() {
     let nested = "[".repeat(100_000);
     for (name, bytes, part) in [
         ("empty.json", &b""[..], "found empty input"),
@@ -113,7 +118,7 @@ fn files_that_are_no_scenario() {
 }
 
 /// The small scenario with one more value, under a new name.
-fn with(pointer: &str, name: &str, value: Value) -> String {
+fn scenario_with(pointer: &str, name: &str, value: Value) -> String {
     let mut scenario = scenario();
     scenario
         .pointer_mut(pointer)
@@ -123,18 +128,18 @@ fn with(pointer: &str, name: &str, value: Value) -> String {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn scenarios_that_cannot_be() {
+fn invalid_scenarios_are_refused() {
     let calls =
         |callee: &str| json!({ "kind": "service", "handlers": { "any": [{ "call": callee }] } });
     let store = json!({ "kind": "store" });
     let quorum = json!({ "kind": "store", "replication": { "mode": "quorum", "replicas": 3, "write": 5, "read": 1 } });
-    let crowd: serde_json::Map<_, _> = (0..30_000)
+    let many_nodes: serde_json::Map<_, _> = (0..30_000)
         .map(|index| (format!("n{index}"), store.clone()))
         .collect();
-    let circle = json!({ "users": { "kind": "client" }, "app": calls("b"), "b": calls("app") });
+    let cycle = json!({ "users": { "kind": "client" }, "app": calls("b"), "b": calls("app") });
     for (text, part) in [
         (
-            with("", "colour", json!("red")),
+            scenario_with("", "colour", json!("red")),
             "found the unknown key \"colour\"",
         ),
         (
@@ -150,11 +155,11 @@ fn scenarios_that_cannot_be() {
             "nodes.app.replicas: expected 1 to 1000, found 1000000",
         ),
         (
-            changed("/nodes", Value::Object(crowd)),
+            changed("/nodes", Value::Object(many_nodes)),
             "nodes: expected 1 to 200 nodes, found 30000",
         ),
         (
-            changed("/nodes", circle),
+            changed("/nodes", cycle),
             "acyclic call graph, found the cycle app -> b -> app",
         ),
         (
@@ -162,15 +167,15 @@ fn scenarios_that_cannot_be() {
             "found the unknown node \"nowhere\"",
         ),
         (
-            with("/nodes", "kv", quorum),
+            scenario_with("/nodes", "kv", quorum),
             "nodes.kv.replication.write: expected a value from 1 to 3 (the number of replicas), found 5",
         ),
         (
-            with("/nodes", "<b>\u{1b}[2J", store.clone()),
+            scenario_with("/nodes", "<b>\u{1b}[2J", store.clone()),
             "1 to 40 characters from a-z",
         ),
         (
-            with(
+            scenario_with(
                 "",
                 "faults",
                 json!([{ "fault": "crash", "at": "1s", "target": "moon" }]),
@@ -178,16 +183,21 @@ fn scenarios_that_cannot_be() {
             "faults.0.target: found the unknown target \"moon\"; expected one of app, users (a target is a node, an instance such as app/1, zone:REGION/ZONE, region:REGION, leader:STORE or leader:STORE+1)",
         ),
     ] {
-        let said = with_input(&["lint", "-"], text.as_bytes());
-        assert_eq!((said.code, said.out.as_str()), (2, ""), "{}", said.err);
-        assert!(said.err.contains(part), "{part}: {}", said.err);
-        assert!(!said.err.contains(['\u{1b}', '\u{7}']), "{}", said.err);
+        let output = with_input(&["lint", "-"], text.as_bytes());
+        assert_eq!(
+            (output.code, output.out.as_str()),
+            (2, ""),
+            "{}",
+            output.err
+        );
+        assert!(output.err.contains(part), "{part}: {}", output.err);
+        assert!(!output.err.contains(['\u{1b}', '\u{7}']), "{}", output.err);
     }
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn links_that_are_not_whole() {
+fn damaged_links_are_refused() {
     let whole = pack(&scenario());
     let bomb = pack(&json!("a".repeat(20_000_000)));
     for (link, part) in [
@@ -214,7 +224,7 @@ fn links_that_are_not_whole() {
 
 /// Unusual but valid input, which runs.
 #[test]
-fn what_is_only_strange_runs() {
+fn unusual_but_valid_input_runs() {
     let at_once = json!([
         { "fault": "crash", "at": "1s", "lasts": "300ms", "target": "app" },
         { "fault": "pause", "at": "1s", "lasts": "200ms", "target": "app" },
@@ -222,38 +232,38 @@ fn what_is_only_strange_runs() {
     ]);
     let no_work = json!({ "any": [{ "work": "0s" }] });
     for text in [
-        with("", "faults", at_once),
+        scenario_with("", "faults", at_once),
         changed("/nodes/app/handlers", no_work),
-        with("/nodes/app", "label", json!("<b>\u{1b}[2J")),
+        scenario_with("/nodes/app", "label", json!("<b>\u{1b}[2J")),
     ] {
-        let said = with_input(&["run", "-"], text.as_bytes());
+        let output = with_input(&["run", "-"], text.as_bytes());
         assert!(
-            matches!(said.code, 0 | 1) && said.err.is_empty(),
+            matches!(output.code, 0 | 1) && output.err.is_empty(),
             "{}",
-            said.err
+            output.err
         );
-        assert!(!said.out.contains('\u{1b}'), "{}", said.out);
+        assert!(!output.out.contains('\u{1b}'), "{}", output.out);
     }
 }
 
 /// An endless flood is truncated, marked as such, and none of its objectives hold.
 #[test]
-fn a_run_that_needs_too_much_is_cut_short() {
+fn a_run_beyond_its_limits_is_truncated() {
     let flood = changed("/workload/users/rate", json!("1000000/s"));
-    let said = with_input(
+    let output = with_input(
         &["run", "-", "--json", "--max-memory", "64MB"],
         flood.as_bytes(),
     );
-    let truncated = said.json()["truncated"]
+    let truncated = output.json()["truncated"]
         .as_str()
         .expect("it is cut short")
         .to_owned();
     assert!(truncated.contains("64 MB of memory"), "{truncated}");
-    assert_eq!(said.code, 1);
+    assert_eq!(output.code, 1);
 }
 
 #[test]
-fn what_is_too_large_is_not_read_to_its_end() {
+fn an_oversized_scenario_is_refused_early() {
     let large = vec![b' '; 3_000_000];
     let path = file("large.json", &large);
     assert_refused(
@@ -274,17 +284,20 @@ fn what_is_too_large_is_not_read_to_its_end() {
 
 #[cfg(unix)]
 #[test]
-fn arguments_that_are_not_utf_8() {
+fn non_utf8_arguments_are_refused() {
     use std::os::unix::ffi::OsStrExt as _;
     let name = std::ffi::OsStr::from_bytes(b"\xff.json");
-    let output = crate::said::command(&["run"]).arg(name).output().unwrap();
+    let output = crate::harness::command(&["run"])
+        .arg(name)
+        .output()
+        .unwrap();
     assert_eq!(output.status.code(), Some(2));
     assert!(output.stdout.is_empty());
 }
 
 #[test]
-fn complaints_cannot_steer_the_terminal() {
-    let said = netsplit(&["run", "\x1b[2J"]);
-    assert_refused(&said, "no lab or file with this name exists");
-    assert!(!said.err.contains('\x1b'));
+fn errors_cannot_inject_terminal_escapes() {
+    let output = netsplit(&["run", "\x1b[2J"]);
+    assert_refused(&output, "no lab or file with this name exists");
+    assert!(!output.err.contains('\x1b'));
 }

@@ -1,6 +1,6 @@
 //! Every command, flag and keyword value of every release is still accepted. Add a table for each release; never change one.
 
-use crate::said::netsplit;
+use crate::harness::netsplit;
 
 /// A command with its positional arguments, and its flags. `--flag=a|b` stands for both values.
 type Commands = &'static [(&'static str, &'static str)];
@@ -27,7 +27,7 @@ const RELEASE_4C37C88: Commands = &[
     ("validate", "--only=M/M/1 --json"),
 ];
 
-/// What this release added.
+/// The commands and flags that this release added.
 const RELEASE_9019ED6: Commands = &[
     (
         "run start",
@@ -77,7 +77,7 @@ const RELEASE_9019ED6: Commands = &[
 
 const RUN_LIMITS: &str = "--max-memory=4GB --max-events=1000";
 
-/// What this release added.
+/// The commands and flags that this release added.
 const RELEASE_4C48DD4: Commands = &[
     ("run start", RUN_LIMITS),
     ("why start", RUN_LIMITS),
@@ -115,7 +115,7 @@ const RELEASE_4C48DD4: Commands = &[
     ("completions", "bash elvish fish powershell zsh"),
 ];
 
-/// What this release added.
+/// The commands and flags that this release added.
 const RELEASE_2787C05: Commands = &[
     (
         "render start",
@@ -130,7 +130,7 @@ const RELEASE_2787C05: Commands = &[
     ),
 ];
 
-/// What this release added.
+/// The commands and flags that this release added.
 const RELEASE_CAB91DC: Commands = &[
     ("render post.md other.md", "--output=runtime -o=runtime"),
     ("claims post.html", ""),
@@ -140,11 +140,11 @@ const RELEASE_CAB91DC: Commands = &[
 /// Parses a command line without running it: arguments before `--help` are checked first.
 fn parse(command: &str, flag: &str) -> Result<(), String> {
     let line = format!("{command} {flag} --help");
-    let said = netsplit(&line.split_whitespace().collect::<Vec<_>>());
-    if said.code == 0 {
+    let output = netsplit(&line.split_whitespace().collect::<Vec<_>>());
+    if output.code == 0 {
         Ok(())
     } else {
-        Err(said.err)
+        Err(output.err)
     }
 }
 

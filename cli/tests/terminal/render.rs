@@ -1,13 +1,13 @@
-//! `render`.
+//! `render`: still and animated SVG.
 
 use serde_json::json;
 
-use crate::said::{changed, file, netsplit, scenario};
+use crate::harness::{changed, file, netsplit, scenario};
 
 fn render(arguments: &[&str]) -> String {
-    let said = netsplit(&[&["render"], arguments].concat());
-    assert_eq!(said.code, 0, "{arguments:?}: {}", said.err);
-    said.out
+    let output = netsplit(&[&["render"], arguments].concat());
+    assert_eq!(output.code, 0, "{arguments:?}: {}", output.err);
+    output.out
 }
 
 #[test]
@@ -82,11 +82,11 @@ fn a_file_is_written_only_on_success() {
     ] {
         let mut arguments = vec!["render", &design, "-o", &output];
         arguments.extend(flags.split(' '));
-        let said = netsplit(&arguments);
+        let output = netsplit(&arguments);
         assert!(
-            said.code == code && said.err.contains(message),
+            output.code == code && output.err.contains(message),
             "{flags}: {}",
-            said.err
+            output.err
         );
         assert_eq!(written(), "earlier");
     }

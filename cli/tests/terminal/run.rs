@@ -5,9 +5,9 @@ mod readme;
 
 use serde_json::{Value, json};
 
-use crate::said::{changed, command, file, netsplit, scenario, with_input};
+use crate::harness::{changed, command, file, netsplit, scenario, with_input};
 
-fn run(scenario: &str, more: &[&str]) -> crate::said::Said {
+fn run(scenario: &str, more: &[&str]) -> crate::harness::CliOutput {
     with_input(&[&["run", "-"], more].concat(), scenario.as_bytes())
 }
 
@@ -31,27 +31,27 @@ fn objectives_decide_the_exit_code() {
 }
 
 #[test]
-fn what_cannot_be_decided_does_not_hold() {
+fn an_inconclusive_slo_does_not_pass() {
     let mut dead = scenario();
     dead["faults"] = json!([
         { "fault": "crash", "at": "0s", "target": "app/1" },
         { "fault": "crash", "at": "0s", "target": "app/2" }
     ]);
     dead["objectives"] = json!([{ "want": "p99_success <= 1s" }]);
-    let said = run(&dead.to_string(), &[]);
+    let output = run(&dead.to_string(), &[]);
     assert!(
-        said.out.contains("inconclusive  p99_success <= 1s"),
+        output.out.contains("inconclusive  p99_success <= 1s"),
         "{}{}",
-        said.out,
-        said.err
+        output.out,
+        output.err
     );
-    assert_eq!(said.code, 1);
+    assert_eq!(output.code, 1);
 }
 
 #[test]
-fn text_tells_the_whole_run() {
-    let said = run(&scenario().to_string(), &[]);
-    assert!(said.out.starts_with("Small\n"));
+fn text_output_has_every_section() {
+    let output = run(&scenario().to_string(), &[]);
+    assert!(output.out.starts_with("Small\n"));
     for part in [
         "\nKey metrics\n",
         "\nOther metrics\n",
@@ -61,10 +61,10 @@ fn text_tells_the_whole_run() {
         "\nSLOs\n",
         "\nDigest ",
     ] {
-        assert!(said.out.contains(part), "{part}: {}", said.out);
+        assert!(output.out.contains(part), "{part}: {}", output.out);
     }
-    assert!(said.out.contains("users->app"));
-    assert!(said.out.contains("seed 1, engine "));
+    assert!(output.out.contains("users->app"));
+    assert!(output.out.contains("seed 1, engine "));
     let verbose = run(&scenario().to_string(), &["--verbose"]);
     assert!(
         verbose.out.contains("Percentage of requests"),
@@ -85,14 +85,14 @@ fn a_utilisation_over_replicas_is_marked_as_a_mean() {
             },
             "workload": { "users": { "loop": "open", "to": "app", "rate": "10/s" } },
         });
-        let said = run(&scenario.to_string(), &[]);
-        said.out.contains("the mean over a node's replicas")
+        let output = run(&scenario.to_string(), &[]);
+        output.out.contains("the mean over a node's replicas")
     };
     assert_eq!([1, 3].map(is_marked), [false, true]);
 }
 
 #[test]
-fn json_has_everything_by_name() {
+fn json_output_has_named_fields() {
     let json = run(&scenario().to_string(), &["--json", "--seed", "3"]).json();
     let names: Vec<_> = json.as_object().unwrap().keys().collect();
     assert_eq!(
@@ -132,7 +132,7 @@ fn json_has_everything_by_name() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn a_run_is_the_same_wherever_its_scenario_stands() {
+fn every_scenario_source_gives_the_same_run() {
     let digest = |arguments: &[&str]| {
         let json = netsplit(&[&["run"], arguments, &["--json"]].concat()).json();
         json["digest"].as_str().unwrap().to_owned()
@@ -145,8 +145,8 @@ fn a_run_is_the_same_wherever_its_scenario_stands() {
     );
     let opened = netsplit(&["open", "?lab=start&rate=300/s&seed=7"]);
     assert!(opened.err.contains("--seed 7"), "{}", opened.err);
-    let own = file("opened.json", opened.out.as_bytes());
-    assert_eq!(lab, digest(&[&own, "--seed", "7"]));
+    let path = file("opened.json", opened.out.as_bytes());
+    assert_eq!(lab, digest(&[&path, "--seed", "7"]));
     assert_ne!(
         lab,
         digest(&["?lab=start&rate=300/s&seed=7", "--seed", "8"])
@@ -156,8 +156,8 @@ fn a_run_is_the_same_wherever_its_scenario_stands() {
 #[test]
 fn settings_are_controls_or_paths() {
     let summary = |more: &[&str]| {
-        let said = run(&scenario().to_string(), &[more, &["--json"]].concat());
-        said.json()["summary"].clone()
+        let output = run(&scenario().to_string(), &[more, &["--json"]].concat());
+        output.json()["summary"].clone()
     };
     let by_path = summary(&[
         "--set",
@@ -173,13 +173,13 @@ fn settings_are_controls_or_paths() {
 }
 
 #[test]
-fn a_setting_may_stand_before_the_one_that_allows_it() {
+fn dependent_settings_apply_in_any_order() {
     let scenario = changed("/nodes/app/concurrency", json!(1));
-    let said = run(
+    let output = run(
         &scenario,
         &["--set", "slots=5", "--set", "replicas=6", "--json"],
     );
-    assert_eq!(said.code, 0, "{}", said.err);
+    assert_eq!(output.code, 0, "{}", output.err);
     let refused = run(&scenario, &["--set", "slots=5"]);
     assert_eq!(
         (refused.code, refused.err.lines().count()),
@@ -191,7 +191,7 @@ fn a_setting_may_stand_before_the_one_that_allows_it() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn nobody_reading_is_no_panic() {
+fn a_closed_pipe_does_not_panic() {
     for arguments in [
         &["run", "start"][..],
         &["labs", "--json"],
@@ -223,8 +223,8 @@ fn lint_says_whether_a_scenario_is_fine() {
         scenario().to_string().as_bytes(),
     );
     assert_eq!((strict.code, strict.out), (1, fine.out.clone()));
-    let mended = with_input(&["lint", "-", "--fix"], scenario().to_string().as_bytes());
-    let again = with_input(&["lint", "-", "--strict"], mended.out.as_bytes());
+    let fixed = with_input(&["lint", "-", "--fix"], scenario().to_string().as_bytes());
+    let again = with_input(&["lint", "-", "--strict"], fixed.out.as_bytes());
     assert_eq!(
         (again.code, again.out.as_str()),
         (0, &*format!("{first}\n"))
@@ -233,17 +233,17 @@ fn lint_says_whether_a_scenario_is_fine() {
     wrong["nodes"]["app"]["concurrency"] = json!("many");
     wrong["workload"]["users"]["rate"] = json!("50ms");
     wrong["colour"] = json!("red");
-    let said = with_input(&["lint", "-"], wrong.to_string().as_bytes());
-    assert_eq!((said.code, said.out.as_str()), (2, ""));
+    let output = with_input(&["lint", "-"], wrong.to_string().as_bytes());
+    assert_eq!((output.code, output.out.as_str()), (2, ""));
     for path in [
         "nodes.app.concurrency: ",
         "workload.users.rate: ",
         "colour: ",
     ] {
         assert!(
-            said.err.lines().any(|line| line.starts_with(path)),
+            output.err.lines().any(|line| line.starts_with(path)),
             "{}",
-            said.err
+            output.err
         );
     }
     let nowhere = changed("/workload/users/to", json!("nobody"));
@@ -251,7 +251,7 @@ fn lint_says_whether_a_scenario_is_fine() {
 }
 
 #[test]
-fn a_build_server_gets_test_cases_and_a_summary() {
+fn run_writes_junit_and_markdown_reports() {
     let folder = std::env::temp_dir().join(format!("netsplit-reports-{}", std::process::id()));
     std::fs::create_dir_all(&folder).expect("a folder");
     let (junit, markdown) = (folder.join("a.xml"), folder.join("a.md"));
@@ -259,11 +259,11 @@ fn a_build_server_gets_test_cases_and_a_summary() {
     strict["title"] = json!("Shop | <b>");
     strict["objectives"] = json!([{ "want": "availability >= 99%" }, { "want": "p99 <= 1us" }]);
     let files = [&junit, &markdown].map(|file| file.to_str().expect("a name"));
-    let said = with_input(
+    let output = with_input(
         &["run", "-", "--junit", files[0], "--markdown", files[1]],
         strict.to_string().as_bytes(),
     );
-    assert_eq!(said.code, 1, "{}", said.err);
+    assert_eq!(output.code, 1, "{}", output.err);
     let read = |file| std::fs::read_to_string(file).expect("it is written");
     let (xml, text) = (read(&junit), read(&markdown));
     assert!(
@@ -286,47 +286,48 @@ fn a_build_server_gets_test_cases_and_a_summary() {
 
 #[test]
 fn measured_latencies_become_a_distribution_of_a_scenario() {
-    let said = with_input(&["latency", "-"], b"p50=20ms p90=45ms p99=180ms");
+    let output = with_input(&["latency", "-"], b"p50=20ms p90=45ms p99=180ms");
     let wanted = "quantiles(0%: 10ms, 50%: 20ms, 90%: 45ms, 99%: 180ms, 100%: 315ms)\n";
-    assert_eq!((said.code, said.out.as_str()), (0, wanted));
+    assert_eq!((output.code, output.out.as_str()), (0, wanted));
     assert!(
-        said.err
+        output
+            .err
             .contains("The highest percentile in the data is 99 %"),
         "{}",
-        said.err
+        output.err
     );
-    let work = format!("nodes.app.handlers.any.0.work={}", said.out.trim());
+    let work = format!("nodes.app.handlers.any.0.work={}", output.out.trim());
     let run = with_input(
         &["run", "-", "--set", &work],
         scenario().to_string().as_bytes(),
     );
     assert!(run.out.contains("p50"), "{}", run.err);
-    let nothing = with_input(&["latency", "-"], b"hello");
-    assert_eq!(nothing.code, 2);
+    let refused = with_input(&["latency", "-"], b"hello");
+    assert_eq!(refused.code, 2);
 }
 
 #[test]
-fn slow_requests_say_where_their_time_went() {
+fn why_breaks_down_the_latency_of_slow_requests() {
     let text = scenario().to_string();
     let why = |more: &[&str]| with_input(&[&["why", "-"], more].concat(), text.as_bytes());
-    let said = why(&[]);
-    assert_eq!(said.code, 0, "{}", said.err);
+    let output = why(&[]);
+    assert_eq!(output.code, 0, "{}", output.err);
     for part in [
         "slow requests take",
         "processing at app",
         "\nSlowest request\n",
     ] {
         assert!(
-            said.out.to_lowercase().contains(&part.to_lowercase()),
+            output.out.to_lowercase().contains(&part.to_lowercase()),
             "{part}: {}",
-            said.out
+            output.out
         );
     }
-    let all = why(&["--json"]).json();
-    let request = all["shown"][0]["request"].to_string();
-    let one = why(&["--request", &request, "--json"]).json();
+    let overview = why(&["--json"]).json();
+    let request = overview["shown"][0]["request"].to_string();
+    let single = why(&["--request", &request, "--json"]).json();
     assert_eq!(
-        one, all["shown"][0],
+        single, overview["shown"][0],
         "a request is followed the same way alone"
     );
     let none = why(&["--request", "4000000000"]);
@@ -340,7 +341,7 @@ fn slow_requests_say_where_their_time_went() {
 }
 
 #[test]
-fn a_run_is_printed_for_other_tools_and_judged_by_them_as_here() {
+fn a_recorded_history_gets_the_same_verdict_as_its_run() {
     let history = netsplit(&[
         "record", "quorum", "--set", "w=1", "--set", "r=1", "--as", "edn",
     ])

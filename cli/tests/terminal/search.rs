@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use crate::said::{changed, file, netsplit, scenario, with_input};
+use crate::harness::{changed, file, netsplit, scenario, with_input};
 
 /// The small scenario with one server, which a crash takes down.
 fn fragile() -> String {
@@ -10,13 +10,13 @@ fn fragile() -> String {
 }
 
 #[test]
-fn a_failure_is_found_told_and_saved() {
+fn a_failure_is_found_explained_and_saved() {
     let saved = file("found.json", b"");
     let arguments = [
         "search", "-", "--runs", "200", "--faults", "1..2", "--save", &saved,
     ];
-    let said = with_input(&arguments, fragile().as_bytes());
-    assert_eq!(said.code, 1, "{}{}", said.out, said.err);
+    let output = with_input(&arguments, fragile().as_bytes());
+    assert_eq!(output.code, 1, "{}{}", output.out, output.err);
     for part in [
         "Small\n",
         "Failed: availability >= 99%",
@@ -24,9 +24,9 @@ fn a_failure_is_found_told_and_saved() {
         "  at ",
         "#s1=",
     ] {
-        assert!(said.out.contains(part), "{part}: {}", said.out);
+        assert!(output.out.contains(part), "{part}: {}", output.out);
     }
-    let seed = said
+    let seed = output
         .out
         .split("on seed ")
         .nth(1)
@@ -53,15 +53,16 @@ fn the_number_of_jobs_changes_nothing() {
 }
 
 #[test]
-fn where_nothing_is_found_the_chance_has_a_bound() {
+fn a_clean_search_bounds_the_failure_probability() {
     let arguments = ["search", "-", "--runs", "60", "--for", "conservation"];
-    let said = with_input(&arguments, scenario().to_string().as_bytes());
-    assert_eq!(said.code, 0, "{}", said.out);
+    let output = with_input(&arguments, scenario().to_string().as_bytes());
+    assert_eq!(output.code, 0, "{}", output.out);
     assert!(
-        said.out
+        output
+            .out
             .contains("0 of 60 runs: below 4.9 % with 95 % confidence"),
         "{}",
-        said.out
+        output.out
     );
 }
 
@@ -69,17 +70,18 @@ fn where_nothing_is_found_the_chance_has_a_bound() {
 fn a_failure_by_design_was_inevitable_from_the_start() {
     let slow = changed("/nodes/app/handlers/any/0/work", json!("5s"));
     let arguments = ["inevitable", "-", "--lucks", "10"];
-    let said = with_input(&arguments, slow.as_bytes());
-    assert_eq!(said.code, 0, "{}", said.err);
+    let output = with_input(&arguments, slow.as_bytes());
+    assert_eq!(output.code, 0, "{}", output.err);
     assert!(
-        said.out.contains("10 of 10") && said.out.contains("does not depend on the seed: 100 %"),
+        output.out.contains("10 of 10")
+            && output.out.contains("does not depend on the seed: 100 %"),
         "{}",
-        said.out
+        output.out
     );
 }
 
 #[test]
-fn what_cannot_be_searched_is_refused() {
+fn invalid_searches_are_refused() {
     for (arguments, part) in [
         (["search", "--faults", "3..1"], "an ascending range"),
         (
@@ -94,9 +96,9 @@ fn what_cannot_be_searched_is_refused() {
         (["inevitable", "--moments", "1"], "from 2 to"),
     ] {
         let [command, option, value] = arguments;
-        let said = netsplit(&[command, "start", option, value]);
-        assert_eq!(said.code, 2, "{}", said.out);
-        assert!(said.err.contains(part), "{}", said.err);
+        let output = netsplit(&[command, "start", option, value]);
+        assert_eq!(output.code, 2, "{}", output.out);
+        assert!(output.err.contains(part), "{}", output.err);
     }
 }
 
@@ -130,17 +132,17 @@ fn the_bound_comes_with_the_space_that_it_covers() {
 fn an_undecided_objective_is_inconclusive() {
     let undecided = changed("/objectives/0/want", json!("event_p99 <= 1s"));
     let run = |arguments: &[&str]| with_input(arguments, undecided.as_bytes());
-    let said = run(&["search", "-", "--runs", "4"]);
-    assert_eq!(said.code, 3, "{}{}", said.out, said.err);
+    let output = run(&["search", "-", "--runs", "4"]);
+    assert_eq!(output.code, 3, "{}{}", output.out, output.err);
     assert!(
-        said.out.contains("do not count as passing: 4 of 4"),
+        output.out.contains("do not count as passing: 4 of 4"),
         "{}",
-        said.out
+        output.out
     );
     assert!(
-        !said.out.contains("No failure was found") && !said.out.contains("95 %"),
+        !output.out.contains("No failure was found") && !output.out.contains("95 %"),
         "{}",
-        said.out
+        output.out
     );
     let json = run(&["search", "-", "--runs", "4", "--json"]).json();
     assert_eq!(
@@ -151,21 +153,25 @@ fn an_undecided_objective_is_inconclusive() {
         json["inconclusive"]["reasons"][0]["first"]["want"],
         "event_p99 <= 1s"
     );
-    let said = run(&["inevitable", "-"]);
-    assert_eq!(said.code, 2);
+    let output = run(&["inevitable", "-"]);
+    assert_eq!(output.code, 2);
     assert!(
-        said.err.contains("the run on seed 1 is inconclusive"),
+        output.err.contains("the run on seed 1 is inconclusive"),
         "{}",
-        said.err
+        output.err
     );
 }
 
 #[test]
 fn an_objective_that_fails_without_faults_fails_the_search() {
     let impossible = changed("/objectives/0/want", json!("p99 <= 1us"));
-    let said = with_input(&["search", "-", "--runs", "2"], impossible.as_bytes());
-    assert_eq!(said.code, 1, "{}{}", said.out, said.err);
-    assert!(!said.out.contains("No failure was found"), "{}", said.out);
+    let output = with_input(&["search", "-", "--runs", "2"], impossible.as_bytes());
+    assert_eq!(output.code, 1, "{}{}", output.out, output.err);
+    assert!(
+        !output.out.contains("No failure was found"),
+        "{}",
+        output.out
+    );
 }
 
 #[test]
@@ -190,13 +196,13 @@ fn why_explains_failed_requests_and_late_events() {
 
 #[test]
 fn a_fault_that_a_control_names_can_be_shrunk_away() {
-    let mut design = crate::said::scenario();
+    let mut design = crate::harness::scenario();
     design["faults"] = serde_json::json!([
         { "name": "blip", "fault": "slow", "at": "1s", "lasts": "100ms", "target": "app/1", "factor": 2 }
     ]);
     design["controls"] = serde_json::json!([
         { "name": "blip", "label": "Blip", "path": "faults.blip.lasts", "from": "100ms", "to": "1s" }
     ]);
-    let said = crate::said::with_input(&["search", "-"], design.to_string().as_bytes());
-    assert_eq!(said.code, 1, "{}{}", said.out, said.err);
+    let output = crate::harness::with_input(&["search", "-"], design.to_string().as_bytes());
+    assert_eq!(output.code, 1, "{}{}", output.out, output.err);
 }

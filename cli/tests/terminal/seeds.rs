@@ -2,15 +2,15 @@
 
 use std::collections::BTreeSet;
 
-use crate::said::{netsplit, scenario, with_input};
+use crate::harness::{netsplit, scenario, with_input};
 
-fn said(arguments: &[&str]) -> crate::said::Said {
+fn run_on_scenario(arguments: &[&str]) -> crate::harness::CliOutput {
     with_input(arguments, scenario().to_string().as_bytes())
 }
 
 #[test]
-fn what_a_change_does_is_told_from_chance() {
-    let said = said(&[
+fn compare_separates_real_differences_from_noise() {
+    let output = run_on_scenario(&[
         "compare",
         "-",
         "--with",
@@ -19,11 +19,11 @@ fn what_a_change_does_is_told_from_chance() {
         "5",
         "--json",
     ]);
-    assert_eq!(said.code, 2, "there is no such control: {}", said.out);
+    assert_eq!(output.code, 2, "there is no such control: {}", output.out);
     let change = "workload.users.rate=100/s";
-    let said = self::said(&["compare", "-", "--with", change, "--seeds", "5", "--json"]);
-    assert_eq!(said.code, 0, "{}", said.err);
-    let rows = said.json();
+    let output = run_on_scenario(&["compare", "-", "--with", change, "--seeds", "5", "--json"]);
+    assert_eq!(output.code, 0, "{}", output.err);
+    let rows = output.json();
     let row = |name: &str| {
         let mut rows = rows.as_array().unwrap().iter();
         rows.find(|row| row["metric"] == name).unwrap().clone()
@@ -32,7 +32,7 @@ fn what_a_change_does_is_told_from_chance() {
     assert!(row("offered")["difference"]["mean"].as_f64().unwrap() > 30.0);
     assert_eq!(row("availability")["differs"], false);
     assert_eq!(
-        self::said(&["compare", "-"]).code,
+        run_on_scenario(&["compare", "-"]).code,
         2,
         "there is nothing to compare with"
     );
@@ -40,7 +40,7 @@ fn what_a_change_does_is_told_from_chance() {
 
 #[test]
 fn a_sweep_shows_each_value() {
-    let said = said(&[
+    let output = run_on_scenario(&[
         "sweep",
         "-",
         "--over",
@@ -50,19 +50,19 @@ fn a_sweep_shows_each_value() {
         "--metric",
         "p99",
     ]);
-    assert_eq!(said.code, 0, "{}", said.err);
-    let lines: Vec<_> = said.out.lines().collect();
-    assert_eq!(lines.len(), 4, "{}", said.out);
+    assert_eq!(output.code, 0, "{}", output.err);
+    let lines: Vec<_> = output.out.lines().collect();
+    assert_eq!(lines.len(), 4, "{}", output.out);
     assert!(
         lines[0].contains("p99") && lines[3].ends_with("of 3"),
         "{}",
-        said.out
+        output.out
     );
 }
 
 #[test]
-fn a_sweep_says_where_an_objective_tips() {
-    let said = said(&[
+fn a_sweep_reports_the_tipping_point_of_an_slo() {
+    let output = run_on_scenario(&[
         "sweep",
         "-",
         "--over",
@@ -71,11 +71,11 @@ fn a_sweep_says_where_an_objective_tips() {
         "2",
     ]);
     let tips = "On average, availability >= 99% passes at 5ms but fails at 2s.";
-    assert!(said.out.contains(tips), "{}{}", said.out, said.err);
+    assert!(output.out.contains(tips), "{}{}", output.out, output.err);
 }
 
 #[test]
-fn the_outputs_of_shards_join_to_the_whole() {
+fn shard_outputs_combine_into_the_full_sweep() {
     let run = |shard| {
         let arguments = [
             "sweep",
@@ -89,7 +89,7 @@ fn the_outputs_of_shards_join_to_the_whole() {
             "--shard",
             shard,
         ];
-        let lines = said(&arguments).out;
+        let lines = run_on_scenario(&arguments).out;
         lines.lines().map(str::to_owned).collect::<BTreeSet<_>>()
     };
     let parts = [run("1/2"), run("2/2")];
@@ -101,7 +101,7 @@ fn the_outputs_of_shards_join_to_the_whole() {
 fn a_sweep_of_two_parameters_runs_every_combination() {
     let sweep = |flags: &str| {
         let line = format!("sweep - --seeds 2 --metric p99 {flags}");
-        said(&line.split(' ').collect::<Vec<_>>()).out
+        run_on_scenario(&line.split(' ').collect::<Vec<_>>()).out
     };
     let both = "--over replicas=4,5 --over slots=1..3";
     let csv = sweep(&format!("{both} --output csv"));
@@ -123,25 +123,26 @@ fn a_sweep_of_two_parameters_runs_every_combination() {
 #[test]
 fn the_interval_of_a_ratio_ends_at_100_percent() {
     let errors = "global.errors=2%";
-    let sweep = said(&["sweep", "-", "--over", errors, "--seeds", "2"]).out;
+    let sweep = run_on_scenario(&["sweep", "-", "--over", errors, "--seeds", "2"]).out;
     assert!(sweep.contains(" to 100 %)"), "{sweep}");
-    let rows = said(&["compare", "-", "--with", errors, "--seeds", "2", "--json"]).json();
+    let rows =
+        run_on_scenario(&["compare", "-", "--with", errors, "--seeds", "2", "--json"]).json();
     assert_eq!(rows[0]["metric"], "availability");
     assert_eq!(rows[0]["b"]["interval"][1], 1.0);
 }
 
 #[test]
-fn what_cannot_be_swept_is_refused() {
+fn invalid_sweeps_are_refused() {
     for (arguments, part) in [
         (["--over", "nope=1..3"], "nope"),
         (["--over", "slots=3..1"], "an ascending range"),
         (["--over", "slots=0..3"], "slots"),
     ] {
-        let said = netsplit(&[&["sweep", "start"], &arguments[..]].concat());
-        assert_eq!(said.code, 2, "{}", said.out);
-        assert!(said.err.contains(part), "{}", said.err);
+        let output = netsplit(&[&["sweep", "start"], &arguments[..]].concat());
+        assert_eq!(output.code, 2, "{}", output.out);
+        assert!(output.err.contains(part), "{}", output.err);
     }
-    let metric = said(&["sweep", "-", "--over", "slots=1", "--metric", "nope"]);
+    let metric = run_on_scenario(&["sweep", "-", "--over", "slots=1", "--metric", "nope"]);
     assert!(
         metric.code == 2 && metric.err.contains("availability"),
         "{}",

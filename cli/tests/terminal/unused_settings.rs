@@ -2,10 +2,10 @@
 
 use serde_json::{Value, json};
 
-use crate::said::{Said, scenario, with_input};
+use crate::harness::{CliOutput, scenario, with_input};
 
 /// Runs a command line, whose words contain no spaces, on a scenario.
-fn said(line: &str, scenario: &Value) -> Said {
+fn run_on(line: &str, scenario: &Value) -> CliOutput {
     let words: Vec<_> = line.split(' ').collect();
     with_input(&words, scenario.to_string().as_bytes())
 }
@@ -25,26 +25,26 @@ fn a_design_does_not_win_because_its_autoscaler_never_created_the_target_of_a_fa
     let mut scenario = with_crash("app/3");
     scenario["nodes"]["app"]["autoscale"] = json!({ "min": 2, "max": 4 });
     let missed = "no target of the fault existed";
-    assert!(said("run -", &scenario).out.contains(missed));
+    assert!(run_on("run -", &scenario).out.contains(missed));
     assert!(
-        !said("run - --set replicas=3", &scenario)
+        !run_on("run - --set replicas=3", &scenario)
             .out
             .contains(missed)
     );
 
     let line = format!("optimize - --over replicas=2,3 {QUICK} --json");
-    let result = said(&line, &scenario);
+    let result = run_on(&line, &scenario);
     assert_eq!(result.code, 3, "{}", result.err);
     let result = result.json();
     assert_eq!(result["winner"]["passed"], 4);
     assert_eq!(
         result["inconclusive"][0]["reason"]
             .as_str()
-            .map(|own| own.contains("no target")),
+            .map(|reason| reason.contains("no target")),
         Some(true)
     );
 
-    let sweep = said("sweep - --over replicas=2,3 --seeds 2", &scenario);
+    let sweep = run_on("sweep - --over replicas=2,3 --seeds 2", &scenario);
     assert!(
         sweep.err.contains("In 2 of 4 runs, no target"),
         "{}",
@@ -57,11 +57,11 @@ fn a_design_that_leaves_the_failing_zone_empty_is_skipped() {
     let mut scenario = with_crash("zone:eu/b");
     scenario["nodes"]["app"]["zones"] = json!(["eu/a", "eu/b"]);
     let line = format!("optimize - --over replicas=1,2 {QUICK} --json");
-    let result = said(&line, &scenario).json();
+    let result = run_on(&line, &scenario).json();
     assert_eq!(result["designs"][0]["status"], "invalid");
     assert_eq!(result["winner"]["passed"], 4);
     scenario["faults"][0]["target"] = json!("zone:eu/c");
-    assert_eq!(said("run -", &scenario).code, 2);
+    assert_eq!(run_on("run -", &scenario).code, 2);
 }
 
 #[test]
@@ -81,7 +81,7 @@ fn studies_print_the_notices_of_their_designs() {
             "Notice: faults.c: the fault starts at 9s",
         ),
     ] {
-        let err = said(line, &scenario).err;
+        let err = run_on(line, &scenario).err;
         assert!(err.contains(notice), "{line}: {err}");
     }
 }
@@ -89,10 +89,10 @@ fn studies_print_the_notices_of_their_designs() {
 #[test]
 fn an_unused_seed_is_reported() {
     for line in ["sweep - --over replicas=2", "compare - --with replicas=3"] {
-        let err = said(&format!("{line} --seeds 2 --seed 7"), &scenario()).err;
+        let err = run_on(&format!("{line} --seeds 2 --seed 7"), &scenario()).err;
         assert!(err.contains("Seed 7 is ignored"), "{line}: {err}");
         let priced = format!("{line} --seeds 2 --set nodes.app.price=$70");
-        assert_eq!(said(&priced, &scenario()).err, "");
+        assert_eq!(run_on(&priced, &scenario()).err, "");
     }
 }
 
@@ -100,7 +100,7 @@ fn an_unused_seed_is_reported() {
 fn a_control_and_its_path_cannot_both_vary() {
     for command in ["sweep", "optimize"] {
         let line = format!("{command} - --over replicas=1,2 --over nodes.app.replicas=3,4");
-        let result = said(&line, &scenario());
+        let result = run_on(&line, &scenario());
         assert_eq!(result.code, 2);
         assert!(
             result.err.contains("both set nodes.app.replicas"),

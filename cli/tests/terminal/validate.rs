@@ -1,12 +1,12 @@
 //! `validate`: the table of published figures.
 
-use crate::said::netsplit;
+use crate::harness::netsplit;
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn rows_that_hold_exit_with_0() {
-    let said = netsplit(&["validate", "--only", "m/d/1 AT 0.5"]);
-    assert_eq!(said.code, 0, "{}{}", said.out, said.err);
+    let output = netsplit(&["validate", "--only", "m/d/1 AT 0.5"]);
+    assert_eq!(output.code, 0, "{}{}", output.out, output.err);
     for part in [
         "expected  measured  tolerance",
         "\nQueues\n",
@@ -14,16 +14,16 @@ fn rows_that_hold_exit_with_0() {
         "  passed  mean time in system / service time    1.500",
         "Simulated values within tolerance of their reference: 2 of 2.",
     ] {
-        assert!(said.out.contains(part), "{part}: {}", said.out);
+        assert!(output.out.contains(part), "{part}: {}", output.out);
     }
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn rows_are_an_array_for_programs() {
-    let said = netsplit(&["validate", "--only", "M/D/1 at 0.5: requests", "--json"]);
-    assert_eq!(said.code, 0, "{}", said.err);
-    let rows = said.json();
+fn json_output_is_an_array_of_rows() {
+    let output = netsplit(&["validate", "--only", "M/D/1 at 0.5: requests", "--json"]);
+    assert_eq!(output.code, 0, "{}", output.err);
+    let rows = output.json();
     let row = rows[0].as_object().expect("a row is an object");
     let names: Vec<_> = row.keys().map(String::as_str).collect();
     let wanted = [
@@ -47,23 +47,29 @@ fn rows_are_an_array_for_programs() {
 }
 
 #[test]
-fn a_text_that_no_row_has_is_refused() {
-    let said = netsplit(&["validate", "--only", "nonsense"]);
-    assert_eq!((said.code, said.out.as_str()), (2, ""), "{}", said.err);
-    assert!(
-        said.err
-            .starts_with("--only: no validation row has \"nonsense\"")
-            && said.err.contains("the topics are "),
+fn a_filter_without_matches_is_refused() {
+    let output = netsplit(&["validate", "--only", "nonsense"]);
+    assert_eq!(
+        (output.code, output.out.as_str()),
+        (2, ""),
         "{}",
-        said.err
+        output.err
+    );
+    assert!(
+        output
+            .err
+            .starts_with("--only: no validation row has \"nonsense\"")
+            && output.err.contains("the topics are "),
+        "{}",
+        output.err
     );
 }
 
 #[test]
 fn a_known_miss_is_shown_and_counted() {
-    let said = netsplit(&["validate", "--only", "nginx, 2 % of attempts time out"]);
-    assert_eq!(said.code, 0, "{}{}", said.out, said.err);
+    let output = netsplit(&["validate", "--only", "nginx, 2 % of attempts time out"]);
+    assert_eq!(output.code, 0, "{}{}", output.out, output.err);
     for part in ["MISSED  availability (known miss)", "1 of 2. Known misses"] {
-        assert!(said.out.contains(part), "{part}: {}", said.out);
+        assert!(output.out.contains(part), "{part}: {}", output.out);
     }
 }

@@ -5,19 +5,19 @@ use std::fs;
 use serde_json::json;
 
 use crate::doc_pages::pages;
-use crate::said::{Said, changed, file, netsplit, scenario, with_input};
+use crate::harness::{CliOutput, changed, file, netsplit, scenario, with_input};
 
 const TOO_SMALL: &str = "The sample is too small to confirm this SLO.";
 
 /// Runs a command on the small scenario, whose 100 requests cannot confirm 99 %.
-fn small(arguments: &[&str]) -> Said {
+fn run_small_sample(arguments: &[&str]) -> CliOutput {
     with_input(arguments, scenario().to_string().as_bytes())
 }
 
 #[test]
 fn a_warning_stands_beside_its_slo_and_keeps_the_exit_code() {
     let [junit, markdown] = ["warning.xml", "warning.md"].map(|name| file(name, b""));
-    let text = small(&["run", "-", "--junit", &junit, "--markdown", &markdown]);
+    let text = run_small_sample(&["run", "-", "--junit", &junit, "--markdown", &markdown]);
     assert_eq!(text.code, 0, "{}", text.err);
     let mut lines = text.out.lines();
     lines.find(|line| line.contains("passed  availability >= 99%"));
@@ -28,7 +28,7 @@ fn a_warning_stands_beside_its_slo_and_keeps_the_exit_code() {
         text.out
     );
 
-    let slo = &small(&["run", "-", "--json"]).json()["objectives"][0];
+    let slo = &run_small_sample(&["run", "-", "--json"]).json()["objectives"][0];
     assert_eq!(slo["holds"], "yes");
     assert!(slo["warnings"][0].as_str().unwrap().starts_with(TOO_SMALL));
 
@@ -51,8 +51,9 @@ fn a_warning_stands_beside_its_slo_and_keeps_the_exit_code() {
 #[test]
 fn claims_pool_their_seeds() {
     // Confirming 99 % takes 299 requests without a failure.
-    let warnings =
-        |seeds| small(&["claims", "-", "--json", "--seeds", seeds]).json()[0]["warnings"].clone();
+    let warnings = |seeds| {
+        run_small_sample(&["claims", "-", "--json", "--seeds", seeds]).json()[0]["warnings"].clone()
+    };
     assert!(warnings("2")[0].as_str().unwrap().ends_with(" seeds."));
     assert_eq!(warnings("5"), json!([]));
 }
@@ -84,12 +85,12 @@ fn report_gives_the_cost_of_each_finding() {
 fn the_scenarios_of_the_manual_get_no_warning() {
     for page in pages() {
         for (_, text) in page.blocks.iter().filter(|block| block.0 == "json") {
-            let said = with_input(&["run", "-"], text.as_bytes());
+            let output = with_input(&["run", "-"], text.as_bytes());
             assert!(
-                !said.out.contains("warning:"),
+                !output.out.contains("warning:"),
                 "{}: {}",
                 page.path,
-                said.out
+                output.out
             );
         }
     }
@@ -110,10 +111,10 @@ fn the_full_size_design_gives_the_documented_counts() {
     if !is_full {
         arguments.extend(["--set", "global.load=0.01"]);
     }
-    let said = netsplit(&arguments);
-    assert_eq!(said.code, 0, "{}{}", said.out, said.err);
-    assert_eq!(said.err.contains("Still simulating"), is_full);
+    let output = netsplit(&arguments);
+    assert_eq!(output.code, 0, "{}{}", output.out, output.err);
+    assert_eq!(output.err.contains("Still simulating"), is_full);
     for line in blocks.next().unwrap().1.lines().filter(|_| is_full) {
-        assert!(said.out.contains(line), "{line}\n{}", said.out);
+        assert!(output.out.contains(line), "{line}\n{}", output.out);
     }
 }

@@ -1,6 +1,6 @@
-//! `check` with a workload, or with a consistency.
+//! `check` with a Jepsen workload or a weaker consistency model.
 
-use crate::said::with_input;
+use crate::harness::with_input;
 
 const SKEW: &str = r#"
 {"process": 0, "type": "invoke", "f": "txn", "value": [["r", "x", null], ["append", "y", 1]]}
@@ -12,7 +12,7 @@ const SKEW: &str = r#"
 "#;
 
 #[test]
-fn transactions_are_judged_by_the_level_that_is_asked_for() {
+fn transactions_are_checked_at_the_requested_isolation_level() {
     let check = |level: &str| {
         let arguments = [
             "check",
@@ -24,13 +24,14 @@ fn transactions_are_judged_by_the_level_that_is_asked_for() {
         ];
         with_input(&arguments, SKEW.as_bytes())
     };
-    let said = check("serializable");
-    assert_eq!(said.code, 1, "{}", said.err);
+    let output = check("serializable");
+    assert_eq!(output.code, 1, "{}", output.err);
     assert!(
-        said.out
+        output
+            .out
             .contains("Write skew (G2-item): The transaction on line 2 read key"),
         "{}",
-        said.out
+        output.out
     );
     assert_eq!(check("snapshot-isolation").code, 0);
     assert_eq!(check("strong").code, 2);
@@ -38,18 +39,19 @@ fn transactions_are_judged_by_the_level_that_is_asked_for() {
 
 #[test]
 fn a_history_of_another_workload_is_refused_with_its_line() {
-    let said = with_input(&["check", "-", "--model", "bank"], SKEW.as_bytes());
-    assert_eq!(said.code, 2, "{}", said.out);
+    let output = with_input(&["check", "-", "--model", "bank"], SKEW.as_bytes());
+    assert_eq!(output.code, 2, "{}", output.out);
     assert!(
-        said.err
+        output
+            .err
             .contains("line 2: expected read or transfer, found operation txn"),
         "{}",
-        said.err
+        output.err
     );
 }
 
 /// One client writes to two keys, and another sees the second write without the first.
-const WITHOUT_ITS_CAUSE: &str = r#"
+const CAUSAL_VIOLATION: &str = r#"
 {"process": 0, "type": "invoke", "f": "write", "key": "x", "value": 1}
 {"process": 0, "type": "ok", "f": "write", "key": "x", "value": 1}
 {"process": 0, "type": "invoke", "f": "write", "key": "y", "value": 2}
@@ -60,10 +62,10 @@ const WITHOUT_ITS_CAUSE: &str = r#"
 {"process": 1, "type": "ok", "f": "read", "key": "x", "value": null}"#;
 
 #[test]
-fn less_than_linearizable_can_be_asked_for() {
+fn weaker_consistency_models_can_be_selected() {
     let asked = |word: &str| {
         let arguments = ["check", "-", "--consistency", word];
-        with_input(&arguments, WITHOUT_ITS_CAUSE.as_bytes())
+        with_input(&arguments, CAUSAL_VIOLATION.as_bytes())
     };
     let causal = asked("causal");
     assert_eq!(causal.code, 1, "{}", causal.err);
@@ -124,9 +126,9 @@ fn an_exhausted_search_budget_exits_with_3() {
 
 #[test]
 fn an_option_that_does_not_apply_is_refused() {
-    let said = with_input(&["check", "-", "--initial", "0"], SKEW.as_bytes());
-    assert_eq!(said.code, 2, "{}", said.out);
+    let output = with_input(&["check", "-", "--initial", "0"], SKEW.as_bytes());
+    assert_eq!(output.code, 2, "{}", output.out);
     let message =
         "expected nil or [] (the initial state is empty) for model list-append, found --initial 0";
-    assert!(said.err.contains(message), "{}", said.err);
+    assert!(output.err.contains(message), "{}", output.err);
 }

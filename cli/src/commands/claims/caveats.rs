@@ -18,13 +18,13 @@ pub(super) struct ClaimCaveats {
 impl ClaimCaveats {
     /// The warnings on an SLO that passed, from the runs of all seeds together.
     pub(super) fn of_pass(slo: &str, runs: &[&Caveats]) -> Self {
-        let mut all = Self::default();
+        let mut caveats = Self::default();
         for mut warning in pooled_warnings(runs) {
             warning.slo = Some(slo.to_owned());
-            all.warnings.push(warning.text.clone());
-            all.caveats.push(warning);
+            caveats.warnings.push(warning.text.clone());
+            caveats.caveats.push(warning);
         }
-        all
+        caveats
     }
 
     pub(super) fn add_notice(&mut self, notice: Caveat) {

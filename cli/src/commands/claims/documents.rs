@@ -15,11 +15,11 @@ use crate::report::counted;
 use crate::{markdown, output};
 
 /// The number of seeds without `--seeds`.
-const SEEDS: u32 = 5;
+const DEFAULT_SEEDS: u32 = 5;
 
 /// The result of one expectation, or of a block or step that has none.
 #[derive(Serialize)]
-struct Checked<'a> {
+struct ExpectationReport<'a> {
     file: &'a str,
     line: usize,
     step: Option<usize>,
@@ -44,7 +44,7 @@ struct Checked<'a> {
 /// The errors of all blocks, before any of them runs.
 pub(super) fn check(claims: &Claims) -> Result<bool, Issues> {
     let markdown::Document { blocks, unchecked } = &markdown::load(&claims.sources)?;
-    let seeds = claims.seeds.unwrap_or(SEEDS);
+    let seeds = claims.seeds.unwrap_or(DEFAULT_SEEDS);
     let cases = blocks.iter().flat_map(|block| {
         block
             .resolved
@@ -58,28 +58,31 @@ pub(super) fn check(claims: &Claims) -> Result<bool, Issues> {
         run_limits(),
     );
     let run = |&(file, block, case)| progress.step(|| check_case(file, block, case, seeds, limits));
-    let mut all: Vec<_> = cases.par_iter().flat_map_iter(run).collect();
+    let mut results: Vec<_> = cases.par_iter().flat_map_iter(run).collect();
     drop(progress);
-    all.extend(
+    results.extend(
         unchecked
             .iter()
             .map(|(file, line)| not_checked(file, *line)),
     );
-    let passed = all.iter().filter(|checked| checked.holds).count();
+    let passed = results.iter().filter(|checked| checked.holds).count();
     if claims.json {
-        output::print_json(&all)?;
+        output::print_json(&results)?;
     } else {
-        let lines: String = all.iter().map(line).collect();
-        let (checks, blocks) = (counted(all.len(), "check"), counted(blocks.len(), "block"));
+        let lines: String = results.iter().map(line).collect();
+        let (checks, blocks) = (
+            counted(results.len(), "check"),
+            counted(blocks.len(), "block"),
+        );
         output::print(&format!(
             "{lines}{passed} of {checks} passed in {blocks}.\n"
         ))?;
     }
-    Ok(passed == all.len())
+    Ok(passed == results.len())
 }
 
-fn not_checked(file: &str, line: usize) -> Checked<'_> {
-    Checked {
+fn not_checked(file: &str, line: usize) -> ExpectationReport<'_> {
+    ExpectationReport {
         file,
         line,
         step: None,
@@ -102,14 +105,14 @@ fn check_case<'a>(
     case: &'a Case,
     seeds: u32,
     limits: RunLimits,
-) -> Vec<Checked<'a>> {
+) -> Vec<ExpectationReport<'a>> {
     let (first, mut notices, caveats) = run_case(case, block.link.seed, limits);
     notices.retain(|caveat| caveat.slo.is_none());
     notices.extend(page_truncation(case, block.link.seed, &first));
     let results = |summary: &Summary| -> Vec<_> {
         case.expectations
             .iter()
-            .map(|one| one.check(summary))
+            .map(|expectation| expectation.check(summary))
             .collect()
     };
     let mut runs = vec![(results(&first), caveats)];
@@ -124,7 +127,7 @@ fn check_case<'a>(
     let combine = |line, results: Vec<&ObjectiveResult>, caveats: Vec<&Caveats>| {
         let find = |holds| results.iter().position(|result| result.holds == holds);
         let worst = find(Holds::No).or(find(Holds::Undecided)).unwrap_or(0);
-        Checked {
+        ExpectationReport {
             file,
             line,
             step: case.step,
@@ -133,7 +136,10 @@ fn check_case<'a>(
             holds: results[worst].holds == Holds::Yes,
             outcome: results[worst].holds,
             seeds: results.len(),
-            passed: results.iter().filter(|one| one.holds == Holds::Yes).count(),
+            passed: results
+                .iter()
+                .filter(|result| result.holds == Holds::Yes)
+                .count(),
             seed: block.link.seed.wrapping_add(worst as u32),
             found: results[worst].says.clone(),
             caveats: match results[worst].holds {
@@ -142,23 +148,23 @@ fn check_case<'a>(
             },
         }
     };
-    let ran = completion(
+    let completed = completion(
         &first,
         block.link.shown("chart").filter(|_| case.step.is_none()),
     );
-    let is_listed = case.expectations.is_empty() || ran.holds != Holds::Yes;
-    let ran = is_listed.then(|| combine(case.line, vec![&ran], Vec::new()));
+    let is_listed = case.expectations.is_empty() || completed.holds != Holds::Yes;
+    let completed = is_listed.then(|| combine(case.line, vec![&completed], Vec::new()));
     let expected = case.expectations.iter().enumerate();
-    let expected = expected.map(|(index, one)| {
-        let own = runs.iter().map(|run| (&run.0[index], &run.1[index]));
-        let (results, caveats) = own.unzip();
-        combine(one.line, results, caveats)
+    let expected = expected.map(|(index, expectation)| {
+        let seed_results = runs.iter().map(|run| (&run.0[index], &run.1[index]));
+        let (results, caveats) = seed_results.unzip();
+        combine(expectation.line, results, caveats)
     });
-    let mut all: Vec<_> = ran.into_iter().chain(expected).collect();
+    let mut checks: Vec<_> = completed.into_iter().chain(expected).collect();
     for notice in notices {
-        all[0].caveats.add_notice(notice);
+        checks[0].caveats.add_notice(notice);
     }
-    all
+    checks
 }
 
 /// Every block must run to its end and have the chart that it names.
@@ -174,8 +180,8 @@ fn completion(summary: &Summary, chart: Option<&str>) -> ObjectiveResult {
     ObjectiveResult { want, holds, says }
 }
 
-fn line(checked: &Checked<'_>) -> String {
-    let Checked {
+fn line(checked: &ExpectationReport<'_>) -> String {
+    let ExpectationReport {
         file,
         line,
         says,

@@ -30,7 +30,7 @@ const SVG_SIZE: (f64, f64) = (720.0, 360.0);
 /// Searches the space and prints the result.
 ///
 /// # Errors
-/// Everything that is wrong with the scenario, the space or the options.
+/// If the scenario, the search space or an option is invalid.
 pub(super) fn optimize(arguments: &Optimize) -> Result<Holds, Issues> {
     files::check(
         &arguments.selection.source,
@@ -40,7 +40,7 @@ pub(super) fn optimize(arguments: &Optimize) -> Result<Holds, Issues> {
     let space = Space::for_optimizer(arguments.over.clone())?;
     let optimizer = Optimizer::new(&link.document, space, arguments.options(link.seed))?;
     let progress = Progress::bar("optimizing", optimizer.expected_runs() as usize, "runs");
-    let outcome = trials::on(arguments.jobs, || search(optimizer, &progress));
+    let outcome = trials::with_threads(arguments.jobs, || search(optimizer, &progress));
     drop(progress);
     let best = outcome.winner.as_ref().or(outcome.closest.as_ref());
     if let Some(best) = best {
@@ -50,7 +50,11 @@ pub(super) fn optimize(arguments: &Optimize) -> Result<Holds, Issues> {
     let command = best.and_then(|design| arguments.run_command(&design.settings));
     if arguments.json {
         let address = best.map(|design| address(link, design)).transpose()?;
-        output::print_json(&listed(&outcome, command.as_deref(), address.as_deref()))?;
+        output::print_json(&outcome_json(
+            &outcome,
+            command.as_deref(),
+            address.as_deref(),
+        ))?;
     } else {
         output::print(&text::report(&outcome, command.as_deref()))?;
     }
@@ -87,13 +91,13 @@ fn address(mut link: Link, design: &DesignResult) -> Result<String, Issues> {
     Ok(link.address())
 }
 
-fn listed(outcome: &Outcome, command: Option<&str>, link: Option<&str>) -> Value {
-    let all = |designs: &[DesignResult]| designs.iter().map(design).collect::<Vec<_>>();
+fn outcome_json(outcome: &Outcome, command: Option<&str>, link: Option<&str>) -> Value {
+    let to_json = |designs: &[DesignResult]| designs.iter().map(design_json).collect::<Vec<_>>();
     json!({
         "holds": outcome.holds,
-        "winner": outcome.winner.as_ref().map(design),
+        "winner": outcome.winner.as_ref().map(design_json),
         "confirmation": outcome.confirmation,
-        "closest": outcome.closest.as_ref().map(design),
+        "closest": outcome.closest.as_ref().map(design_json),
         "command": command,
         "link": link,
         "equal_costs": outcome.has_equal_costs(),
@@ -101,14 +105,14 @@ fn listed(outcome: &Outcome, command: Option<&str>, link: Option<&str>) -> Value
         "runs": outcome.runs,
         "cost_metric": outcome.cost_metric.0,
         "latency_metric": outcome.latency_metric.0,
-        "inconclusive": all(&outcome.inconclusive),
-        "frontier": all(&outcome.frontier),
-        "designs": all(&outcome.designs),
+        "inconclusive": to_json(&outcome.inconclusive),
+        "frontier": to_json(&outcome.frontier),
+        "designs": to_json(&outcome.designs),
     })
 }
 
 /// A design with its settings as an object.
-fn design(design: &DesignResult) -> Value {
+fn design_json(design: &DesignResult) -> Value {
     let settings = design.settings.iter().cloned();
     let settings: Map<_, _> = settings.map(|(name, value)| (name, value.into())).collect();
     let mut listed = json!(design);

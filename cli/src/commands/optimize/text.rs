@@ -10,7 +10,7 @@ use crate::report::counted;
 use crate::table::Table;
 
 /// Maximum number of inconclusive designs that are listed.
-const LISTED: usize = 5;
+const MAX_LISTED: usize = 5;
 
 /// The whole report. `command` runs the winner or the closest design.
 pub(super) fn report(outcome: &Outcome, command: Option<&str>) -> String {
@@ -46,7 +46,7 @@ fn conclusion(outcome: &Outcome) -> Vec<String> {
             [
                 format!("Closest design: {}", design.label()),
                 measurements(outcome, design),
-                format!("  {}", record(design)),
+                format!("  {}", rejection_text(design)),
             ]
         });
         return [headline.to_owned()].into_iter().chain(closest).collect();
@@ -87,7 +87,7 @@ fn measurements(outcome: &Outcome, design: &DesignResult) -> String {
 }
 
 /// How many runs of a rejected design passed, and why one did not.
-fn record(design: &DesignResult) -> String {
+fn rejection_text(design: &DesignResult) -> String {
     let runs = counted(design.runs as usize, "run");
     let reason = design.reason.as_deref().unwrap_or_default();
     format!("{} of {runs} passed: {reason}.", design.passed)
@@ -103,8 +103,8 @@ fn inconclusive(outcome: &Outcome) -> Vec<String> {
     }
     let count = counted(outcome.inconclusive.len(), "inconclusive design");
     let mut lines = vec![String::new(), format!("{count} might be the cheapest:")];
-    let listed = outcome.inconclusive.iter().take(LISTED);
-    lines.extend(listed.map(|design| format!("  {}: {}", design.label(), record(design))));
+    let listed = outcome.inconclusive.iter().take(MAX_LISTED);
+    lines.extend(listed.map(|design| format!("  {}: {}", design.label(), rejection_text(design))));
     lines.push(format!(
         "Use `netsplit run` to see why a design is inconclusive. If a run was truncated: {RAISE_LIMITS}"
     ));
@@ -112,8 +112,10 @@ fn inconclusive(outcome: &Outcome) -> Vec<String> {
 }
 
 fn invalid(outcome: &Outcome) -> Vec<String> {
-    let all = outcome.designs.iter();
-    let invalid: Vec<_> = all.filter(|one| one.status == Status::Invalid).collect();
+    let designs = outcome.designs.iter();
+    let invalid: Vec<_> = designs
+        .filter(|design| design.status == Status::Invalid)
+        .collect();
     let Some(first) = invalid.first() else {
         return Vec::new();
     };

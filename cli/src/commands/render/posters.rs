@@ -24,13 +24,13 @@ pub(super) fn is_document(name: &str) -> bool {
 ///
 /// # Errors
 /// The errors of the arguments and of all blocks, or if a file cannot be written.
-pub(super) fn write(asked: &Render) -> Result<Holds, Issues> {
+pub(super) fn write(args: &Render) -> Result<Holds, Issues> {
     let documents = [
-        std::slice::from_ref(&asked.selection.source),
-        &asked.documents,
+        std::slice::from_ref(&args.selection.source),
+        &args.documents,
     ]
     .concat();
-    let folder = runtime_folder(asked, &documents)
+    let folder = runtime_folder(args, &documents)
         .map_err(Issue::whole)?
         .join("posters");
     let blocks = markdown::load(&documents)?.blocks;
@@ -88,18 +88,18 @@ pub(super) fn write(asked: &Render) -> Result<Holds, Issues> {
     })
 }
 
-fn runtime_folder<'a>(asked: &'a Render, documents: &[String]) -> Result<&'a Path, String> {
+fn runtime_folder<'a>(args: &'a Render, documents: &[String]) -> Result<&'a Path, String> {
     if let Some(name) = documents.iter().find(|name| !is_document(name)) {
         return Err(format!(
             "expected one scenario or only Markdown files, found {name} among several arguments"
         ));
     }
-    if let Some(flag) = asked.picture_flag() {
+    if let Some(flag) = args.picture_flag() {
         return Err(format!(
             "{flag}: expected a scenario, found a Markdown file. A poster takes its settings from its block"
         ));
     }
-    let folder = asked
+    let folder = args
         .output
         .as_deref()
         .filter(|path| path.as_os_str() != "-");

@@ -6,7 +6,7 @@
 
 use serde_json::{Deserializer, Value, json};
 
-use crate::said::command;
+use crate::harness::command;
 
 const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/terminal/run/released");
 
@@ -28,16 +28,16 @@ fn output(line: &str) -> Vec<Value> {
 
 /// The objects at a path such as `$.routes[].outcomes`.
 fn objects<'a>(output: &'a [Value], path: &str) -> Vec<&'a Value> {
-    let mut found: Vec<_> = output.iter().collect();
+    let mut matches: Vec<_> = output.iter().collect();
     for step in path.replace("[]", ".[]").split('.').skip(1) {
-        let values = found.into_iter();
-        found = match step {
+        let values = matches.into_iter();
+        matches = match step {
             "[]" => values.filter_map(Value::as_array).flatten().collect(),
             name => values.filter_map(|value| value.get(name)).collect(),
         };
     }
-    found.retain(|value| value.is_object());
-    found
+    matches.retain(|value| value.is_object());
+    matches
 }
 
 fn has_type(value: &Value, kind: &str) -> bool {
@@ -64,12 +64,15 @@ fn broken_fields(output: &[Value], line: &str) -> Vec<String> {
     let is_kept = |field: &str| {
         let (name, kind) = field.split_once(':').unwrap_or((field, ""));
         let key = name.trim_end_matches('?');
-        let values: Vec<_> = objects.iter().filter_map(|one| one.get(key)).collect();
+        let values: Vec<_> = objects
+            .iter()
+            .filter_map(|object| object.get(key))
+            .collect();
         (name.ends_with('?') || values.len() == objects.len())
             && values.iter().any(|value| has_type(value, kind))
             && values
                 .iter()
-                .all(|one| one.is_null() || has_type(one, kind))
+                .all(|value| value.is_null() || has_type(value, kind))
     };
     let broken = fields.split(", ").filter(|field| !is_kept(field));
     broken.map(|field| format!("{path}.{field}")).collect()

@@ -7,7 +7,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use crate::doc_pages::{Page, pages};
-use crate::said::{command, netsplit};
+use crate::harness::{command, netsplit};
 
 /// The page whose output blocks and workflow are checked too.
 const TUTORIAL: &str = "docs/tutorial.md";
@@ -91,7 +91,7 @@ fn run_line(folder: &Path, line: &str) -> String {
 }
 
 /// The text with single spaces, because column widths depend on the rows that an excerpt omits.
-fn squeezed(text: &str) -> String {
+fn collapse_spaces(text: &str) -> String {
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
@@ -115,9 +115,13 @@ fn run_page(page: &Page) -> usize {
                 outputs.extend(steps.map(|(_, step)| run_line(&folder, step)));
             }
             "text" if path == TUTORIAL => {
-                let output = squeezed(outputs.last().expect("a command precedes its output"));
+                let output =
+                    collapse_spaces(outputs.last().expect("a command precedes its output"));
                 for line in text.lines() {
-                    assert!(output.contains(&squeezed(line)), "{path}: {line}\n{output}");
+                    assert!(
+                        output.contains(&collapse_spaces(line)),
+                        "{path}: {line}\n{output}"
+                    );
                 }
             }
             _ => {}
@@ -166,8 +170,8 @@ fn the_claims_of_every_live_block_hold() {
     live.retain(|page| page.blocks.iter().any(|(kind, _)| kind == "netsplit"));
     for page in &live {
         let file = format!("{}/../{}", env!("CARGO_MANIFEST_DIR"), page.path);
-        let said = netsplit(&["claims", &file, "--seeds", seeds]);
-        assert_eq!(said.code, 0, "{}{}", said.out, said.err);
+        let output = netsplit(&["claims", &file, "--seeds", seeds]);
+        assert_eq!(output.code, 0, "{}{}", output.out, output.err);
     }
     let contents = include_str!("../../../../docs/README.md");
     for heading in ["Modelling a system", "Outages, replayed"] {
@@ -189,12 +193,12 @@ fn quoted_markdown_gives_the_documented_result() {
     for page in pages() {
         let blocks = page.blocks.iter().enumerate();
         for (index, (_, text)) in blocks.filter(|(_, block)| block.0 == "markdown") {
-            let path = crate::said::file("quoted-post.md", text.as_bytes());
-            let said = netsplit(&["claims", &path]);
+            let path = crate::harness::file("quoted-post.md", text.as_bytes());
+            let output = netsplit(&["claims", &path]);
             let next = page.blocks.get(index + 1);
             match next.filter(|block| block.1.starts_with("post.md:")) {
-                Some((_, shown)) => assert_eq!(&said.out.replace(&path, "post.md"), shown),
-                None => assert_eq!(said.code, 0, "{}{}", said.out, said.err),
+                Some((_, shown)) => assert_eq!(&output.out.replace(&path, "post.md"), shown),
+                None => assert_eq!(output.code, 0, "{}{}", output.out, output.err),
             }
             checked += 1;
         }

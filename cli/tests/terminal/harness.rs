@@ -1,4 +1,4 @@
-//! Runs the binary and keeps its output.
+//! Runs the binary and captures its output.
 
 use std::io::Write as _;
 use std::path::PathBuf;
@@ -7,7 +7,7 @@ use std::process::{Command, Stdio};
 use serde_json::{Value, json};
 
 /// Output of a run of the binary.
-pub(crate) struct Said {
+pub(crate) struct CliOutput {
     /// The exit code.
     pub(crate) code: i32,
     /// The standard output.
@@ -16,7 +16,7 @@ pub(crate) struct Said {
     pub(crate) err: String,
 }
 
-impl Said {
+impl CliOutput {
     /// The standard output as JSON.
     pub(crate) fn json(&self) -> Value {
         serde_json::from_str(&self.out)
@@ -24,7 +24,7 @@ impl Said {
     }
 }
 
-/// The binary, ready to run.
+/// A command for the binary, with its output streams piped.
 pub(crate) fn command(arguments: &[&str]) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_netsplit"));
     command
@@ -36,12 +36,12 @@ pub(crate) fn command(arguments: &[&str]) -> Command {
 }
 
 /// Runs the binary.
-pub(crate) fn netsplit(arguments: &[&str]) -> Said {
+pub(crate) fn netsplit(arguments: &[&str]) -> CliOutput {
     with_input(arguments, b"")
 }
 
 /// Runs the binary with input on standard input.
-pub(crate) fn with_input(arguments: &[&str], input: &[u8]) -> Said {
+pub(crate) fn with_input(arguments: &[&str], input: &[u8]) -> CliOutput {
     let mut child = command(arguments)
         .stdin(Stdio::piped())
         .spawn()
@@ -51,7 +51,7 @@ pub(crate) fn with_input(arguments: &[&str], input: &[u8]) -> Said {
     let _ = stdin.write_all(input);
     drop(stdin);
     let output = child.wait_with_output().expect("the binary ends");
-    Said {
+    CliOutput {
         code: output.status.code().expect("no signal ended it"),
         out: String::from_utf8(output.stdout).expect("the output is UTF-8"),
         err: String::from_utf8(output.stderr).expect("the complaints are UTF-8"),
@@ -92,7 +92,7 @@ pub(crate) fn changed(pointer: &str, value: Value) -> String {
     scenario.to_string()
 }
 
-/// A file in a folder of the tests.
+/// Writes a file into the tests' temporary folder, and returns its path.
 pub(crate) fn file(name: &str, bytes: &[u8]) -> String {
     let path = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(name);
     std::fs::write(&path, bytes).expect("the folder of the tests can be written");
