@@ -4,8 +4,7 @@ use std::sync::Arc;
 
 use netsplit_base::internal::NameSource;
 use netsplit_base::params::{
-    Field, Issue, Issues, Kind, Param, STANDARD_TERMS, is_same_term, listed, shorten,
-    unknown_key,
+    Field, Issue, Issues, Kind, Param, STANDARD_TERMS, is_same_term, listed, shorten, unknown_key,
 };
 use serde_json::{Map, Value};
 
@@ -299,7 +298,9 @@ pub(crate) fn unknown_path(scenario: &Scenario, path: &str) -> String {
     }
     match path.split_once('.') {
         Some((first, _)) if !keys("").contains(&first) => unknown_key(first, &keys("")),
-        _ => NameSource::Schema.unknown("control or path", path, controls.iter().map(String::as_str)),
+        _ => {
+            NameSource::Schema.unknown("control or path", path, controls.iter().map(String::as_str))
+        }
     }
 }
 
