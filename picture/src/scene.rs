@@ -252,6 +252,7 @@ impl Element {
                 "data-process",
                 "data-call",
                 "data-part",
+                "data-message",
                 "data-request",
                 "data-event",
                 "data-fault",

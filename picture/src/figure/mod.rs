@@ -32,7 +32,7 @@ pub fn draw(figure: &Figure, width: f64, height: f64) -> Scene {
 }
 
 /// Like [`draw`], but adds a button over each process and connection. Each button's `data-part` attribute names its target, such as
-/// `db/2` or `db/1->db/2`.
+/// `db/2` or `db/1->db/2`. The button over a message has a `data-message` attribute instead.
 pub fn draw_interactive(figure: &Figure, width: f64, height: f64) -> Scene {
     let (mut scene, targets) = paint(figure, width, height);
     scene.interactive = true;

@@ -61,6 +61,12 @@ pub(super) fn tokens(
                 &number,
             );
         }
+        if let Some(message) = &token.message {
+            canvas.targets.message(
+                message,
+                Path::through(&[center, center.shifted(0.5, 0.5)]).0,
+            );
+        }
         if let Some(left) = token.timer {
             timer(canvas, center, radius * 1.28, left);
         }

@@ -1,4 +1,6 @@
-//! Invisible buttons over the processes and connections of a figure.
+//! Invisible buttons over the processes, connections and messages of a figure.
+
+use netsplit_model::internal::drawing::Message;
 
 use crate::geometry::Rect;
 use crate::scene::{Element, Group};
@@ -10,6 +12,7 @@ pub(super) type Part<'a> = (&'a str, &'a str);
 pub(super) struct Targets {
     processes: Vec<Target>,
     connections: Vec<Target>,
+    messages: Vec<Target>,
 }
 
 struct Target {
@@ -38,14 +41,25 @@ impl Targets {
         }
     }
 
-    /// The drawing, the connections and the processes, from back to front. The first process is the only tab stop.
+    /// Adds a message that the figure draws along this path, or as a dot on it.
+    pub(super) fn message(&mut self, message: &Message, path: String) {
+        add(
+            &mut self.messages,
+            message.key(),
+            message.title(),
+            Element::path("f-link f-message", path),
+        );
+    }
+
+    /// The drawing, the connections, the processes and the messages, from back to front. The first process is the only tab stop.
     ///
     /// Separate groups keep a virtual DOM from moving a button when the drawing changes, which would drop its focus.
     pub(super) fn layers(self, drawing: Vec<Element>) -> Vec<Element> {
         let layers = [
             drawing,
-            buttons(self.connections, -1),
-            buttons(self.processes, 0),
+            buttons(self.connections, "data-part", -1),
+            buttons(self.processes, "data-part", 0),
+            buttons(self.messages, "data-message", -1),
         ];
         layers
             .map(|layer| Element::group("", Group::of(layer)))
@@ -53,10 +67,10 @@ impl Targets {
     }
 }
 
-fn buttons(targets: Vec<Target>, first_tabindex: i32) -> Vec<Element> {
+fn buttons(targets: Vec<Target>, attribute: &'static str, first_tabindex: i32) -> Vec<Element> {
     let buttons = targets.into_iter().enumerate().map(|(index, target)| {
         let group = Group {
-            data: Some(("data-part", target.id.clone())),
+            data: Some((attribute, target.id.clone())),
             role: Some("button"),
             tabindex: Some(if index == 0 { first_tabindex } else { -1 }),
             ..Group::of(target.shapes)

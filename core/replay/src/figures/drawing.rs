@@ -12,6 +12,7 @@ use netsplit_engine::vocabulary::Status;
 use serde::{Deserialize, Serialize};
 
 use super::cursor::Focus;
+pub use super::message::{Delivery, Message};
 
 /// A semantic style, which selects a colour and a symbol.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
@@ -86,6 +87,8 @@ pub struct Drawing {
     pub now: f64,
     /// The request that the figure follows at this instant.
     pub focus: Option<Focus>,
+    /// The messages to step through. By default those of the arrows, or else those near the cursor.
+    pub messages: Vec<Message>,
 }
 
 /// A process, or all processes of a node.
@@ -193,6 +196,7 @@ pub struct Token {
     pub attempt: u32,
     /// The remaining fraction of the timeout, if it is shown.
     pub timer: Option<f64>,
+    pub message: Option<Message>,
 }
 
 /// A row on the time axis.
@@ -223,6 +227,16 @@ pub struct Arrow {
     pub lanes: [u32; 2],
     pub bar: Bar,
     pub is_lost: bool,
+    pub message: Option<Message>,
+}
+
+impl Arrow {
+    /// Identifies the message of the run that the arrow stands for.
+    #[must_use]
+    pub fn carrying(mut self, message: Message) -> Self {
+        self.message = Some(message);
+        self
+    }
 }
 
 impl Label {
@@ -246,6 +260,7 @@ impl Bar {
             lanes: [from, to],
             bar: self,
             is_lost: false,
+            message: None,
         }
     }
 }

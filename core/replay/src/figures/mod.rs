@@ -10,6 +10,7 @@ pub(crate) mod drawing;
 pub(crate) mod episode;
 mod history;
 pub mod log;
+mod message;
 pub(crate) mod opening;
 pub mod queue;
 pub mod replicas;
@@ -18,6 +19,7 @@ pub mod ring;
 mod system;
 mod timeline;
 pub mod transaction;
+mod transmissions;
 
 use std::fmt;
 use std::sync::OnceLock;
@@ -205,6 +207,7 @@ impl Figures {
         };
         let (body, mut description) = source.at(&cursor);
         let mut drawing = source.draw(&cursor, &body);
+        transmissions::complete(&cursor, &mut drawing);
         let processes = &moment.plan.shape.topology.processes;
         for lane in &mut drawing.lanes {
             if let Some(process) = processes.iter().position(|process| process.name == lane.id) {

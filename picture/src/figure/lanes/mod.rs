@@ -313,7 +313,9 @@ fn arrows<'a>(
             arrow(&mut path, ends, canvas.em * 0.55);
             canvas.stroke(Paint::Line(message.bar.label.style), path, width);
         }
-        if !from.1.id.is_empty() && !to.1.id.is_empty() {
+        if let Some(message) = &message.message {
+            canvas.targets.message(message, Path::through(&ends).0);
+        } else if !from.1.id.is_empty() && !to.1.id.is_empty() {
             let (upper, lower) = if from.0 < to.0 {
                 (from.1, to.1)
             } else {

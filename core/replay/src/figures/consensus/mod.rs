@@ -228,7 +228,7 @@ fn ends(plan: &Plan, processes: &Range<u32>, link: u32) -> Option<(u32, u32)> {
         .then(|| (link.from - processes.start, link.to - processes.start))
 }
 
-fn message_label(kind: MessageKind) -> (&'static str, Tone) {
+pub(super) fn message_label(kind: MessageKind) -> (&'static str, Tone) {
     match kind {
         MessageKind::PreVote => ("PreVote", Tone::Busy),
         MessageKind::Vote => ("RequestVote", Tone::Busy),

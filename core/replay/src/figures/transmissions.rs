@@ -1,0 +1,232 @@
+//! Completes the messages of a drawing from the trace, and lists those that the reader can step to.
+
+use netsplit_base::sort;
+use netsplit_base::time::Instant;
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::{Entry, Recording, What};
+use netsplit_engine::vocabulary::MessageKind;
+
+use super::consensus::message_label;
+use super::cursor::{Cursor, Focus};
+use super::drawing::{Drawing, Stop, Token};
+use super::message::{self, Delivery, Message};
+
+/// The most trace entries that one search reads, and the most messages that it considers.
+const MAX_ENTRIES: usize = 50_000;
+const MAX_CANDIDATES: usize = 64;
+
+/// The number of messages that are listed on each side of the cursor. Steps may come faster than figures.
+const NEIGHBOURS: usize = 3;
+
+/// A message as the trace records it.
+#[derive(Clone, Copy)]
+struct Transmission {
+    link: u32,
+    ends: [u32; 2],
+    kind: MessageKind,
+    request: u32,
+    attempt: u16,
+    sent: Instant,
+    arrives: Instant,
+}
+
+impl Transmission {
+    /// `None` unless the entry sends a message to another process.
+    fn of(plan: &Plan, entry: &Entry) -> Option<Self> {
+        let What::Sent {
+            link,
+            kind,
+            request,
+            attempt,
+            arrives,
+            ..
+        } = entry.what
+        else {
+            return None;
+        };
+        let ends = ends(plan, link);
+        (ends[0] != ends[1]).then_some(Self {
+            link,
+            ends,
+            kind,
+            request,
+            attempt,
+            sent: entry.at,
+            arrives,
+        })
+    }
+
+    fn stop(&self) -> Instant {
+        message::stop(self.ends, self.sent, self.arrives)
+    }
+
+    fn message(&self, cursor: &Cursor<'_>, is_cluster: bool) -> Message {
+        let name = if is_cluster {
+            message_label(self.kind).0
+        } else {
+            self.kind.word()
+        };
+        let mut message = Message::new(cursor.plan, name, self.ends, (self.sent, self.arrives));
+        message.request = Focus::request(cursor.recording, self.request).filter(|_| !is_cluster);
+        match message.request {
+            Some(_) => message.meaning(format!("It belongs to request #{}.", self.request)),
+            None => message,
+        }
+    }
+}
+
+fn ends(plan: &Plan, link: u32) -> [u32; 2] {
+    let link = &plan.shape.topology.links[link as usize];
+    [link.from, link.to]
+}
+
+/// The entries of a time range, including both ends.
+fn entries(recording: &Recording, from: Instant, to: Instant) -> &[Entry] {
+    let later = &recording.entries[recording.entries.partition_point(|entry| entry.at < from)..];
+    &later[..later
+        .partition_point(|entry| entry.at <= to)
+        .min(MAX_ENTRIES)]
+}
+
+/// True if `id` names a process or its node.
+fn names(plan: &Plan, id: &str, process: u32) -> bool {
+    let rest = plan.shape.topology.processes[process as usize]
+        .name
+        .strip_prefix(id);
+    rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+}
+
+pub(super) fn complete(cursor: &Cursor<'_>, drawing: &mut Drawing) {
+    for index in 0..drawing.tokens.len() {
+        let token = &drawing.tokens[index];
+        if token.message.is_none() && token.is_on_wire && token.attempt > 0 {
+            drawing.tokens[index].message = of_request_token(cursor, drawing, token);
+        }
+    }
+    if drawing.messages.is_empty() {
+        drawing.messages.extend(
+            drawing
+                .arrows
+                .iter()
+                .filter_map(|arrow| arrow.message.clone()),
+        );
+    }
+    if drawing.messages.is_empty() {
+        drawing.messages = around_cursor(cursor, drawing);
+    }
+    let tokens = drawing.tokens.iter_mut().map(|token| &mut token.message);
+    let arrows = drawing.arrows.iter_mut().map(|arrow| &mut arrow.message);
+    for message in tokens.chain(arrows).flatten().chain(&mut drawing.messages) {
+        message.delivery = delivery(cursor, message);
+    }
+}
+
+fn delivery(cursor: &Cursor<'_>, message: &Message) -> Delivery {
+    let (plan, recording) = (cursor.plan, cursor.recording);
+    let is_loss = |entry: &Entry| matches!(entry.what, What::Lost { link, .. } if ends(plan, link) == message.ends);
+    if entries(recording, message.arrives, message.arrives)
+        .iter()
+        .any(is_loss)
+    {
+        return Delivery::Lost;
+    }
+    let Some(sent) = entries(recording, message.sent, message.sent)
+        .iter()
+        .filter_map(|entry| Transmission::of(plan, entry))
+        .find(|sent| (sent.ends, sent.arrives) == (message.ends, message.arrives))
+    else {
+        return Delivery::Untraced;
+    };
+    let (shape, link) = (&plan.shape, sent.link as usize);
+    if !plan.settings[0].profiles[shape.link_profiles[link] as usize].stream {
+        Delivery::Datagram
+    } else if shape.is_between_peers(shape.topology.links[link].route as u16) {
+        Delivery::Replication
+    } else {
+        Delivery::Stream
+    }
+}
+
+/// The messages of a client request until it completes.
+fn of_request(cursor: &Cursor<'_>, id: u32) -> Vec<Transmission> {
+    let Some(request) = cursor.recording.operations.get(id as usize) else {
+        return Vec::new();
+    };
+    entries(cursor.recording, request.arrived, request.completed)
+        .iter()
+        .filter(|entry| matches!(entry.what, What::Sent { request, .. } if request == id))
+        .filter_map(|entry| Transmission::of(cursor.plan, entry))
+        .take(MAX_CANDIDATES)
+        .collect()
+}
+
+/// The message that a request on a wire stands for. During playback, the token is slower than its message.
+fn of_request_token(cursor: &Cursor<'_>, drawing: &Drawing, token: &Token) -> Option<Message> {
+    let path = &drawing.wires.get(token.place as usize)?.path;
+    let cards = match token.way {
+        [Stop::Exit, Stop::Entrance] => [*path.first()?, *path.last()?],
+        [Stop::Entrance, Stop::Exit] => [*path.last()?, *path.first()?],
+        _ => return None,
+    };
+    let is_on_wire = |sent: &Transmission| {
+        (0..2).all(|end| {
+            names(
+                cursor.plan,
+                &drawing.cards[cards[end] as usize].id,
+                sent.ends[end],
+            )
+        })
+    };
+    let sent = of_request(cursor, token.serial)
+        .into_iter()
+        .filter(is_on_wire)
+        .min_by_key(|sent| {
+            (
+                u32::from(sent.attempt) != token.attempt,
+                sent.stop().0.abs_diff(cursor.at.0),
+            )
+        })?;
+    Some(sent.message(cursor, false))
+}
+
+/// The messages next to the cursor between the cards, or between any processes. A followed request hides the others while it lasts.
+fn around_cursor(cursor: &Cursor<'_>, drawing: &Drawing) -> Vec<Message> {
+    let has_card = |process: &u32| {
+        drawing
+            .cards
+            .iter()
+            .any(|card| names(cursor.plan, &card.id, *process))
+    };
+    let is_drawn = |sent: &Transmission| drawing.cards.is_empty() || sent.ends.iter().all(has_card);
+    let followed = drawing
+        .focus
+        .and_then(|focus| focus.request)
+        .filter(|_| !drawing.is_cluster);
+    let mut found = followed.map_or_else(Vec::new, |id| of_request(cursor, id));
+    found.retain(is_drawn);
+    let hidden = found
+        .first()
+        .zip(found.last())
+        .map(|(first, last)| first.stop()..=last.stop());
+    let mut search = |entries: &mut dyn Iterator<Item = &Entry>| {
+        let others = entries
+            .take(MAX_ENTRIES)
+            .filter_map(|entry| Transmission::of(cursor.plan, entry))
+            .filter(|sent| {
+                hidden
+                    .as_ref()
+                    .is_none_or(|range| !range.contains(&sent.stop()))
+                    && is_drawn(sent)
+            });
+        found.extend(others.take(MAX_CANDIDATES));
+    };
+    let (past, future) = cursor.recording.entries.split_at(cursor.state.applied);
+    search(&mut past.iter().rev());
+    search(&mut future.iter());
+    sort::by_key(&mut found, |sent| sent.stop().0);
+    let next = found.partition_point(|sent| sent.stop() < cursor.at);
+    found[next.saturating_sub(NEIGHBOURS)..found.len().min(next + NEIGHBOURS + 1)]
+        .iter()
+        .map(|sent| sent.message(cursor, drawing.is_cluster))
+        .collect()
+}
