@@ -4,6 +4,7 @@
 //! and in base64url. Opening a broken link reports its problems and loads its valid parts.
 
 pub(crate) mod baseline;
+pub(crate) mod focus;
 mod origin;
 mod packed;
 pub(crate) mod stem;

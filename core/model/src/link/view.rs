@@ -4,6 +4,7 @@ use netsplit_base::params::{Issue, shorten};
 use netsplit_base::time::Span;
 
 use super::baseline::CHANGED_FROM;
+use super::focus::{ACTED, FOLLOW, read_acted, read_follow};
 use super::step::IN_STEP;
 use super::{Link, is_reserved};
 use crate::path_control::path_control;
@@ -14,7 +15,7 @@ use netsplit_scenario::internal::{control_names, hosting};
 /// The maximum length, in characters, of the names (`name-a`, `name-b`) that a link gives to the two runs of a comparison.
 pub const LONGEST_NAME: usize = 40;
 
-/// The names of URL parameters that control presentation, such as `theme`. `figure`, `in-step` and `changed-from` are not listed.
+/// The names of URL parameters that control presentation, such as `theme`. `figure`, `in-step`, `changed-from`, `follow` and `acted` are not listed.
 ///
 /// The first nine names are reserved: a scenario's controls (sliders and switches) cannot use them.
 pub const VIEW_NAMES: [&str; 17] = [
@@ -24,7 +25,7 @@ pub const VIEW_NAMES: [&str; 17] = [
 
 /// True for the name of a view setting. [`VIEW_NAMES`] keeps its released length, so it lacks the later ones.
 pub fn is_view_name(name: &str) -> bool {
-    ["figure", IN_STEP, CHANGED_FROM].contains(&name) || VIEW_NAMES.contains(&name)
+    ["figure", IN_STEP, CHANGED_FROM, FOLLOW, ACTED].contains(&name) || VIEW_NAMES.contains(&name)
 }
 
 impl Link {
@@ -102,6 +103,12 @@ impl Link {
             "name-a" | "name-b" => (value.chars().count() > LONGEST_NAME)
                 .then(|| format!("a name of at most {LONGEST_NAME} characters")),
             "step" | IN_STEP => self.unknown_step(value),
+            FOLLOW => read_follow(value)
+                .is_none()
+                .then(|| "a request's arrival time and number, such as 5.82s,37".to_owned()),
+            ACTED => read_acted(value).is_none().then(|| {
+                "a time and an optional request, such as 5.85s or 5.85s,5.82s,37".to_owned()
+            }),
             "controls" => self.unknown_control(value),
             "select" => self.unknown_part(value),
             "figure" => unknown_figure(value, &crate::runner::plan(&self.document).ok()?),

@@ -31,6 +31,8 @@ pub struct Clip {
     pub focus: Option<Focus>,
     /// The time range in which the figure shows `focus`.
     focus_range: (f64, f64),
+    /// True if the figure shows only `focus`.
+    is_excerpt: bool,
     /// The playback schedule, as `(simulated time, playback time)` pairs.
     pace: Vec<(f64, f64)>,
 }
@@ -44,6 +46,11 @@ impl Clip {
     /// True if part of the clip plays in slow motion.
     pub fn has_slow_motion(&self) -> bool {
         !self.pace.is_empty()
+    }
+
+    /// True if the figure shows a single operation that is still on screen at `at`.
+    pub fn follows_until(&self, at: f64) -> bool {
+        self.is_excerpt && at <= self.range.1
     }
 
     /// The playback speed: slow across the witness, and otherwise that of the outline's cues.
@@ -179,6 +186,7 @@ impl<'a> Timing<'a> {
             still: episode.still.as_secs(),
             focus: Some(episode.focus),
             focus_range: extent(episode),
+            is_excerpt: episode.is_excerpt,
             pace: episode
                 .pace
                 .iter()

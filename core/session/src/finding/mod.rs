@@ -22,7 +22,7 @@ use netsplit_analysis::experiment::Run;
 use netsplit_analysis::internal::{Change, ChangeStudy, Profile, Scope};
 use netsplit_base::params::Issues;
 use netsplit_engine::recording::Recording;
-use netsplit_model::internal::{Focus, IN_STEP, Lesson};
+use netsplit_model::internal::{ACTED, Focus, IN_STEP, Lesson, read_acted};
 use netsplit_model::link::Link;
 use netsplit_model::replay::Replay;
 use netsplit_model::scenario::{Document, changed};
@@ -62,7 +62,7 @@ impl Brief {
                 .collect(),
             figure: link.shown("figure").map(str::to_owned),
             window: link.window(),
-            fault: None,
+            fault: link.shown(ACTED).and_then(read_acted),
         }
     }
 }
