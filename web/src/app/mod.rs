@@ -96,13 +96,13 @@ pub(crate) fn App(props: &AppProps) -> Html {
     let sheet = sheets::use_sheet(&state);
     use_reveal(&state, is_drawn && !is_simple);
     if is_embed {
-        return html! { <div class={classes!("app", "embed", outdated)} ref={node_ref}>{ label }{ simple::draw(&state, embed::lead(&state), paint_stage) }</div> };
+        return html! { <div class={classes!("app", "embed", outdated)} ref={node_ref}>{ label }{ simple::draw(&state, embed::lead(&state), paint_stage, &on_step) }</div> };
     }
     if is_simple {
         return html! {
             <div class={classes!("app", "page", "is-simple", outdated)} ref={node_ref}>
                 <>{ page_header(&state) }{ label }</>
-                <>{ simple::draw(&state, simple::step(&state), paint_stage) }</>
+                <>{ simple::draw(&state, simple::step(&state), paint_stage, &on_step) }</>
                 { dialog(&state, on_write) }
             </div>
         };
@@ -132,7 +132,14 @@ pub(crate) fn App(props: &AppProps) -> Html {
 /// A callback that goes to the next or the previous event. It is memoised, because a new one would draw the timeline again.
 #[hook]
 fn use_step(state: &Handle, client: SessionClient) -> Callback<bool> {
-    let (moment, state) = ((state.runs.shown(), state.playback.cursor()), state.clone());
+    let view = (
+        state.view.is_simple(),
+        state.stage().drawn_figure().is_some(),
+    );
+    let (moment, state) = (
+        (state.runs.shown(), state.playback.cursor(), view),
+        state.clone(),
+    );
     use_callback(moment, move |forward, _| {
         requests::step(&state, &client, forward);
     })

@@ -86,7 +86,7 @@ pub(crate) const BINDINGS: &[Binding] = &[
     },
     Binding {
         keys: "Left, Right",
-        description: "Go to the previous or next event",
+        description: "Go to the previous or next message, or event in Explore",
         matcher: |press| press.arrow(false).map(|forward| Command::Event { forward }),
     },
     Binding {
@@ -178,13 +178,17 @@ impl KeyPress {
                 .and_then(|target| target.closest(selector).ok());
             found.flatten().is_some()
         };
-        let typing = within("input, select, textarea, dialog, [contenteditable]");
+        let control = event.ctrl_key() || event.meta_key();
+        // Only text fields have an undo of their own.
+        let typing = within(
+            "dialog, textarea, [contenteditable], input:not([type=range], [type=checkbox], [type=radio])",
+        ) || !control && within("input, select");
         let pressing = event.key() == " " && within("button, a, summary, [role=button]");
         let taken = event.default_prevented() || event.alt_key() || typing || pressing;
         (!taken).then(|| Self {
             key: event.key(),
             shift: event.shift_key(),
-            control: event.ctrl_key() || event.meta_key(),
+            control,
         })
     }
 

@@ -136,7 +136,7 @@ fn forward(state: &Handle, next: Option<Step>) -> Html {
     html! { <button type="button" class="onward" data-go={name} aria-disabled={(next.is_none() && !is_waiting).then_some("true")} {onclick}>{ label }</button> }
 }
 
-/// The answer, and links to the views that would push the figure out of sight. An answer quotes one run, so it is offered only for that.
+/// The answer, and links to the views that would push the figure out of sight. An answer quotes one run, so it is shown only with that run.
 fn details(state: &Handle, number: u32) -> Html {
     let (answer, shows) = match state.settings.current_try() {
         Some(step) => (step.answer.as_str(), &step.shows[..]),
@@ -160,18 +160,35 @@ fn details(state: &Handle, number: u32) -> Html {
     } else {
         (Html::default(), links)
     };
+    let is_untouched = state
+        .settings
+        .position()
+        .prepared
+        .as_ref()
+        .is_some_and(|prepared| **prepared == **state.design());
     // The key closes the answer when the step changes.
     html! {
         <div class="step-details" key={number}>
             if !answer.is_empty() {
-                <details class={(!is_true).then_some("other-run")}>
+                <details class={(!is_true && is_untouched).then_some("other-run")}>
                     <summary>{ if state.view.is_simple() { "Answer" } else { "Show the answer" } }</summary>
-                    <div class="answer">if is_true { <p>{ super::inline::draw(answer, |text| html! { { text } }) }</p>{ inside } }</div>
+                    <div class="answer">if is_true { <p>{ super::inline::draw(answer, |text| html! { { text } }) }</p>{ inside } } else { { restore(state) } }</div>
                 </details>
             }
             { beside }
         </div>
     }
+}
+
+/// Stands in for an answer whose run the reader has changed.
+fn restore(state: &Handle) -> Html {
+    let (step, dispatch) = (state.settings.position().step, state.dispatcher());
+    let seed = state.settings.lab().map_or(state.seed(), |_| DEFAULT_SEED);
+    let onclick = move |_: MouseEvent| {
+        dispatch.dispatch(Action::Seed(seed));
+        dispatch.dispatch(Action::Step(step));
+    };
+    html! { <p>{ "The answer describes other settings. " }<button type="button" class="link" {onclick}>{ "Apply them and show it" }</button></p> }
 }
 
 /// Metrics and verdicts need no link, because they are highlighted above the figure.

@@ -16,6 +16,11 @@ const DURATIONS: [(&str, Option<&str>); 4] = [
 
 pub(crate) const DEFAULT_DURATION: usize = 1;
 
+/// The scenario value of the duration with this index; `None` is the rest of the run.
+pub(super) fn duration_value(index: usize) -> Option<&'static str> {
+    DURATIONS[index].1
+}
+
 /// The query for the faults that can hit a part.
 pub(crate) fn query(part: &str, design: &Design) -> FaultOptions {
     FaultOptions {

@@ -1,16 +1,19 @@
-//! The menu of a process or connection in a figure. It starts or ends a fault at the cursor.
+//! The menu of a process, connection or message in a picture. It starts or ends a fault.
 
 use netsplit_base::frame::Frame;
 use netsplit_base::summary::Summary;
-use netsplit_base::time::Span;
+use netsplit_model::figures::Figure;
+use netsplit_model::internal::drawing::Message;
 use netsplit_session::session::Design;
 use web_sys::HtmlDialogElement;
 use yew::prelude::*;
 
 use super::fault_buttons;
-use crate::store::{Action, FaultList};
+use super::fault_choices::{self, Row};
+use crate::store::{Action, Dispatch, Handle, Intervention};
 use crate::ui::shared::Shared;
 use crate::workers::reader::hook::use_query;
+use crate::workers::reader::queries::FaultOption;
 
 /// The fault types in the menu. The inspector has the others.
 const PROCESS_FAULTS: &[&str] = &["crash", "restart", "pause", "cut"];
@@ -18,9 +21,10 @@ const CONNECTION_FAULTS: &[&str] = &["cut", "latency"];
 
 /// The part of a figure that the user chose.
 #[derive(Clone, PartialEq)]
-pub(super) struct Target {
-    /// A node, a process, or two of them joined by `->`.
+pub(crate) struct Target {
+    /// A node, a process, or two of them joined by `->`. Empty for a message.
     pub part: String,
+    pub message: Option<Message>,
     pub label: String,
     /// The menu's position in the viewport, in pixels.
     pub anchor: (f64, f64),
@@ -28,15 +32,51 @@ pub(super) struct Target {
 
 /// The run at the cursor.
 #[derive(Clone, PartialEq)]
-pub(super) struct Run {
+pub(crate) struct Run {
     pub design: Shared<Design>,
     pub summary: Shared<Summary>,
     pub frame: Shared<Frame>,
+    pub figure: Option<Shared<Figure>>,
     pub cursor: f64,
+    is_playing: bool,
+    dispatch: Dispatch,
+}
+
+/// The callback that opens the menu, and the menu. Playback waits while it is open, so the fault starts at the instant that the user saw.
+#[hook]
+pub(crate) fn use_fault_menu(run: Option<Run>) -> (Callback<Target>, Html) {
+    let open = use_state(|| None::<(Target, bool)>);
+    let setter = open.setter();
+    let player = run
+        .as_ref()
+        .map(|run| (run.is_playing, run.dispatch.clone()));
+    let on_pick = use_callback(player, move |target, player| {
+        if let Some((is_playing, dispatch)) = player {
+            dispatch.dispatch(Action::Play(false));
+            setter.set(Some((target, *is_playing)));
+        }
+    });
+    let menu = (*open)
+        .clone()
+        .zip(run)
+        .map(|((target, was_playing), run)| {
+            let dispatch = run.dispatch.clone();
+            let on_close = move |action: Option<Action>| {
+                open.set(None);
+                for action in action
+                    .into_iter()
+                    .chain(was_playing.then_some(Action::Play(true)))
+                {
+                    dispatch.dispatch(action);
+                }
+            };
+            html! { <FaultMenu {target} {run} {on_close} /> }
+        });
+    (on_pick, menu.unwrap_or_default())
 }
 
 #[derive(Properties, PartialEq)]
-pub(super) struct FaultMenuProps {
+struct FaultMenuProps {
     pub target: Target,
     pub run: Run,
     /// Receives the chosen action, or `None` if the menu is dismissed.
@@ -44,10 +84,17 @@ pub(super) struct FaultMenuProps {
 }
 
 #[component]
-pub(super) fn FaultMenu(props: &FaultMenuProps) -> Html {
+fn FaultMenu(props: &FaultMenuProps) -> Html {
     let FaultMenuProps { target, run, .. } = props;
     let duration = use_state(|| fault_buttons::DEFAULT_DURATION);
-    let possible = use_query(Some(fault_buttons::query(&target.part, &run.design)));
+    let receiver = target
+        .message
+        .as_ref()
+        .map(|message| run.process_name(message.ends[1]));
+    let possible = use_query(Some(fault_buttons::query(
+        receiver.unwrap_or(&target.part),
+        &run.design,
+    )));
     let node_ref = use_node_ref();
     // Opening with the buttons in place focuses the first of them.
     use_effect_with(
@@ -73,41 +120,46 @@ pub(super) fn FaultMenu(props: &FaultMenuProps) -> Html {
     let on_backdrop = close.filter_reform(|event: MouseEvent| {
         event.target_dyn_into::<HtmlDialogElement>().map(|_| None)
     });
-    let is_down = run
-        .status(&target.part)
-        .is_some_and(|status| !["up", "paused"].contains(&status));
-    let kinds = if target.part.contains("->") {
-        CONNECTION_FAULTS
-    } else {
-        PROCESS_FAULTS
-    };
-    let options = possible
-        .value
-        .iter()
-        .filter(|option| kinds.contains(&option.kind.as_str()));
-    let options: Vec<_> = options
-        .filter(|option| !is_down || option.kind == "cut")
-        .collect();
+    let at = target
+        .message
+        .as_ref()
+        .map_or(run.cursor, |message| message.sent.as_secs());
     let (x, y) = target.anchor;
     html! {
         <dialog class="fault-menu" aria-label={target.label.clone()} style={format!("--x:{x:.0}px;--y:{y:.0}px")} ref={node_ref}
             onclick={move |event| on_backdrop.emit(event).unwrap_or_default()} oncancel={close.reform(|_| None)}>
             <div>
-                <p><b>{ &target.label }</b>{ format!(" at {:.2} s", run.cursor) }</p>
-                if run.design.locks().is_none() { { recovery_buttons(&target.part, run, &on_action) } }
-                if options.is_empty() {
-                    <p>{ "No fault applies here." }</p>
-                } else {
-                    { crate::ui::lock::guard(&run.design, "faults", fault_buttons::draw(&options, true, &duration, &on_action)) }
-                }
+                <p><b>{ &target.label }</b>{ format!(" at {at:.3} s") }</p>
+                { crate::ui::lock::guard(&run.design, "faults", choices(props, &possible.value, &duration, &on_action)) }
             </div>
         </dialog>
     }
 }
 
 impl Run {
+    pub(crate) fn of(state: &Handle) -> Option<Self> {
+        Some(Self {
+            design: state.design().clone(),
+            summary: state.runs.summary()?.clone(),
+            frame: state.stage().drawn_frame()?.1,
+            figure: state.stage().drawn_figure(),
+            cursor: state.playback.cursor(),
+            is_playing: state.playback.is_playing(),
+            dispatch: state.dispatcher(),
+        })
+    }
+
+    /// Empty if an early figure has a process that the results still lack.
+    pub(super) fn process_name(&self, process: u32) -> &str {
+        self.summary
+            .topology
+            .processes
+            .get(process as usize)
+            .map_or("", |process| &process.name)
+    }
+
     /// The status of a process; `None` for other parts.
-    fn status(&self, part: &str) -> Option<&str> {
+    pub(super) fn status(&self, part: &str) -> Option<&str> {
         let mut processes = self
             .summary
             .topology
@@ -119,27 +171,61 @@ impl Run {
     }
 }
 
-/// A button that ends each active fault of a part. Faults do not undo each other, so a new one could not.
-fn recovery_buttons(part: &str, run: &Run, on_action: &Callback<Action>) -> Html {
-    let list = FaultList::of(&run.design);
-    let is_up = run.status(part) == Some("up") || part.contains("->");
-    let active = run
-        .summary
-        .faults
+fn choices(
+    FaultMenuProps { target, run, .. }: &FaultMenuProps,
+    possible: &[FaultOption],
+    duration: &UseStateHandle<usize>,
+    on_action: &Callback<Action>,
+) -> Html {
+    let (part, lasts) = (
+        target.part.as_str(),
+        fault_buttons::duration_value(**duration),
+    );
+    let crash = possible
         .iter()
-        .filter(|span| (span.from..span.to).contains(&run.cursor));
-    let buttons = active.filter_map(|span| {
-        let index = span.origin as usize;
-        let verb = match list.kind_if_targeting(index, part)? {
-            "crash" if !is_up => "Restart",
-            "pause" if !is_up => "Resume",
-            "cut" | "latency" | "loss" => "Heal",
-            _ => return None,
-        };
-        let elapsed = Span::from_secs(run.cursor - span.from).to_string();
-        let setting = (format!("{}.lasts", list.path(index)), elapsed);
-        let onclick = on_action.reform(move |_| Action::Change(vec![setting.clone()]));
-        Some(html! { <p><button type="button" {onclick}>{ verb }</button>{ format!(" ends \u{201c}{}\u{201d}", span.label) }</p> })
-    });
-    buttons.collect()
+        .find(|option| option.kind == "crash")
+        .map(|option| option.faults[**duration].as_str());
+    let draw = |rows: Vec<Row>| {
+        rows.into_iter()
+            .map(|row| draw_row(row, on_action))
+            .collect::<Html>()
+    };
+    if let Some(message) = &target.message {
+        return html! { <>{ draw(fault_choices::of_message(run, message, crash, lasts)) }{ fault_buttons::draw(&[], true, duration, on_action) }</> };
+    }
+    let kinds = match run.status(part) {
+        _ if part.contains("->") => CONNECTION_FAULTS,
+        None | Some("up" | "paused") => PROCESS_FAULTS,
+        Some(_) => &["cut"],
+    };
+    let options: Vec<_> = possible
+        .iter()
+        .filter(|option| kinds.contains(&option.kind.as_str()))
+        .collect();
+    let timed = crash.and_then(|crash| fault_choices::timed_crashes(run, part, crash));
+    html! {
+        <>
+            if run.design.locks().is_none() { { draw(fault_choices::recoveries(run, part)) } }
+            if options.is_empty() {
+                <p>{ "No fault applies here." }</p>
+            } else {
+                { fault_buttons::draw(&options, true, duration, on_action) }
+                { draw(timed.into_iter().chain(fault_choices::pairs(run, part, lasts)).collect()) }
+            }
+        </>
+    }
+}
+
+fn draw_row(row: Row, on_action: &Callback<Action>) -> Html {
+    let button = |(label, intervention): (String, Intervention)| {
+        let onclick = on_action.reform(move |_| Action::Intervene(intervention.clone()));
+        html! { <button type="button" {onclick}>{ label }</button> }
+    };
+    html! {
+        <div class="choice" role="group" aria-label={(!row.lead.is_empty()).then_some(row.lead)}>
+            if !row.lead.is_empty() { <p>{ row.lead }</p> }
+            { for row.buttons.into_iter().map(button) }
+            if !row.note.is_empty() { <span>{ row.note }</span> }
+        </div>
+    }
 }

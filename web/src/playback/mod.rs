@@ -1,10 +1,12 @@
 //! Playback: the timeline, and the figure or diagram at the cursor.
 
+pub(crate) mod action_bar;
 pub(crate) mod comparison;
 mod cues;
 pub(crate) mod diagram;
 pub(crate) mod fault_buttons;
-mod fault_menu;
+mod fault_choices;
+pub(crate) mod fault_menu;
 pub(crate) mod figure;
 pub(crate) mod player;
 mod request_stepper;

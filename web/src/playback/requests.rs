@@ -8,7 +8,7 @@ use netsplit_session::session::Request;
 use yew::prelude::*;
 
 use super::player::{Playback, Player};
-use crate::store::{Handle, State};
+use crate::store::{Action, Handle};
 use crate::workers::session::SessionClient;
 
 /// Requests the frame at the cursor after a seek.
@@ -61,8 +61,13 @@ pub(crate) fn use_playing(
     is_in_sight: bool,
 ) {
     let (state, client) = (state.clone(), client.clone());
+    // At the default speed, the consequence of a fault could be over before its slow motion is known.
+    let awaits_loop = state.playback.awaits_consequence() && !state.runs.is_heavy();
     let waits = state.view.is_simple()
-        && (state.edits.is_busy() || !state.runs.is_current() || state.view.dialog().is_some());
+        && (awaits_loop
+            || state.edits.is_busy()
+            || !state.runs.is_current()
+            || state.view.dialog().is_some());
     let what = (
         state.playback.is_playing() && is_in_sight && !waits && state.runs.shown() > 0,
         state.playback.speed(state.design()),
@@ -84,9 +89,11 @@ pub(crate) fn use_playing(
     });
 }
 
-/// Steps to the next or previous event.
-pub(crate) fn step(state: &State, client: &SessionClient, forward: bool) {
-    if state.runs.shown() > 0 {
+/// Steps to the next or previous event, or to such a message in a figure of the simple view.
+pub(crate) fn step(state: &Handle, client: &SessionClient, forward: bool) {
+    if state.view.is_simple() && state.stage().drawn_figure().is_some() {
+        state.dispatch(Action::StepMessage(forward));
+    } else if state.runs.shown() > 0 {
         client.request(Request::Step {
             run: state.runs.shown(),
             at: state.playback.cursor(),

@@ -16,20 +16,26 @@ use yew::prelude::*;
 use crate::evidence::notices::{STALE_RESULTS_NOTICE, preview_notice};
 use crate::lesson::banner;
 use crate::lesson::steps;
+use crate::playback::action_bar;
 use crate::playback::comparison::Differences;
 use crate::store::{Handle, State};
 use crate::ui::first_paint::PaintStage;
 use crate::ui::shared::Shared;
 
 /// Renders the view below `lead`: the step card, or an embed's header.
-pub(crate) fn draw(state: &Handle, lead: Html, paint_stage: PaintStage) -> Html {
+pub(crate) fn draw(
+    state: &Handle,
+    lead: Html,
+    paint_stage: PaintStage,
+    on_step: &Callback<bool>,
+) -> Html {
     html! {
         <main class="simple" aria-busy={state.is_pending().then_some("true")}>
             { lead }
             <div class="c-card">
                 if !state.race.is_active() { { results::draw(state) } }
                 <div class="c-alerts">{ banner::draw(state) }{ errors(state) }{ preview_notice(state) }</div>
-                if state.race.is_active() { { race::draw(state) } } else { { stage::draw(state, paint_stage) } }
+                if state.race.is_active() { { race::draw(state) } } else { { stage::draw(state, paint_stage) }{ action_bar::draw(state, on_step) } }
                 { timeline::draw(state) }
             </div>
             if let Some(baseline) = state.comparison.baseline() {

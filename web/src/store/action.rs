@@ -3,10 +3,11 @@
 use netsplit_analysis::views::WantedRequests;
 use netsplit_base::frame::Frame;
 use netsplit_base::panel::Sought;
+use netsplit_model::internal::Focus;
 use netsplit_model::scenario::{ControlState, Shown};
 use netsplit_session::editor::Edit;
 use netsplit_session::internal::{DefaultCurves, Update};
-use netsplit_session::session::{Design, Response, Source};
+use netsplit_session::session::{Design, Intention, Response, Source};
 
 use super::{
     ActiveSlider, Dialog, EvidenceAction, HistoryMode, LoadError, Ownership, Selection, Step, Tab,
@@ -14,6 +15,27 @@ use super::{
 };
 use crate::browser::theme::Theme;
 use crate::ui::shared::Shared;
+
+/// The start or end of a fault, at an instant that the reader sees.
+#[derive(Clone, Debug)]
+pub struct Intervention {
+    pub(crate) edit: Intention,
+    /// The time from which playback continues, in seconds.
+    pub(crate) cursor: f64,
+    /// The request to follow, if it is not the one that the figure follows.
+    pub(crate) request: Option<Focus>,
+}
+
+impl Intervention {
+    /// Starts a fault, given as JSON without `at`.
+    pub(crate) fn fault(fault: String, cursor: f64) -> Self {
+        Self {
+            edit: Intention::Intervene(fault, cursor),
+            cursor,
+            request: None,
+        }
+    }
+}
 
 /// A user action or worker event.
 #[derive(Debug)]
@@ -59,12 +81,16 @@ pub enum Action {
     Explore(bool),
     /// Injects a fault at the cursor. The fault is JSON without `at`.
     InjectFault(String),
+    /// Starts or ends a fault.
+    Intervene(Intervention),
     /// Removes the fault with this index.
     RemoveFault(u32),
     /// Sets the seed.
     Seed(u32),
     /// Restores the original design.
     Reset,
+    /// Restores the design that the current step began with.
+    ResetStep,
     /// Undoes the last edit.
     Undo,
     /// Redoes the last undone edit.
@@ -83,6 +109,8 @@ pub enum Action {
     Rerun,
     /// Moves the cursor to a time in seconds.
     Seek(f64),
+    /// Pauses at the next (true) or previous message of the figure.
+    StepMessage(bool),
     /// Advances playback to this frame.
     Tick(Shared<Frame>),
     /// Play or pause.
@@ -132,7 +160,12 @@ impl Action {
     pub(super) fn discards_edits(&self, can_redo: bool) -> bool {
         matches!(
             self,
-            Self::Reset | Self::Step(_) | Self::Approach(_) | Self::Swap | Self::Compare(..)
+            Self::Reset
+                | Self::ResetStep
+                | Self::Step(_)
+                | Self::Approach(_)
+                | Self::Swap
+                | Self::Compare(..)
         ) || matches!(self, Self::Undo) && !can_redo
     }
 
@@ -145,6 +178,7 @@ impl Action {
                 | Self::Step(_)
                 | Self::Approach(_)
                 | Self::InjectFault(_)
+                | Self::Intervene(_)
         )
     }
 }

@@ -32,6 +32,12 @@ impl FaultList {
             .is_some_and(|fault| fault["enabled"] != false)
     }
 
+    pub(crate) fn is_partition(&self, index: usize) -> bool {
+        self.0
+            .get(index)
+            .is_some_and(|fault| fault["fault"] == "cut")
+    }
+
     /// The path of a fault: by its name if it has one.
     pub fn path(&self, index: usize) -> String {
         match self.0.get(index).and_then(|fault| fault["name"].as_str()) {

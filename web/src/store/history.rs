@@ -77,6 +77,19 @@ impl History {
         &mut self.now
     }
 
+    /// The first snapshot since the current step was entered.
+    pub(crate) fn step_start(&self) -> &Snapshot {
+        let is_in_step = |past: &&Snapshot| {
+            past.position.step == self.now.position.step && past.origin == self.now.origin
+        };
+        self.past
+            .iter()
+            .rev()
+            .take_while(is_in_step)
+            .last()
+            .unwrap_or(&self.now)
+    }
+
     pub(crate) fn is_typing(&self) -> bool {
         self.gesture.as_deref() == Some(TYPING_GESTURE)
     }

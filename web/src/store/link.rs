@@ -2,7 +2,7 @@
 
 use netsplit_base::time::Span;
 use netsplit_model::figures::DIAGRAM;
-use netsplit_model::internal::{CHANGED_FROM, IN_STEP};
+use netsplit_model::internal::{ACTED, CHANGED_FROM, FOLLOW, IN_STEP, write_acted, write_follow};
 use netsplit_session::session::{Reading, WantedLink};
 
 use super::{Baseline, Selection, State, Tab, Window};
@@ -107,10 +107,19 @@ impl<'a> Links<'a> {
         // Round up, so that the link includes the event at the cursor.
         let at = (self.state.playback.cursor() * 1e6 - 1e-4).ceil() / 1e6;
         let at = (has_time && self.include_time()).then_some(at);
+        let (playback, mut params) = (&self.state.playback, params.to_vec());
+        let fault = playback
+            .fault()
+            .filter(|_| has_time && self.state.view.is_simple());
+        params.extend(fault.map(|fault| param(ACTED, &write_acted(fault))));
+        params.extend(
+            at.and(playback.followed())
+                .map(|request| param(FOLLOW, &write_follow(request))),
+        );
         self.state
             .address
             .stem()
-            .address(self.state.seed(), at, params)
+            .address(self.state.seed(), at, &params)
     }
 
     /// The run to compare with. A pinned run stays pinned only if `may_pin` is true.

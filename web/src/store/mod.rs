@@ -40,7 +40,7 @@ mod workspace;
 pub use netsplit_model::scenario::Tab;
 pub use netsplit_session::session::{MAX_SPEED, MIN_SPEED};
 
-pub use action::Action;
+pub use action::{Action, Intervention};
 pub use change::HistoryMode;
 pub use comparison::Baseline;
 pub use edits::FieldInput;

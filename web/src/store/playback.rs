@@ -1,16 +1,19 @@
 //! The cursor and its motion.
 
 use netsplit_base::frame::Frame;
-use netsplit_model::internal::{Focus, Query};
+use netsplit_model::internal::{ACTED, FOLLOW, Focus, Query, read_acted, read_follow};
 use netsplit_session::internal::{Brief, Clip};
 use netsplit_session::session::{Design, Opened, Outline, SpeedProfile};
 
 use super::message::{Effects, PanelMessage, RunsMessage, effects};
-use super::opening::linked_run;
+use super::opening::{linked_run, view_param};
 use super::runs::Runs;
 use super::view::View;
 use super::{MAX_SPEED, MIN_SPEED, Step};
 use crate::ui::shared::Shared;
+
+/// The time of the reader's last fault, and the request that was drawn then.
+type ReaderFault = Option<(f64, Option<Focus>)>;
 
 /// The state of playback. Times are simulated seconds.
 #[derive(Clone, PartialEq, Debug)]
@@ -31,8 +34,11 @@ pub struct Playback {
     /// The step that the loop was begun for.
     step: Step,
     progress: LoopState,
-    /// The time of the reader's last fault, and the request that was drawn then.
-    fault: Option<(f64, Option<Focus>)>,
+    fault: ReaderFault,
+    /// The value of `fault` for each earlier list of faults, for undo and redo.
+    earlier_faults: Shared<Vec<(String, ReaderFault)>>,
+    /// The request that stays in the figure until the next seek, or until a finding's loop plays.
+    followed: Option<Focus>,
     /// The value of `seeks` when a paused view opened. Until the next seek, a finding may move the cursor to its evidence.
     seeks_at_rest: u32,
     /// True if the reader or the link has stopped playback at the cursor. Only then does a link include the time.
@@ -60,9 +66,15 @@ pub(super) enum PlaybackMessage {
         clip: Clip,
         moves_cursor: bool,
     },
-    /// The reader starts a fault at the cursor, while this request is drawn.
-    Fault(Option<Focus>),
+    /// The reader starts or ends a fault at this time, while this request is drawn.
+    Fault(f64, Option<Focus>),
     ForgetFault,
+    /// The design's faults may be about to change.
+    RememberFault,
+    /// Undo or redo has restored a design.
+    RecallFault,
+    /// Keeps a request in the paused figure.
+    Follow(Option<Focus>),
     Seek(f64),
     /// Seeks on the reader's request.
     Scrub(f64),
@@ -90,12 +102,15 @@ pub(super) enum PlaybackMessage {
 
 impl Playback {
     pub(super) fn of(link: &Opened) -> Self {
+        let fault = view_param(link, ACTED).and_then(read_acted);
+        let (acted, drawn) = fault.filter(|_| link.at.is_none()).unzip();
         let brief = Brief {
             window: link.window,
+            fault,
             ..Brief::default()
         };
         Self {
-            cursor: link.at.unwrap_or(link.first_moment),
+            cursor: link.at.or(acted).unwrap_or(link.first_moment),
             event: None,
             seeks: u32::from(link.at.is_some()),
             window: link.window,
@@ -104,7 +119,11 @@ impl Playback {
             clip: Shared::new(Clip::provisional(&linked_run(link).0, &brief)),
             step: Step::Introduction(0),
             progress: LoopState::Provisional,
-            fault: None,
+            fault,
+            earlier_faults: Shared::default(),
+            followed: view_param(link, FOLLOW)
+                .and_then(read_follow)
+                .or(drawn.flatten()),
             seeks_at_rest: 0,
             is_held: link.at.is_some(),
             follows_result: false,
@@ -127,16 +146,28 @@ impl Playback {
     ) -> Effects {
         match message {
             PlaybackMessage::Begin { needs_panel } => return self.begin(needs_panel, design, view),
+            // A link's fault outlasts the opening of its step.
+            PlaybackMessage::Present(step) if self.fault.is_some() && runs.summary().is_none() => {
+                self.step = step
+            }
             PlaybackMessage::Present(step) => return self.present(step, design, view),
             PlaybackMessage::Loop { clip, moves_cursor } => {
                 return self.take_loop(clip, moves_cursor, design, view);
             }
-            PlaybackMessage::Fault(drawn) => {
-                self.fault = Some((self.cursor, drawn));
-                if drawn.is_none() || drawn != self.clip.focus {
-                    self.clip = Shared::new(Clip::provisional(design, &self.brief(self.step)));
-                }
+            PlaybackMessage::Fault(at, drawn) => return self.start_fault(at, drawn, design),
+            PlaybackMessage::RememberFault => {
+                let earlier = self.earlier_faults.change();
+                earlier.retain(|(list, _)| *list != design.fault_list);
+                earlier.push((design.fault_list.clone(), self.fault));
             }
+            PlaybackMessage::RecallFault => {
+                let earlier = self
+                    .earlier_faults
+                    .iter()
+                    .find(|(list, _)| *list == design.fault_list);
+                self.fault = earlier.and_then(|(_, fault)| *fault);
+            }
+            PlaybackMessage::Follow(request) => self.followed = request,
             PlaybackMessage::ForgetFault => self.fault = None,
             PlaybackMessage::Seek(at) => return self.seek(at, design),
             PlaybackMessage::Scrub(at) => {
@@ -146,6 +177,7 @@ impl Playback {
             PlaybackMessage::Play(plays) => {
                 self.is_playing = plays && runs.summary().is_some();
                 self.is_held = !self.is_playing;
+                self.release_request();
                 if self.is_playing && self.cursor >= self.end(design) {
                     return self.seek(self.bounds().0, design);
                 }
@@ -154,7 +186,7 @@ impl Playback {
             PlaybackMessage::Speed(speed) => {
                 self.chosen_speed = Some(speed.clamp(MIN_SPEED, MAX_SPEED));
             }
-            PlaybackMessage::Tick(frame) => return self.tick(frame, design, view),
+            PlaybackMessage::Tick(frame) => return self.tick(frame, design, runs, view),
             PlaybackMessage::Frames(mut frames) => {
                 // During playback, the player schedules the frames.
                 if let Some(frame) = frames.pop().filter(|_| !self.is_playing) {
@@ -162,11 +194,15 @@ impl Playback {
                 }
             }
             PlaybackMessage::Stepped(frame, says) => {
+                self.followed = None;
                 self.event = says.map(|says| (frame.at, says));
                 (self.cursor, self.is_playing, self.is_held) = (frame.at, false, true);
                 return effects![RunsMessage::ShowFrame(frame), PanelMessage::FollowCursor];
             }
-            PlaybackMessage::ViewChanged => self.is_playing = view.autoplays() && !self.is_held,
+            PlaybackMessage::ViewChanged => {
+                self.is_playing = view.autoplays() && !self.is_held;
+                self.release_request();
+            }
             PlaybackMessage::FollowResult(follows) => self.follows_result = follows,
             PlaybackMessage::RunArrived { at, duration } => {
                 self.cursor = self.cursor.min(duration);
@@ -186,6 +222,8 @@ impl Playback {
         if self.is_held {
             // A link with a time opens paused, unless it sets autoplay.
             self.is_playing = view.options().autoplay == Some(true) && view.autoplays();
+        } else if self.fault.is_some() {
+            self.is_playing = view.autoplays() && !needs_panel;
         } else if view.autoplays() && !needs_panel {
             return self.present(self.step, design, view);
         }
@@ -201,6 +239,24 @@ impl Playback {
         self.seek(start, design)
     }
 
+    fn start_fault(&mut self, at: f64, drawn: Option<Focus>, design: &Design) -> Effects {
+        let effects = self.seek(at, design);
+        (self.fault, self.followed, self.progress) =
+            (Some((at, drawn)), drawn, LoopState::Provisional);
+        self.is_held = !self.is_playing;
+        if drawn.is_none() || drawn != self.clip.focus {
+            self.clip = Shared::new(Clip::provisional(design, &self.brief(self.step)));
+        }
+        effects
+    }
+
+    /// Leaves the choice of the request to the loop, once that plays.
+    fn release_request(&mut self) {
+        if self.is_playing && !self.awaits_consequence() {
+            self.followed = None;
+        }
+    }
+
     /// A running loop goes on if it shows the same occurrence, or the consequences of the reader's fault.
     fn take_loop(
         &mut self,
@@ -210,12 +266,12 @@ impl Playback {
         view: &View,
     ) -> Effects {
         let ((from, to), still) = (clip.range, clip.still);
-        let goes_on =
-            !clip.has_slow_motion() || clip.focus == self.clip.focus || self.fault.is_some();
+        let goes_on = !clip.has_slow_motion() || clip.focus == self.clip.focus;
         (self.clip, self.progress) = (Shared::new(clip), LoopState::Found);
+        self.release_request();
         let is_resting =
-            !self.is_playing && self.seeks_at_rest == self.seeks && self.fault.is_none();
-        if self.is_held || !moves_cursor {
+            !self.is_playing && self.seeks_at_rest == self.seeks && self.followed.is_none();
+        if self.is_held || self.fault.is_some() || !moves_cursor {
             Effects::new()
         } else if self.is_looping(view) && !(goes_on && (from..to).contains(&self.cursor)) {
             self.seek(from, design)
@@ -230,10 +286,11 @@ impl Playback {
     fn seek(&mut self, at: f64, design: &Design) -> Effects {
         self.cursor = at.clamp(0.0, design.outline.duration);
         self.seeks += 1;
+        self.followed = None;
         effects![PanelMessage::FollowCursor]
     }
 
-    fn tick(&mut self, frame: Shared<Frame>, design: &Design, view: &View) -> Effects {
+    fn tick(&mut self, frame: Shared<Frame>, design: &Design, runs: &Runs, view: &View) -> Effects {
         if !self.is_playing {
             return Effects::new();
         }
@@ -245,12 +302,36 @@ impl Playback {
             return effects;
         }
         // After a seek beyond the loop, the run plays to its end.
-        let (from, to) = self.clip.range;
+        let (from, to) = (self.clip.range.0, self.loop_end(runs));
         if before < to && self.cursor >= to || has_ended {
             self.is_playing = from < to.min(self.end(design));
             effects.push(PlaybackMessage::Seek(from).into());
         }
         effects
+    }
+
+    /// After the reader's fault, the run plays through the recovery to its end, unless the followed operation outlasts the fault.
+    fn loop_end(&self, runs: &Runs) -> f64 {
+        let newest = runs
+            .summary()
+            .and_then(|summary| summary.faults.iter().max_by_key(|span| span.origin));
+        match self.fault.zip(newest) {
+            Some(((at, _), span)) if !self.clip.follows_until(span.to.max(at)) => f64::INFINITY,
+            _ => self.clip.range.1,
+        }
+    }
+
+    pub(crate) fn fault(&self) -> ReaderFault {
+        self.fault
+    }
+
+    pub(super) fn followed(&self) -> Option<Focus> {
+        self.followed
+    }
+
+    /// True from the reader's fault until the loop that shows its consequence is known.
+    pub(crate) fn awaits_consequence(&self) -> bool {
+        self.fault.is_some() && self.is_provisional()
     }
 
     /// The displayed time.
@@ -284,11 +365,11 @@ impl Playback {
 
     /// The request for a figure at the cursor. Explore follows a witness only in slow motion, which keeps its cached pictures valid.
     pub(crate) fn query(&self, figure: &str, view: &View) -> String {
-        if !view.is_simple() && !self.clip.has_slow_motion() {
+        if self.followed.is_some() || !view.is_simple() && !self.clip.has_slow_motion() {
             return Query {
                 id: figure,
                 is_playing: self.is_playing,
-                focus: None,
+                focus: self.followed,
             }
             .to_string();
         }

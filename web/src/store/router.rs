@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use netsplit_model::internal::drawing;
+use netsplit_model::internal::drawing::{self, Drawing};
 use netsplit_session::internal::{Curve, Update};
 use netsplit_session::session::{Intention, Response};
 
@@ -14,7 +14,7 @@ use super::message::{
     RaceMessage, RunsMessage, SlidersMessage, ViewMessage, WorkspaceMessage, effects,
 };
 use super::panel::PanelContext;
-use super::{Action, HistoryMode, State};
+use super::{Action, HistoryMode, Intervention, State};
 use crate::ui::shared::Shared;
 
 impl yew::Reducible for State {
@@ -112,6 +112,12 @@ impl State {
     fn messages_for(&self, action: Action) -> Effects {
         let queue = |change| effects![EditsMessage::Enqueue(change)];
         let revert = |change| effects![PlaybackMessage::ForgetFault, EditsMessage::Enqueue(change)];
+        let travel = |change| {
+            effects![
+                PlaybackMessage::RememberFault,
+                EditsMessage::Enqueue(change)
+            ]
+        };
         let amend = |intention| queue(PendingChange::Amend(intention, HistoryMode::Push));
         match action {
             Action::Open(source, mode) => {
@@ -136,12 +142,21 @@ impl State {
             Action::Approach(step) => effects![LessonMessage::Approach(step)],
             Action::Show(shown) => effects![LessonMessage::Show(shown)],
             Action::Explore(opens) => effects![ViewMessage::Explore(opens)],
-            Action::InjectFault(fault) => self.inject(fault),
+            Action::InjectFault(fault) => {
+                self.intervene(Intervention::fault(fault, self.playback.cursor()))
+            }
+            Action::Intervene(intervention) => self.intervene(intervention),
             Action::RemoveFault(index) => amend(Intention::Remove(index)),
             Action::Seed(seed) => queue(PendingChange::Seed(seed)),
             Action::Reset => revert(PendingChange::Reset),
-            Action::Undo => revert(PendingChange::Undo),
-            Action::Redo => queue(PendingChange::Redo),
+            // An embed returns to its author's settings, which need not be the lab's.
+            Action::ResetStep if self.view.is_embed() => revert(PendingChange::Amend(
+                Intention::Write(self.settings.step_start().text().to_owned()),
+                HistoryMode::Push,
+            )),
+            Action::ResetStep => effects![LessonMessage::Approach(self.settings.position().step)],
+            Action::Undo => travel(PendingChange::Undo),
+            Action::Redo => travel(PendingChange::Redo),
             Action::Received(response) => self.messages_for_response(*response),
             Action::Updated(update) => effects![update],
             Action::Curves(lab, curves) => effects![SlidersMessage::LabCurves(lab, curves)],
@@ -152,6 +167,11 @@ impl State {
             Action::Rerun => queue(PendingChange::Rerun),
             Action::Seek(at) => effects![PlaybackMessage::Scrub(at)],
             Action::Tick(frame) => effects![PlaybackMessage::Tick(frame)],
+            Action::StepMessage(forward) => self.step_message(forward),
+            Action::Play(false) if self.view.is_simple() => effects![
+                PlaybackMessage::Play(false),
+                PlaybackMessage::Follow(self.drawing().and_then(|drawing| drawing.focus))
+            ],
             Action::Play(plays) => effects![PlaybackMessage::Play(plays)],
             Action::Speed(speed) => effects![PlaybackMessage::Speed(speed)],
             Action::Select(selection) => effects![InspectorMessage::Select(selection)],
@@ -175,17 +195,36 @@ impl State {
         }
     }
 
-    /// The fault starts at the cursor, and the figure stays with the request that it shows.
-    fn inject(&self, fault: String) -> Effects {
-        let drawn = self
-            .figures
-            .current()
-            .and_then(|figure| drawing::of(figure).focus);
-        let change = PendingChange::Amend(
-            Intention::Intervene(fault, self.playback.cursor()),
-            HistoryMode::Push,
-        );
-        effects![PlaybackMessage::Fault(drawn), EditsMessage::Enqueue(change)]
+    fn drawing(&self) -> Option<&Drawing> {
+        self.figures.current().map(|figure| drawing::of(figure))
+    }
+
+    /// The figure stays with the request that it shows, unless that request is over before the fault.
+    fn intervene(&self, intervention: Intervention) -> Effects {
+        let Intervention {
+            edit,
+            cursor,
+            request,
+        } = intervention;
+        let is_affected = |drawing: &&Drawing| drawing.now < 1.0 || cursor < self.playback.cursor();
+        let drawn = request.or_else(|| self.drawing().filter(is_affected)?.focus);
+        effects![
+            PlaybackMessage::RememberFault,
+            PlaybackMessage::Fault(cursor, drawn),
+            EditsMessage::Enqueue(PendingChange::Amend(edit, HistoryMode::Push))
+        ]
+    }
+
+    fn step_message(&self, forward: bool) -> Effects {
+        let step = self.drawing().and_then(|drawing| {
+            let message = drawing.adjacent_message(self.playback.cursor(), forward)?;
+            Some(effects![
+                PlaybackMessage::Play(false),
+                PlaybackMessage::Seek(message.stop().as_secs()),
+                PlaybackMessage::Follow(message.request.or(drawing.focus))
+            ])
+        });
+        step.unwrap_or_default()
     }
 
     /// The run of a pending reference goes to the comparison, and is never drawn.

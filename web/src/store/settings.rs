@@ -152,7 +152,10 @@ impl Settings {
                 ComparisonMessage::Unpin
             ]);
         }
-        effects.push(LessonMessage::Refresh.into());
+        effects.extend(effects![
+            PlaybackMessage::RecallFault,
+            LessonMessage::Refresh
+        ]);
         effects
     }
 
@@ -255,6 +258,11 @@ impl Settings {
     /// The design that Reset returns to.
     pub(crate) fn original(&self) -> &Shared<Design> {
         &self.origin().original
+    }
+
+    /// The design with which the current step was entered.
+    pub(super) fn step_start(&self) -> &Design {
+        &self.history.step_start().design
     }
 
     /// Length of the run in seconds, as the scenario says.

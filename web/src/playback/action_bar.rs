@@ -1,0 +1,107 @@
+//! The row below the picture of the simple view: a hint at first, and message stepping, Undo and Reset after an action or a pause.
+
+use netsplit_model::internal::drawing::{self, Message};
+use yew::prelude::*;
+
+use crate::store::{Action, FaultList, Handle, State};
+use crate::ui::icon::Icon;
+
+const HINT: &str = "Click a server or message to break it.";
+
+/// `on_step` receives true for a step forward.
+pub(crate) fn draw(state: &Handle, on_step: &Callback<bool>) -> Html {
+    let (settings, playback) = (&state.settings, &state.playback);
+    let is_open = !playback.is_playing() || settings.can_undo() || playback.fault().is_some();
+    if !is_open || state.runs.summary().is_none() {
+        return html! { <div class="c-actions is-hint"><p>{ HINT }</p></div> };
+    }
+    let figure = state.stage().drawn_figure();
+    let step = |forward: bool, icon, name| {
+        let has_message = figure.as_ref().is_none_or(|figure| {
+            drawing::of(figure)
+                .adjacent_message(playback.cursor(), forward)
+                .is_some()
+        });
+        button(
+            icon,
+            name,
+            has_message.then(|| on_step.reform(move |_| forward)),
+        )
+    };
+    let send = |action: fn(&State) -> Action| {
+        let state = state.clone();
+        Callback::from(move |_| state.dispatch(action(&state)))
+    };
+    let [back, forward] = if figure.is_some() {
+        ["Previous message", "Next message"]
+    } else {
+        ["Previous event", "Next event"]
+    };
+    let (sentence, can_clear) = (sentence(state), !effective_faults(state).is_empty());
+    let can_reset = settings.can_undo() || settings.is_changed() && !state.view.is_embed();
+    html! {
+        <div class="c-actions" role="group" aria-label="Step and undo">
+            { step(false, Some(Icon::Previous), back) }
+            { step(true, Some(Icon::Next), forward) }
+            <p class={sentence.is_some().then_some("is-message")} aria-live="polite">{ sentence.as_deref().unwrap_or(HINT) }</p>
+            { button(Some(Icon::Undo), "Undo", settings.can_undo().then(|| send(|_| Action::Undo))) }
+            { button(None, "Reset", can_reset.then(|| send(|_| Action::ResetStep))) }
+            { button(None, "Clear faults", can_clear.then(|| send(clear_faults))) }
+        </div>
+    }
+}
+
+/// A button without a callback is disabled, but keeps the keyboard focus.
+fn button(icon: Option<Icon>, name: &'static str, onclick: Option<Callback<MouseEvent>>) -> Html {
+    html! {
+        <button type="button" aria-label={name} title={name} aria-disabled={onclick.is_none().then_some("true")} {onclick}>{ icon.map(Icon::draw).unwrap_or_default() }<span>{ name }</span></button>
+    }
+}
+
+/// Describes the message or event that the reader has stepped to.
+fn sentence(state: &State) -> Option<String> {
+    let cursor = state.playback.cursor();
+    match state.stage().drawn_figure() {
+        _ if state.playback.is_playing() => None,
+        Some(figure) => drawing::of(&figure)
+            .current_message(cursor)
+            .map(Message::sentence),
+        None => state
+            .playback
+            .event()
+            .filter(|(at, _)| (at - cursor).abs() < 1e-9)
+            .map(|(_, says)| says.clone()),
+    }
+}
+
+/// The indices of the faults that take effect in the run.
+fn effective_faults(state: &State) -> Vec<u32> {
+    let mut indices = Vec::new();
+    let summary = state
+        .runs
+        .summary()
+        .filter(|_| !state.settings.is_challenge() && !state.is_pending());
+    for span in summary.iter().flat_map(|summary| &summary.faults) {
+        if span.is_ever_active() && !indices.contains(&span.origin) {
+            indices.push(span.origin);
+        }
+    }
+    indices
+}
+
+/// Switches the faults off. They stay in the scenario, because controls and steps refer to them.
+fn clear_faults(state: &State) -> Action {
+    let list = FaultList::of(state.design());
+    let switch_off = |index: u32| {
+        (
+            format!("{}.enabled", list.path(index as usize)),
+            "false".to_owned(),
+        )
+    };
+    Action::Change(
+        effective_faults(state)
+            .into_iter()
+            .map(switch_off)
+            .collect(),
+    )
+}

@@ -1,0 +1,187 @@
+//! The choices of the fault menu that depend on the run: losing a message, crashing just before one, isolating a pair, and healing.
+
+use netsplit_base::time::Span;
+use netsplit_model::internal::drawing::{self, Delivery, Message};
+use netsplit_session::session::Intention;
+use serde_json::{Value, json};
+
+use super::fault_menu::Run;
+use crate::store::{FaultList, Intervention};
+
+/// The most buttons in a row.
+const MAX_BUTTONS: usize = 6;
+
+/// A line of the menu: buttons between two texts.
+#[derive(Default)]
+pub(super) struct Row {
+    pub lead: &'static str,
+    pub buttons: Vec<(String, Intervention)>,
+    pub note: String,
+}
+
+impl Row {
+    fn single(label: &str, intervention: Intervention, note: &str) -> Self {
+        Self {
+            lead: "",
+            buttons: vec![(label.to_owned(), intervention)],
+            note: note.to_owned(),
+        }
+    }
+}
+
+/// A fault that starts at `at`, with the cursor on a message in flight.
+fn on_message(message: &Message, fault: String, at: f64) -> Intervention {
+    Intervention {
+        edit: Intention::Intervene(fault, at),
+        cursor: message.stop().as_secs(),
+        request: message.request,
+    }
+}
+
+fn before_arrival(message: &Message, fault: &str) -> Intervention {
+    on_message(message, fault.to_owned(), message.stop().as_secs())
+}
+
+fn partition(from: &[&str], to: Option<&str>, duration: Option<&str>) -> Value {
+    let mut fault = json!({ "fault": "cut", "lasts": duration, "from": from });
+    if let Some(to) = to {
+        fault["to"] = json!([to]);
+    }
+    fault
+}
+
+/// `crash` is the fault that crashes the receiver, unless that is a client.
+pub(super) fn of_message(
+    run: &Run,
+    message: &Message,
+    crash: Option<&str>,
+    duration: Option<&str>,
+) -> Vec<Row> {
+    let [from, to] = message.ends.map(|process| run.process_name(process));
+    let (at, length) = message.loss();
+    let mut loss = partition(&[from], Some(to), Some(&length.to_string()));
+    loss["one_way"] = true.into();
+    let lose = |note| {
+        Row::single(
+            "Lose this message",
+            on_message(message, loss.to_string(), at.as_secs()),
+            note,
+        )
+    };
+    let mut rows = vec![match message.delivery {
+        Delivery::Datagram => lose("It never arrives."),
+        Delivery::Stream => lose("TCP resends it, so it is only delayed."),
+        Delivery::Replication => lose("The connection breaks and reopens."),
+        Delivery::Lost => Row {
+            lead: "This message does not arrive.",
+            ..Row::default()
+        },
+        Delivery::Untraced => Row::default(),
+    }];
+    let label = format!("Crash {}", message.labels[1]);
+    rows.extend(
+        crash.map(|crash| Row::single(&label, before_arrival(message, crash), "before it arrives")),
+    );
+    if from != to {
+        let fault = partition(&[from], Some(to), duration).to_string();
+        rows.push(Row::single(
+            "Partition",
+            before_arrival(message, &fault),
+            "cuts this link both ways",
+        ));
+    }
+    rows
+}
+
+/// Crashes a process before the first message of each kind that a sequence diagram sends it.
+pub(super) fn timed_crashes(run: &Run, part: &str, crash: &str) -> Option<Row> {
+    let mut row = Row {
+        lead: "Crash just before",
+        ..Row::default()
+    };
+    let arrows = &drawing::of(run.figure.as_ref()?).arrows;
+    for message in arrows.iter().filter_map(|arrow| arrow.message.as_ref()) {
+        let is_received =
+            run.process_name(message.ends[1]) == part && message.delivery != Delivery::Lost;
+        if is_received
+            && row.buttons.len() < MAX_BUTTONS
+            && row.buttons.iter().all(|(name, _)| *name != message.name)
+        {
+            row.buttons
+                .push((message.name.clone(), before_arrival(message, crash)));
+        }
+    }
+    (!row.buttons.is_empty()).then_some(row)
+}
+
+/// Cuts a replica and one of its peers off from everything else. The two still reach each other.
+pub(super) fn pairs(run: &Run, part: &str, duration: Option<&str>) -> Option<Row> {
+    let topology = &run.summary.topology;
+    let mut row = Row {
+        lead: "Isolate together with",
+        ..Row::default()
+    };
+    for link in &topology.links {
+        let peer = &topology.processes[link.to as usize];
+        let is_peer = topology.routes[link.route as usize].is_between_peers()
+            && run.process_name(link.from) == part
+            && peer.name != part;
+        if is_peer
+            && row.buttons.len() < MAX_BUTTONS
+            && row.buttons.iter().all(|(label, _)| *label != peer.label)
+        {
+            let fault = partition(&[part, &peer.name], None, duration).to_string();
+            row.buttons
+                .push((peer.label.clone(), Intervention::fault(fault, run.cursor)));
+        }
+    }
+    (row.buttons.len() > 2).then_some(row)
+}
+
+/// Ends each active fault of a part, and all network partitions at once. Faults do not undo each other, so a new one could not.
+pub(super) fn recoveries(run: &Run, part: &str) -> Vec<Row> {
+    let list = FaultList::of(&run.design);
+    let is_up = run.status(part) == Some("up") || part.contains("->");
+    let end = |settings| Intervention {
+        edit: Intention::Change(settings),
+        cursor: run.cursor,
+        request: None,
+    };
+    let (mut rows, mut partitions) = (Vec::new(), Vec::new());
+    let now = Span::from_secs(run.cursor).as_secs();
+    for span in run
+        .summary
+        .faults
+        .iter()
+        .filter(|span| (span.from..span.to).contains(&now))
+    {
+        let index = span.origin as usize;
+        let setting = (
+            format!("{}.lasts", list.path(index)),
+            Span::from_secs(now - span.from).to_string(),
+        );
+        let verb = match list.kind_if_targeting(index, part) {
+            _ if list.is_partition(index) => {
+                partitions.push(setting);
+                continue;
+            }
+            Some("crash") if !is_up => "Restart",
+            Some("pause") if !is_up => "Resume",
+            Some("latency" | "loss") => "Repair",
+            _ => continue,
+        };
+        rows.push(Row::single(
+            verb,
+            end(vec![setting]),
+            &format!("ends \u{201c}{}\u{201d}", span.label),
+        ));
+    }
+    if !partitions.is_empty() {
+        rows.push(Row::single(
+            "Heal",
+            end(partitions),
+            "ends every network partition",
+        ));
+    }
+    rows
+}
