@@ -31,6 +31,7 @@ macro_rules! revisions {
 /// One line for each file, such as `"start" @ 1,` for `start.e1.json`.
 const REVISIONS: &[Revision] = revisions![
     "layered-architecture" @ 1,
+    "quorum" @ 4,
     "rolling-deployment" @ 1,
 ];
 
