@@ -83,7 +83,11 @@ fn validators(root: &Value, schema: &Value) -> Vec<Validator> {
 fn the_fragments_fit_the_schema() {
     let schema = scenario::schema();
     let validators = validators(&schema, &schema);
-    let fits = |fragment: &Value| validators.iter().any(|one| one.is_valid(fragment));
+    let fits = |fragment: &Value| {
+        validators
+            .iter()
+            .any(|validator| validator.is_valid(fragment))
+    };
     let mut checked = 0;
     for page in pages() {
         let blocks = page.blocks.iter().filter(|block| block.0 == "jsonc");

@@ -65,7 +65,7 @@ pub(super) static MUTANTS: &[Mutant] = &[
         file: "machines/src/replication/multi_leader/versions.rs",
         from: "self.writes.pop_first()",
         to: "{
-            let other = self.writes.iter().find(|(_, one)| one.dot != write.dot);
+            let other = self.writes.iter().find(|(_, sibling)| sibling.dot != write.dot);
             let other = other.map(|(place, _)| *place);
             other.and_then(|place| self.writes.remove_entry(&place))
         }",
