@@ -321,6 +321,12 @@ const LESSONS: &[(&str, &str, &str, &str)] = &[
         "phantoms_passing",
         "rejected by Payment",
     ),
+    (
+        "two-phase-commit",
+        "down=4s",
+        "availability of payment",
+        "in-doubt transaction holds",
+    ),
     ("retry-jitter", "jitter=equal", "availability", "itter"),
     ("hedged-requests", "after=6ms", "p90", "hedge budget"),
     (

@@ -168,6 +168,8 @@ pub enum Delay {
     Preempted,
     /// Waiting for a lock.
     Lock,
+    /// Waiting for a lock that an in-doubt transaction holds.
+    InDoubtLock,
     /// Waiting until the lease of a lock's holder expires.
     LeaseExpiry,
     /// Waiting until a leader ships its log to a follower.

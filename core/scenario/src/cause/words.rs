@@ -62,6 +62,7 @@ pub fn activity(delay: Delay) -> String {
         }
         Delay::Preempted => "on ballots that rival proposers of @ preempt",
         Delay::Lock => "waiting for a lock at @",
+        Delay::InDoubtLock => "waiting for a lock at @ that an in-doubt transaction holds",
         Delay::FollowerLag => "waiting for a lagging follower of @ to catch up",
         Delay::ProjectionLag => "waiting for @ to apply the latest event",
         Delay::Timer => "waiting for a timer of @ to expire",

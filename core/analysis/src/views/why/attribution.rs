@@ -280,11 +280,10 @@ impl TracedRun<'_> {
                         .last();
                     let cause = failed.map(|call| self.root_of_call(request, journey, call).cause);
                     return cause.or_else(|| {
-                        self.decision(
-                            request,
-                            seen,
-                            awaited.or_else(|| self.missing_vote(progress, seen)),
-                        )
+                        let awaited = awaited
+                            .map(|route| vec![route])
+                            .or_else(|| self.missing_votes(progress, seen));
+                        self.decision(request, seen, &awaited.unwrap_or_default())
                     });
                 }
                 _ => {}
@@ -293,8 +292,8 @@ impl TracedRun<'_> {
         None
     }
 
-    /// The route to the first participant that had not voted when its coordinator decided.
-    fn missing_vote(&self, progress: &[&Observation], decided: &Observation) -> Option<u16> {
+    /// The routes to the participants that had not voted when their coordinator decided.
+    fn missing_votes(&self, progress: &[&Observation], decided: &Observation) -> Option<Vec<u16>> {
         let node = usize::from(self.plan.shape.processes[decided.process as usize].node);
         let coordinator: &CoordinatorSettings = self.plan.settings[0].nodes[node].machine_as()?;
         let mut routes: Vec<_> = coordinator
@@ -315,10 +314,10 @@ impl TracedRun<'_> {
                 _ => {}
             }
         }
-        routes.into_iter().flatten().next()
+        Some(routes.into_iter().flatten().collect())
     }
 
-    /// True if another request for the same key was in doubt at the callee of a route throughout a time range.
+    /// True if other requests for the same key were in doubt at the callee of a route for most of a time range.
     fn is_locked(&self, request: u32, route: u16, from: Instant, to: Instant) -> bool {
         let (shape, key) = (&self.plan.shape, |request: u32| {
             self.recording
@@ -326,20 +325,47 @@ impl TracedRun<'_> {
                 .get(request as usize)
                 .map(|operation| operation.key)
         });
-        self.index
-            .doubts
-            .iter()
-            .any(|(&(holder, process), &(since, until))| {
-                since <= from
-                    && to <= until
-                    && key(holder) == key(request)
-                    && shape.processes[process as usize].node == shape.routes[usize::from(route)].to
-            })
+        let holders = self.index.doubts.iter().filter(|&(&(holder, process), _)| {
+            holder != request
+                && key(holder) == key(request)
+                && shape.processes[process as usize].node == shape.routes[usize::from(route)].to
+        });
+        let held: u64 = holders
+            .map(|(_, &(since, until))| until.min(to).since(since.max(from)).0)
+            .sum();
+        2 * held > (to - from).0
     }
 
-    /// The message or timer that triggered a decision to roll back. `awaited` is the route of the current step, if it is known.
-    fn decision(&self, request: u32, decided: &Observation, awaited: Option<u16>) -> Option<Cause> {
-        let (shape, circumstances) = (&self.plan.shape, &self.circumstances);
+    /// The reason why a coordinator heard nothing on the awaited routes in a time range.
+    fn silence(
+        &self,
+        request: u32,
+        coordinator: u32,
+        awaited: &[u16],
+        [from, to]: [Instant; 2],
+    ) -> (Delay, Place) {
+        let circumstances = &self.circumstances;
+        let obstacle = |at| match awaited {
+            [] => circumstances.obstacle(coordinator, None, at),
+            routes => routes
+                .iter()
+                .find_map(|route| circumstances.unreachable(*route, coordinator, at)),
+        };
+        obstacle(from).or_else(|| obstacle(to)).unwrap_or_else(|| {
+            let locked = awaited
+                .iter()
+                .find(|route| self.is_locked(request, **route, from, to));
+            match (locked, awaited.first()) {
+                (Some(route), _) => (Delay::InDoubtLock, Place::Call(*route)),
+                (None, Some(route)) => (Delay::Unknown, Place::Call(*route)),
+                (None, None) => (Delay::Timer, Place::Process(coordinator)),
+            }
+        })
+    }
+
+    /// The message or timer that triggered a decision to roll back. `awaited` has the routes of the missing replies, if they are known.
+    fn decision(&self, request: u32, decided: &Observation, awaited: &[u16]) -> Option<Cause> {
+        let shape = &self.plan.shape;
         for activity in self.lineage.chain(decided.process, decided.at) {
             match activity.trigger {
                 Trigger::Message(link) => {
@@ -349,26 +375,12 @@ impl TracedRun<'_> {
                     }
                 }
                 Trigger::Timer => {
-                    let obstacle = |at| match awaited {
-                        Some(route) => circumstances.unreachable(route, decided.process, at),
-                        None => circumstances.obstacle(decided.process, None, at),
-                    };
-                    let silent =
-                        awaited.map_or((Delay::Timer, Place::Process(decided.process)), |route| {
-                            let is_locked =
-                                self.is_locked(request, route, activity.from, activity.to);
-                            (
-                                if is_locked {
-                                    Delay::Lock
-                                } else {
-                                    Delay::Unknown
-                                },
-                                Place::Call(route),
-                            )
-                        });
-                    let (delay, place) = obstacle(activity.from)
-                        .or_else(|| obstacle(activity.to))
-                        .unwrap_or(silent);
+                    let (delay, place) = self.silence(
+                        request,
+                        decided.process,
+                        awaited,
+                        [activity.from, activity.to],
+                    );
                     return Some(Cause {
                         mechanism: Mechanism::TimedOut(delay),
                         place,

@@ -23,6 +23,7 @@ pub(super) fn category(delay: Delay) -> Spent {
         | Delay::Leaderless(_)
         | Delay::Preempted
         | Delay::Lock
+        | Delay::InDoubtLock
         | Delay::LeaseExpiry
         | Delay::FollowerLag
         | Delay::ProjectionLag

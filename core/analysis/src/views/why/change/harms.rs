@@ -3,7 +3,7 @@
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_model::internal::cause::{Delay, Harm, Mechanism};
 
-use super::super::{Place, words};
+use super::super::words;
 use super::profile::Profile;
 use super::saturation::with_reason;
 use super::tally::{Growth, Tally};
@@ -35,12 +35,6 @@ pub(super) fn clause(
 ) -> Option<Clause> {
     let growth = main_growth(&pair.good.tally(harm, kind), &pair.bad.tally(harm, kind))?;
     let mut text = describe(pair, (harm, kind), &growth, may_vanish)?;
-    // Only a participant's lock is placed on the call to it.
-    if let (Mechanism::TimedOut(Delay::Lock), Place::Call(_)) =
-        (growth.cause.mechanism, growth.cause.place)
-    {
-        text += " that an in-doubt transaction holds";
-    }
     if (harm, kind) == (Harm::Failures, None) && super::mix::shifts_failures(pair) {
         text = format!(
             "the request types that fail most make up a {} share of requests, so {text}",
