@@ -327,6 +327,30 @@ const LESSONS: &[(&str, &str, &str, &str)] = &[
         "availability of payment",
         "in-doubt transaction holds",
     ),
+    (
+        "retry-rules",
+        "global.latency=51ms",
+        "duplicates",
+        "network uses up",
+    ),
+    (
+        "cache-stampede",
+        "jitter=56%",
+        "mean",
+        "calls reach Database",
+    ),
+    (
+        "retry-jitter",
+        "jitter=additive",
+        "availability",
+        "fail when their attempts",
+    ),
+    (
+        "two-is-not-enough",
+        "replicas=3",
+        "availability",
+        "a replica of Database",
+    ),
     ("retry-jitter", "jitter=equal", "availability", "itter"),
     ("hedged-requests", "after=6ms", "p90", "hedge budget"),
     (

@@ -187,6 +187,37 @@ pub fn predicate(harm: Harm, mechanism: Mechanism) -> Option<String> {
     Some(phrase.to_owned())
 }
 
+/// The clause for a harm that is a duration. `longer` compares it with another run; `now` is given if one of the runs lacks it.
+pub fn duration(
+    harm: Harm,
+    mechanism: Mechanism,
+    longer: &str,
+    now: Option<&str>,
+) -> Option<String> {
+    Some(match (harm, mechanism, now) {
+        (Harm::Leaderless, Mechanism::Spent(Delay::Leaderless(reason)), _) => format!(
+            "the replicas of @ spend {longer} without a leader {}",
+            vacancy(reason)
+        ),
+        (Harm::InDoubt | Harm::SagaDuration, Mechanism::Spent(delay), _) => {
+            format!("{} spend {longer} {}", victims(harm).0, activity(delay))
+        }
+        (Harm::LockWait, Mechanism::Spent(Delay::Lock), _) => {
+            format!("requests spend {longer} queued behind other holders of the same lock at @")
+        }
+        (Harm::LockWait, Mechanism::Spent(delay), _) => {
+            format!("requests for a lock spend {longer} {}", activity(delay))
+        }
+        (Harm::SplitMajorities, _, Some(now)) => {
+            format!("a membership change {now} lets @ form two disjoint majorities")
+        }
+        (Harm::SplitMajorities, _, None) => {
+            format!("a membership change leaves @ with two disjoint majorities for {longer}")
+        }
+        _ => return None,
+    })
+}
+
 /// The phrase for a mechanism that has no wording specific to the harm.
 #[rustfmt::skip]
 fn general(mechanism: Mechanism) -> String {

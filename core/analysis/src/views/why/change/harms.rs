@@ -33,7 +33,8 @@ pub(super) fn clause(
     kind: Option<&str>,
     may_vanish: bool,
 ) -> Option<Clause> {
-    let growth = main_growth(&pair.good.tally(harm, kind), &pair.bad.tally(harm, kind))?;
+    let growth = main_growth(&pair.good.tally(harm, kind), &pair.bad.tally(harm, kind))?
+        .with_retries(&pair.bad.retries, &pair.bad.plan.shape);
     let mut text = describe(pair, (harm, kind), &growth, may_vanish)?;
     if (harm, kind) == (Harm::Failures, None) && super::mix::shifts_failures(pair) {
         text = format!(
@@ -47,19 +48,27 @@ pub(super) fn clause(
     })
 }
 
-/// The victims of the main cause of a harm in one run, as in "reads that return stale data".
-pub(super) fn culprits(run: &Profile, harm: Harm) -> Option<Clause> {
-    let main = main_growth(&Tally::default(), &run.tally(harm, None))?;
+/// The main cause of a harm in one run. `link` joins its victims to their fate, as "that " does in "reads that return stale data".
+pub(super) fn main_part(
+    run: &Profile,
+    harm: Harm,
+    kind: Option<&str>,
+    link: &str,
+) -> Option<Clause> {
+    let main = run
+        .tally(harm, kind)
+        .growth_since(&Tally::default())?
+        .with_retries(&run.retries, &run.plan.shape);
     let ((victims, consequence), predicate) = (
         words::victims(harm),
         words::predicate(harm, main.cause.mechanism)?,
     );
     Some(Clause {
         text: main.locate(
-            &format!("{victims} that {consequence}{predicate}"),
+            &format!("{victims} {link}{consequence}{predicate}"),
             &run.plan.shape,
         ),
-        cause: Some((main.cause, run.witnesses(harm, None, main.cause))),
+        cause: Some((main.cause, run.witnesses(harm, kind, main.cause))),
     })
 }
 
@@ -70,29 +79,16 @@ fn describe(
     may_vanish: bool,
 ) -> Option<String> {
     let ((victims, consequence), shape) = (words::victims(harm), &pair.bad.plan.shape);
-    let longer = pair.pick("longer", "less time");
+    let is_absolute = may_vanish && is_absent(pair.good, (harm, kind), growth);
+    let (now, more) = (pair.pick("now", "no longer"), pair.pick("more", "fewer"));
+    let timed = words::duration(
+        harm,
+        growth.cause.mechanism,
+        pair.pick("longer", "less time"),
+        is_absolute.then_some(now),
+    );
     let phrase = match (harm, growth.cause.mechanism) {
-        (Harm::Leaderless, Mechanism::Spent(Delay::Leaderless(reason))) => format!(
-            "the replicas of @ spend {longer} without a leader {}",
-            words::vacancy(reason)
-        ),
-        (Harm::InDoubt | Harm::SagaDuration, Mechanism::Spent(delay)) => {
-            format!("{victims} spend {longer} {}", words::activity(delay))
-        }
-        (Harm::LockWait, Mechanism::Spent(Delay::Lock)) => {
-            format!("requests spend {longer} queued behind other holders of the same lock at @")
-        }
-        (Harm::LockWait, Mechanism::Spent(delay)) => format!(
-            "requests for a lock spend {longer} {}",
-            words::activity(delay)
-        ),
-        (Harm::SplitMajorities, _) if may_vanish && growth.low == 0.0 => format!(
-            "a membership change {} lets @ form two disjoint majorities",
-            pair.pick("now", "no longer")
-        ),
-        (Harm::SplitMajorities, _) => {
-            format!("a membership change leaves @ with two disjoint majorities for {longer}")
-        }
+        _ if timed.is_some() => timed?,
         (Harm::Backlog, mechanism) => {
             let (_, route) = pair
                 .bad
@@ -102,24 +98,28 @@ fn describe(
                 .find(|(part, _)| part.cause == growth.cause)?;
             let subscriber = words::locate("@", *route, false, shape);
             let predicate = growth.locate(&words::predicate(harm, mechanism)?, shape);
-            return Some(format!(
-                "{} events for {subscriber} {predicate}",
-                pair.pick("more", "fewer")
-            ));
+            return Some(format!("{more} events for {subscriber} {predicate}"));
         }
         (_, mechanism) => {
             let predicate = words::predicate(harm, mechanism)?;
             let victims = kind.map_or(victims.to_owned(), |kind| {
                 format!("\u{201c}{kind}\u{201d} {victims}")
             });
-            let is_absolute = may_vanish && growth.low == 0.0 && !pair.good.sampled.contains(&harm);
-            let (now, more) = (pair.pick("now", "no longer"), pair.pick("more", "fewer"));
             if let Some(remedy) = remedy(pair, growth).filter(|_| harm == Harm::Failures) {
                 let phrase = format!(
                     "{more} {victims} {remedy} after attempts {predicate}",
                     more = pair.pick("fewer", "more")
                 );
                 return Some(growth.locate(&phrase, shape));
+            } else if is_absolute
+                && harm == Harm::Failures
+                && pair
+                    .good
+                    .retries
+                    .iter()
+                    .any(|retry| retry.cause == growth.cause)
+            {
+                format!("{victims} {now} fail when their attempts {predicate}")
             } else if is_absolute {
                 format!("{victims} {now} {consequence}{predicate}")
             } else {
@@ -128,6 +128,23 @@ fn describe(
         }
     };
     Some(with_reason(pair, growth, &phrase))
+}
+
+/// True if a run has no occurrence of a cause. A sample of its harm cannot show that, but its totals may.
+fn is_absent(run: &Profile, (harm, kind): (Harm, Option<&str>), growth: &Growth) -> bool {
+    let is_never_seen = matches!(growth.cause.mechanism, Mechanism::Failed(outcome) if failed_attempts(run, &growth.name, outcome) == 0);
+    let is_spared =
+        |kind| harm == Harm::Failures && run.value(&format!("availability of {kind}")) == Some(1.0);
+    growth.low == 0.0
+        && (!run.sampled.contains(&harm) || is_never_seen || kind.is_some_and(is_spared))
+}
+
+/// The attempts with this outcome on a route, or on all routes to a node.
+fn failed_attempts(run: &Profile, name: &str, outcome: Outcome) -> u64 {
+    let routes = run.routes_to(name).into_iter();
+    routes
+        .filter_map(|route| run.summary.routes[route].outcomes.get(outcome as usize))
+        .sum()
 }
 
 /// The clause for retry amplification.
@@ -171,12 +188,7 @@ fn remedy(pair: Pair<'_>, growth: &Growth) -> Option<&'static str> {
         Mechanism::TimedOut(_) => Outcome::Timeout,
         _ => return None,
     };
-    let failed = |run: &Profile| -> u64 {
-        let routes = run.routes_to(&growth.name).into_iter();
-        routes
-            .filter_map(|route| run.summary.routes[route].outcomes.get(outcome as usize))
-            .sum()
-    };
+    let failed = |run: &Profile| failed_attempts(run, &growth.name, outcome);
     let recovered = |run: &Profile| -> Vec<bool> {
         let routes = run.routes_to(&growth.name);
         let recoveries = run

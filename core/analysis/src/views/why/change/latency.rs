@@ -7,7 +7,7 @@ use super::super::words;
 use super::harms::main_growth;
 use super::profile::{Profile, Trace};
 use super::saturation::with_reason;
-use super::tally::Tally;
+use super::tally::{Growth, Tally};
 use super::{Clause, Pair};
 
 /// The number of traces around a percentile that are averaged.
@@ -18,6 +18,9 @@ const MIN_FACTOR: f64 = 1.08;
 
 /// No route is named if all routes together grow by this many times as much.
 const SPREAD: f64 = 1.6;
+
+/// The smallest factor of the mean transit time that explains timeouts.
+const SLOWER_NETWORK: f64 = 2.0;
 
 /// The requests that a latency metric describes.
 #[derive(Clone, Copy)]
@@ -155,14 +158,58 @@ pub(super) fn clause(pair: Pair<'_>, band: Band<'_>, id: &str) -> Option<Clause>
         }
         _ => activity,
     };
+    let reach =
+        (delay == Delay::Work && band.statistic == "mean" && is_reached_more(pair, &growth))
+            .then(|| pair.pick("more calls reach @, so ", "fewer calls reach @, so "));
     let phrase = format!(
-        "{} spend {} {activity}",
+        "{}{} spend {} {activity}",
+        reach.unwrap_or_default(),
         band.victims(&[good, bad]),
         pair.pick("longer", "less time")
     );
     Some(Clause {
         text: with_reason(pair, &growth, &phrase),
         cause: Some((growth.cause, witnesses(&slow, growth.cause))),
+    })
+}
+
+/// True if the number of calls per request, more than their length, explains the growth of the time at a node.
+fn is_reached_more(pair: Pair<'_>, growth: &Growth) -> bool {
+    let [few, many] = [pair.good, pair.bad].map(|run| {
+        let calls: f64 = run
+            .routes_to(&growth.name)
+            .iter()
+            .map(|route| run.rates[*route].1)
+            .sum();
+        calls / run.value("offered").unwrap_or(f64::NAN)
+    });
+    many / few > (growth.high / growth.low).sqrt().max(MIN_FACTOR)
+}
+
+/// The reason for timeouts during processing that takes as long as before: the network has used up the rest of the time.
+pub(super) fn slower_transit(pair: Pair<'_>, growth: &Growth) -> Option<String> {
+    let factor = |delay: Delay| {
+        let [short, long] = [pair.good, pair.bad].map(|run| {
+            let traces = run.traces.iter().filter(|trace| trace.is_uniform);
+            let segments = traces
+                .flat_map(|trace| &trace.segments)
+                .filter(|segment| segment.delay == delay);
+            let (total, count) = segments.fold((0.0, 0.0), |(total, count), segment| {
+                (total + segment.time.as_secs(), count + 1.0)
+            });
+            total / count
+        });
+        long / short
+    };
+    let applies = pair.is_single
+        && growth.cause.mechanism == Mechanism::TimedOut(Delay::Work)
+        && factor(Delay::Network) > SLOWER_NETWORK
+        && factor(Delay::Work) < MIN_FACTOR;
+    applies.then(|| {
+        format!(
+            "the network uses up {} of the timeout",
+            pair.pick("more", "less")
+        )
     })
 }
 

@@ -19,11 +19,11 @@ use super::super::attribution::awaited;
 use super::super::critical::{Segment, TracedRun};
 use super::super::groups::stratified;
 use super::super::{Place, words};
+use super::Attribution;
 use super::evidence::split;
 use super::latency::{self, Band};
 use super::mix::Latency;
 use super::tally::Tally;
-use super::{Attribution, Clause};
 use crate::experiment::again;
 
 /// The numbers of traced requests: of all, of the slowest 2 %, and of the slowest 2 % of successes.
@@ -368,9 +368,11 @@ impl Profile {
         let (base, kind) = split(id);
         let clause = match Band::of(base, kind) {
             Some(band) => latency::main_component(self, band, id)?,
-            None => self.main_part(
+            None => super::harms::main_part(
+                self,
                 Harm::of(base).or_else(|| self.violations.get(id).copied())?,
                 kind,
+                "",
             )?,
         };
         let (cause, witnesses) = clause.cause?;
@@ -383,21 +385,6 @@ impl Profile {
             },
             clause.text,
         ))
-    }
-
-    fn main_part(&self, harm: Harm, kind: Option<&str>) -> Option<Clause> {
-        let main = self.tally(harm, kind).growth_since(&Tally::default())?;
-        let ((victims, consequence), predicate) = (
-            words::victims(harm),
-            words::predicate(harm, main.cause.mechanism)?,
-        );
-        Some(Clause {
-            text: main.locate(
-                &format!("{victims} {consequence}{predicate}"),
-                &self.plan.shape,
-            ),
-            cause: Some((main.cause, self.witnesses(harm, kind, main.cause))),
-        })
     }
 
     /// The main cause of a harm other than latency, with the time of its first witness.

@@ -15,6 +15,9 @@ const MIN_FACTORS: [f64; 3] = [1.2, 1.08, 1.08];
 /// The smallest factor of the peak attempt rate that counts as a cause.
 const BURST: f64 = 1.5;
 
+/// If the peak attempt rate exceeds the mean by this factor, the mean says nothing about a queue.
+const SPIKE: f64 = 10.0;
+
 /// Completes a clause about a cause. If that is a queue, the factor of its utilisation that has changed most comes first.
 pub(super) fn with_reason(pair: Pair<'_>, growth: &Growth, phrase: &str) -> String {
     let is_queue = matches!(
@@ -27,7 +30,10 @@ pub(super) fn with_reason(pair: Pair<'_>, growth: &Growth, phrase: &str) -> Stri
     let clause = growth.locate(phrase, &pair.bad.plan.shape);
     let saturation =
         || is_queue.then(|| queue_limit(pair, growth).or_else(|| reason(pair, growth)))?;
-    match super::policies::reason(pair, growth).or_else(saturation) {
+    match super::policies::reason(pair, growth)
+        .or_else(saturation)
+        .or_else(|| super::latency::slower_transit(pair, growth))
+    {
         Some(reason) => format!("{reason}, so {clause}"),
         None => clause,
     }
@@ -106,8 +112,13 @@ fn reason(pair: Pair<'_>, queue: &Growth) -> Option<String> {
     let largest = causes.max_by(|left, right| factors[*left].total_cmp(&factors[*right]));
     // Contention lengthens each request when there are too few replicas, so their number comes first.
     let is_capacity = pair.is_single && largest == Some(0) && threads > MIN_FACTORS[2];
+    let bursts = format!(
+        "attempts reach @ in {} bursts",
+        pair.pick("larger", "smaller")
+    );
     let phrase = match if is_capacity { Some(2) } else { largest } {
         Some(0) => return thread_holder_clause(pair, queue, &long.growth_since(short)?),
+        Some(1) if peak(bad) > SPIKE * all_high && peak(bad) > peak(good) => bursts,
         Some(1) => {
             let (rate, _) = Unit::PerSecond.parts(pair.pick(first_high, first_low));
             format!(
@@ -120,10 +131,7 @@ fn reason(pair: Pair<'_>, queue: &Growth) -> Option<String> {
         None if all_high / all_low > factors[1] * MIN_FACTORS[1] => {
             format!("retries add {} load to @", pair.pick("more", "less"))
         }
-        None if peak(bad) > peak(good) * BURST => format!(
-            "attempts reach @ in {} bursts",
-            pair.pick("larger", "smaller")
-        ),
+        None if peak(bad) > peak(good) * BURST => bursts,
         None => return None,
     };
     Some(queue.locate(&phrase, shape))

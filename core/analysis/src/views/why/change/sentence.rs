@@ -364,7 +364,8 @@ fn violation(pair: Pair<'_>, effect: &Effect<'_>, may_vanish: bool) -> Option<Cl
     }
     // The harm is as large in both runs, and violates the verdict in only one.
     let link = pair.pick(", because of", ": it is no longer violated by");
-    let culprits = harms::culprits(pair.bad, harm).filter(|_| harm != Harm::PartialRequests)?;
+    let culprits = harms::main_part(pair.bad, harm, None, "that ")
+        .filter(|_| harm != Harm::PartialRequests)?;
     Some(culprits.rephrase(|text| format!("{statement}{link} {text}")))
 }
 
@@ -404,7 +405,10 @@ fn cause(study: &ChangeStudy, effect: &Effect<'_>) -> Result<Option<Clause>, Nee
         return Ok(clause);
     }
     let [before, after] = effect.shown.map(|value| metric.unit.print(value));
-    let name = Band::of(base, kind).map_or(&*metric.name, |band| band.statistic);
+    let name = Band::of(base, kind).map_or(&*metric.name, |band| match band.statistic {
+        "mean" => "mean response time",
+        percentile => percentile,
+    });
     Ok(clause.map(|clause| {
         clause.rephrase(|text| format!("{text} ({name}: {before} \u{2192} {after})"))
     }))

@@ -26,6 +26,17 @@ pub(super) struct Growth {
 }
 
 impl Growth {
+    /// Stops naming a single replica if earlier attempts met the same fate at its peers: it is then only the last one tried.
+    pub(super) fn with_retries(mut self, retries: &[Part], shape: &Shape) -> Self {
+        let Cause { mechanism, place } = self.cause;
+        self.is_exact &= !retries.iter().any(|Part { cause, .. }| {
+            cause.mechanism == mechanism
+                && cause.place != place
+                && cause.place.of_node(shape) == place.of_node(shape)
+        });
+        self
+    }
+
     pub(super) fn locate(&self, phrase: &str, shape: &Shape) -> String {
         words::locate(phrase, self.cause.place, self.is_exact, shape)
     }
