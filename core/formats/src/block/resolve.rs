@@ -1,13 +1,14 @@
 //! Applies a block to its scenario. Every issue gets the path of the block's key that caused it.
 
-use netsplit_base::internal::{COMPARISON_SIGNS, NameSource};
+use netsplit_base::internal::{COMPARISON_SIGNS, NameSource, names_verdict};
 use netsplit_base::params::{Field, Issues, Path, unknown};
 use netsplit_base::time::Span;
 use netsplit_engine::plan::check_type;
+use netsplit_model::internal::cause::Harm;
 use netsplit_model::internal::path_control;
 use netsplit_model::link::{DEFAULT_SEED, Link};
 use netsplit_model::scenario::{Document, Scenario, Shown, Try, change, global_controls, located};
-use netsplit_model::{figures, runner};
+use netsplit_model::{evaluation, figures, runner};
 use serde_json::Value;
 
 use super::keys::{self, Keys, Step};
@@ -111,7 +112,12 @@ fn expected_metric(cases: &[Case], any: bool) -> Option<&str> {
         .chain(expectations.filter(|_| any))
         .filter_map(|bound| bound.split(COMPARISON_SIGNS).next())
         .map(str::trim);
-    ids.find(|id| catalogue.unit_of(id).is_some())
+    ids.find_map(
+        |id| match evaluation::verdicts().find(|verdict| names_verdict(id, verdict.id)) {
+            Some(verdict) => Harm::metric_of_verdict(verdict.id),
+            None => catalogue.unit_of(id).map(|_| id),
+        },
+    )
 }
 
 /// The scenario before the block's settings.

@@ -146,3 +146,17 @@ expect: [availability >= 99%, not p50 < 1us]",
     );
     assert_eq!(block.link.document.scenario().unwrap().story.tiles, ["p50"]);
 }
+
+#[test]
+fn a_design_opens_on_the_violations_of_an_expected_verdict() {
+    let block = resolve(
+        "v: 1
+nodes: { users: { kind: client }, db: { kind: store, replication: { mode: quorum } } }
+workload: { users: { loop: open, to: db, rate: 10/s } }
+expect: [not linearizable]",
+    );
+    assert_eq!(
+        block.link.document.scenario().unwrap().story.tiles,
+        ["stale_reads"]
+    );
+}

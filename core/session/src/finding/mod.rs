@@ -190,6 +190,7 @@ impl Finder {
                 .collect();
         }
         self.study.focus.clone_from(&metrics);
+        self.study.topics = subjects::of_step(&question.design.outline, question.brief.step);
         let change = if question.is_comparison {
             self.study.advance(events, recorded)?
         } else {

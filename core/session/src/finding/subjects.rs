@@ -2,6 +2,7 @@
 
 use netsplit_base::sort;
 use netsplit_base::summary::{Better, Holds, Summary};
+use netsplit_model::internal::cause::Harm;
 use netsplit_model::scenario::Shown;
 
 use crate::session::Outline;
@@ -32,7 +33,11 @@ pub(super) fn slos(summary: &Summary) -> Vec<Check<'_>> {
 pub fn opening_metrics(outline: &Outline, step: Option<u32>, summary: &Summary) -> Vec<String> {
     let mut preferred = of_step(outline, step);
     preferred.extend_from_slice(&outline.tiles);
-    preferred.extend(slos(summary).iter().map(|slo| slo.subject().to_owned()));
+    preferred.extend(slos(summary).iter().map(|slo| {
+        Harm::metric_of_verdict(slo.subject())
+            .unwrap_or(slo.subject())
+            .to_owned()
+    }));
     preferred
 }
 

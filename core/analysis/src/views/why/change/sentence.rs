@@ -63,7 +63,7 @@ fn describe(study: &ChangeStudy, effects: &[Effect<'_>], seeds: usize) -> Result
             &by_chance.unwrap_or_else(|| unconfirmed(effects, seeds)),
         ));
     }
-    let index = leading(study, &confirmed)?;
+    let index = asked_side(study, &confirmed, leading(study, &confirmed)?);
     confirmed[..=index].rotate_right(1);
     let (lead, mut causes) = (confirmed[0], Vec::new());
     let (settings, credit) = responsible(study, lead)?;
@@ -114,6 +114,16 @@ fn unconfirmed(effects: &[Effect<'_>], seeds: usize) -> String {
             "No clear effect: over {seeds} seeds, the differences are small or within chance."
         ),
     }
+}
+
+/// The index of the largest effect that a step asks about, if it opposes the effect at `lead`; otherwise `lead`.
+fn asked_side(study: &ChangeStudy, confirmed: &[&Effect<'_>], lead: usize) -> usize {
+    let asked = confirmed
+        .iter()
+        .position(|effect| study.topics.iter().any(|id| id == effect.subject.id()));
+    asked
+        .filter(|index| is_trade_off(confirmed[*index], confirmed[lead], confirmed))
+        .unwrap_or(lead)
 }
 
 /// The index of the effect to lead with. Of verdicts that change together, it is the verdict whose harm leads to the others.

@@ -69,6 +69,8 @@ pub struct ChangeStudy {
     pub(super) shown: usize,
     /// The ids of the displayed metrics.
     pub focus: Vec<String>,
+    /// The ids of the metrics and verdicts that a step asks about. Their side of a trade-off comes first.
+    pub topics: Vec<String>,
     /// The path of each differing setting, and the design without it if that is valid.
     pub(super) undone: Vec<(String, Option<DesignId>)>,
     /// True if only one setting differs.
