@@ -56,7 +56,7 @@ export function writeProvisional(site) {
   };
   const template = readFileSync(path.join(site, "index.html"), "utf8");
   const manual = filesIn("docs").filter((name) => /^[a-z].*\.md$/.test(name)).map((name) => `docs/${path.parse(name).name}`);
-  for (const page of ["labs", "glossary", "reference", "docs", ...manual]) save(`${page}/index.html`, STILL_BUILDING);
+  for (const page of ["labs", "glossary", "reference", "docs", "docs/changelog", ...manual]) save(`${page}/index.html`, STILL_BUILDING);
   save(CHECKER_PAGE, STILL_BUILDING);
 
   const [labs, challenges] = ["presets", "challenges"].map((folder) => modelFiles(folder).map(([, text]) => ({ ...JSON.parse(text), text })));

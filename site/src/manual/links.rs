@@ -5,7 +5,7 @@ use std::path::Path;
 use netsplit_core::presets;
 
 use super::render::Page;
-use super::{folder, root};
+use super::{CHANGELOG, folder, root};
 
 /// The destination of a link or an image.
 pub(super) enum Target {
@@ -40,6 +40,9 @@ impl Target {
         let Some(path) = from_root(path) else {
             return Self::Outside;
         };
+        if path == "CHANGELOG.md" {
+            return to_page(CHANGELOG);
+        }
         if let Some(file) = path.strip_prefix("docs/") {
             if let Some(name) = file.strip_suffix(".md") {
                 return to_page(name);

@@ -1,10 +1,12 @@
 //! The manual: `docs/*.md` as pages with a sidebar and search.
 //!
-//! `README.md` is the front page, and the order of its links is the order of the sidebar.
+//! `README.md` is the front page, and its headings and tables define the sidebar.
 
+mod contents;
 #[cfg(test)]
 mod generated;
 mod links;
+mod moved;
 mod render;
 
 use std::fs;
@@ -12,10 +14,14 @@ use std::path::{Path, PathBuf};
 
 use crate::markup::{PageInfo, document, escaped, first_sentence};
 use crate::search::{self, Entry};
+use contents::Contents;
 use links::Target;
 use render::Page;
 
 const FRONT: &str = "README";
+
+/// The page that shows the repository's `CHANGELOG.md`.
+const CHANGELOG: &str = "changelog";
 
 /// The root of the checkout that the generator was built from.
 pub(crate) fn repository() -> PathBuf {
@@ -25,8 +31,7 @@ pub(crate) fn repository() -> PathBuf {
 /// The rendered manual, with every link checked.
 pub(crate) struct Manual {
     pages: Vec<Page>,
-    /// The Markdown of the front page.
-    contents: String,
+    contents: Contents,
 }
 
 impl Manual {
@@ -44,6 +49,9 @@ impl Manual {
                 ));
             }
         }
+        let changelog = fs::read_to_string(repository.join("CHANGELOG.md"))
+            .map_err(|cause| format!("CHANGELOG.md: {cause}"))?;
+        sources.push((CHANGELOG.to_owned(), changelog.replace("](docs/", "](")));
         sources.sort();
         Self::new(&sources, repository)
     }
@@ -52,20 +60,9 @@ impl Manual {
         let pages = sources
             .iter()
             .map(|(name, text)| Page::new(name, text, repository));
-        let mut pages: Vec<Page> = pages.collect();
-        let front = pages.iter().find(|page| page.name == FRONT);
-        let front = front.ok_or("docs/README.md, the front page of the manual, is missing")?;
-        let linked = front.links.iter().filter_map(|(_, target)| match target {
-            Target::Page { name, .. } => Some(name.clone()),
-            _ => None,
-        });
-        let order: Vec<String> = [FRONT.to_owned()].into_iter().chain(linked).collect();
-        pages.sort_by_key(|page| {
-            order
-                .iter()
-                .position(|name| *name == page.name)
-                .unwrap_or(order.len())
-        });
+        let pages: Vec<Page> = pages.collect();
+        let front = sources.iter().find(|(name, _)| name == FRONT);
+        let (_, front) = front.ok_or("docs/README.md, the front page of the manual, is missing")?;
         let mut problems = Vec::new();
         for page in &pages {
             for (link, target) in &page.links {
@@ -78,8 +75,7 @@ impl Manual {
             }
         }
         if problems.is_empty() {
-            let front = sources.iter().find(|(name, _)| name == FRONT);
-            let contents = front.map(|(_, text)| text.clone()).unwrap_or_default();
+            let contents = Contents::parse(front, repository);
             Ok(Self { pages, contents })
         } else {
             Err(problems.join("\n"))
@@ -102,18 +98,13 @@ impl Manual {
         })
     }
 
-    /// The description of a page in the table of contents.
-    fn summary(&self, name: &str) -> Option<String> {
-        let (_, rest) = self.contents.split_once(&format!("]({name}.md) |"))?;
-        let (cell, _) = rest.split_once('|')?;
-        Some(cell.trim().to_owned())
-    }
-
     /// The search index: an entry for each section. The table of contents has none: its rows are the keywords of their pages.
     pub(crate) fn index(&self) -> Vec<Entry> {
         let mut entries = Vec::new();
-        for page in self.pages.iter().filter(|page| page.name != FRONT) {
-            let mut summary = self.summary(&page.name);
+        // The changelog mentions every topic, and would crowd out the pages that explain them.
+        let is_indexed = |page: &&Page| page.name != FRONT && page.name != CHANGELOG;
+        for page in self.pages.iter().filter(is_indexed) {
+            let mut summary = self.contents.summary(&page.name);
             for (index, section) in page.sections.iter().enumerate() {
                 let title = match index {
                     0 => section.title.clone(),
@@ -133,20 +124,12 @@ impl Manual {
 
     fn html(&self, page: &Page) -> String {
         let root = root(&page.name);
-        let item = |other: &Page| {
-            let current = if other.name == page.name {
-                " aria-current=\"page\""
-            } else {
-                ""
-            };
-            let (folder, title) = (escaped(&folder(&other.name)), escaped(other.title()));
-            format!("<li><a href=\"{root}docs/{folder}\"{current}>{title}</a></li>")
-        };
-        let items: String = self.pages.iter().map(item).collect();
+        let sidebar = self.contents.sidebar(&page.name);
+        let redirects = moved::redirects(&page.name);
         let search = search::form(root, "docs/", "Search the manual", "found");
         let body = format!(
-            "  <div class=\"manual\">\n  <main>\n{search}    <article id=\"content\">\n{}    </article>\n  </main>\n  \
-             <nav aria-label=\"Manual\"><ul>{items}</ul></nav>\n  </div>\n",
+            "  <div class=\"manual\">\n  <main>\n{redirects}{search}    <article id=\"content\">\n{}    </article>\n  </main>\n  \
+             <nav aria-label=\"Manual\">{sidebar}</nav>\n  </div>\n",
             page.html
         );
         let opening = page.sections.first().map_or("", |first| first.text.trim());
@@ -180,27 +163,44 @@ mod tests {
     fn manual(front: &str) -> Result<Manual, String> {
         let sources = [
             ("README", front),
-            ("a", "# A\n"),
-            ("b", "# B\n"),
             (
                 "c",
                 "# C\n\n## Use `--set`\n\nSome *text*.\n\n## Use `--set`\n\n[up](README.md)\n\n|x|\n|-:|\n|1|\n",
             ),
+            ("a", "# A\n"),
+            ("b", "# B\n"),
         ];
         let sources = sources.map(|(name, text)| (name.to_owned(), text.to_owned()));
         Manual::new(&sources, &repository())
     }
 
     #[test]
-    fn the_front_page_orders_the_sidebar() {
-        let manual = manual("# Manual\n[c](c.md) [b](b.md)").unwrap();
-        let folders: Vec<_> = manual.pages().map(|(folder, _)| folder).collect();
-        assert_eq!(folders, ["", "c/", "b/", "a/"]);
+    fn the_sidebar_has_the_parts_of_the_front_page_and_opens_the_current_one() {
+        let front =
+            "# Manual\n## Start\n| [B](b.md) | |\n## Tasks\n| [See](c.md) | |\n| [A](a.md) | |\n";
+        let sidebar = manual(front).unwrap().contents.sidebar("c");
+        assert!(sidebar.contains("<details><summary>Start</summary>"));
+        let (_, open) = sidebar.split_once("<details open><summary>Tasks").unwrap();
+        assert!(
+            open.contains("aria-current=\"page\">See</a></li><li><a href=\"../../docs/a/\">A<")
+        );
+    }
+
+    #[test]
+    fn the_front_page_lists_every_page() {
+        let manual = Manual::read(&repository()).unwrap();
+        for Page { name, .. } in &manual.pages {
+            assert!(
+                name == FRONT || manual.contents.summary(name).is_some(),
+                "{name}"
+            );
+        }
     }
 
     #[test]
     fn the_table_of_contents_is_indexed_as_keywords_of_its_pages() {
-        let front = "# Manual\n\n| Page | Contents |\n|---|---|\n| [C](c.md) | Packet loss |\n";
+        let front =
+            "# Manual\n## Start\n| Page | Contents |\n|---|---|\n| [C](c.md) | Packet loss |\n";
         let index = manual(front).unwrap().index();
         assert_eq!(index[0].url, "./c/#c");
         assert_eq!(index[0].keywords, ["Packet loss"]);

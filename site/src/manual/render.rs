@@ -5,7 +5,7 @@ use std::path::Path;
 use pulldown_cmark::{Alignment, CodeBlockKind, Event, Options, Parser, Tag, TagEnd, html};
 
 use super::links::Target;
-use super::root;
+use super::{moved, root};
 use crate::markup::escaped;
 
 /// A rendered page.
@@ -59,6 +59,10 @@ impl Page {
                 Event::End(TagEnd::Link) => {
                     event = raw(std::mem::replace(&mut closing, "</a>").to_owned());
                 }
+                Event::Code(folder) if SITE_PAGES.contains(&&**folder) => {
+                    out.push(raw(format!("<a href=\"{}{folder}\">", root(name))));
+                    after = Some(raw("</a>".to_owned()));
+                }
                 // Alignment would become an inline style, which the page's content security policy forbids.
                 Event::Start(Tag::Table(columns)) => {
                     columns.fill(Alignment::None);
@@ -90,8 +94,12 @@ impl Page {
 
     pub(super) fn has_anchor(&self, anchor: &str) -> bool {
         self.sections.iter().any(|section| section.anchor == anchor)
+            || moved::sections(&self.name).any(|(former, _)| former == anchor)
     }
 }
+
+/// Pages that only the site has. Markdown cannot link to them, so a code span that names one becomes a link.
+const SITE_PAGES: [&str; 4] = ["api/", "check/", "reference/", "validate/"];
 
 /// Opens a box that scrolls sideways, also by keyboard.
 const SCROLLER: &str = "<div class=\"scroller\" tabindex=\"0\">";

@@ -98,6 +98,13 @@ export const tests = {
     }
   },
 
+  "a released link to a section of the manual follows it to its new page": async (world) => {
+    const page = await world.fresh();
+    await page.goto(world.address("docs/nodes/#rebalances"), { waitUntil: "commit" });
+    await page.waitForURL(world.address("docs/brokers/#rebalances"));
+    assert.equal(await page.locator(".manual nav [open] [aria-current]").innerText(), "Brokers and events");
+  },
+
   "the gallery and the manual can be searched": async (world) => {
     const page = await world.fresh();
     for (const [folder, query, first] of [["labs/", "circuit breakers", "labs/circuit-breaker/"], ["docs/", "lab catalogue", "docs/labs/#lab-catalogue"]]) {
