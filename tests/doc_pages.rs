@@ -13,6 +13,28 @@ pub(crate) struct Page {
     pub(crate) spans: Vec<String>,
 }
 
+impl Page {
+    /// True if the manual's front page lists this page under one of these headings.
+    pub(crate) fn is_in(&self, headings: &[&str]) -> bool {
+        let link = self.path.replace("docs/", "](");
+        headings.iter().any(|heading| {
+            let mut parts = include_str!("../docs/README.md").split("\n## ");
+            parts
+                .find(|part| part.starts_with(heading))
+                .expect(heading)
+                .contains(&link)
+        })
+    }
+}
+
+/// The parts of the manual that describe the scenario format.
+pub(crate) const FORMAT_REFERENCE: [&str; 2] = ["Reference: scenarios", "Reference: nodes"];
+
+/// True if a block is a whole scenario.
+pub(crate) fn is_scenario(language: &str, text: &str) -> bool {
+    language == "yaml" && text.starts_with("v: 1\n")
+}
+
 /// `README.md`, then every page in `docs/`.
 pub(crate) fn pages() -> Vec<Page> {
     let mut ancestors = Path::new(env!("CARGO_MANIFEST_DIR")).ancestors();

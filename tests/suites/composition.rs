@@ -30,7 +30,7 @@ CPU limits, probes and the other lifecycle options exist only on services. Store
 count with their replication options, not with `replicas`.
 
 The `database` of these systems has one instance; a replicated database takes the call policies of a `store`. The `orchestrator` sends
-commands to participants; a saga's [steps at services and databases](nodes.md#steps-at-services-and-databases) take call policies.
+commands to participants; a saga's [steps at services and databases](sagas.md#steps-at-services-and-databases) take call policies.
 ";
 
 /// Where a setting is placed, relative to the node under test.

@@ -134,6 +134,16 @@ export async function execute(cwd, program, ...args) {
  */
 function recipe(name) {
   const section = MANUAL.split("\n### ").find((text) => text.startsWith(`${name}\n`));
+  const [unpack] = stepsOf(MANUAL.split("\n### ")[0]);
+  const folder = /^1\. \[Unpack.* into `(.+)`/m.exec(section)?.[1];
+  return [...(folder ? [{ text: unpack.text.replaceAll("FOLDER", folder) }] : []), ...stepsOf(section)];
+}
+
+/**
+ * The numbered steps that have a code block.
+ * @param {string} section
+ */
+function stepsOf(section) {
   return [...section.matchAll(/^\d\. (.*)\n\n {3}```(.+)\n([^]*?)^ {3}```/gm)].map(([, instruction, language, text]) => ({
     file: language === "shell" ? undefined : /`([^`]+)`:$/.exec(instruction)[1],
     text: text.replaceAll(/^ {3}/gm, ""),

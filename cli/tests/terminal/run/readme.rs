@@ -1,12 +1,12 @@
 //! The scenarios and command lines of the README and the manual run as written.
 //!
-//! Each page runs from top to bottom in its own folder, where its most recent `json` block is `system.json`. A command must exit
+//! Each page runs from top to bottom in its own folder, where its most recent scenario is `system.yaml`. A command must exit
 //! with 0, unless its line ends in `# exits with N`.
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use crate::doc_pages::{Page, pages};
+use crate::doc_pages::{FORMAT_REFERENCE, Page, is_scenario, pages};
 use crate::harness::{command, netsplit};
 
 /// The page whose output blocks and workflow are checked too.
@@ -102,11 +102,13 @@ fn run_page(page: &Page) -> usize {
     let mut outputs: Vec<String> = Vec::new();
     for (language, text) in &page.blocks {
         match language.as_str() {
-            "json" => {
-                fs::write(folder.join("system.json"), text).expect("the folder is writable");
+            // `warnings.rs` runs the full-size design of this page.
+            "yaml" if path == "docs/limits.md" => {}
+            _ if is_scenario(language, text) => {
+                fs::write(folder.join("system.yaml"), text).expect("the folder is writable");
                 // The manual also shows designs that miss their SLOs.
                 let allowed = i32::from(path != "README.md");
-                let (code, output) = run(&folder, "run system.json");
+                let (code, output) = run(&folder, "run system.yaml");
                 assert!(code <= allowed, "{path}: {text}\n{output}");
             }
             "sh" => outputs.extend(text.lines().map(|line| run_line(&folder, line.trim()))),
@@ -173,15 +175,26 @@ fn the_claims_of_every_live_block_hold() {
         let output = netsplit(&["claims", &file, "--seeds", seeds]);
         assert_eq!(output.code, 0, "{}{}", output.out, output.err);
     }
-    let contents = include_str!("../../../../docs/README.md");
-    for heading in ["Modelling a system", "Outages, replayed"] {
-        let mut sections = contents.split("\n## ");
-        let section = sections.find(|text| text.starts_with(heading));
-        for link in section.expect(heading).split("](").skip(1) {
-            let (name, _) = link.split_once(')').expect("a link is closed");
-            let is_live = live.iter().any(|page| page.path == format!("docs/{name}"));
-            assert!(is_live, "docs/{name} has no `netsplit` block");
-        }
+    for page in pages() {
+        let needs_block = page.is_in(&FORMAT_REFERENCE) || page.is_in(&["Outages, replayed"]);
+        let is_live = live.iter().any(|other| other.path == page.path);
+        assert!(
+            is_live || !needs_block,
+            "{} has no `netsplit` block",
+            page.path
+        );
+    }
+}
+
+#[test]
+fn each_node_family_opens_with_a_scenario_and_its_commands() {
+    let is_family = |page: &Page| page.is_in(&["Reference: nodes"]) && page.path != "docs/nodes.md";
+    for Page { path, blocks, .. } in pages().into_iter().filter(is_family) {
+        let ((language, text), (next_language, _)) = (&blocks[0], &blocks[1]);
+        assert!(
+            is_scenario(language, text) && next_language == "sh",
+            "{path}"
+        );
     }
 }
 

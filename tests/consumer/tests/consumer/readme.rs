@@ -2,20 +2,19 @@
 
 use jsonschema::Validator;
 use netsplit_core::scenario;
+use netsplit_formats::internal::yaml;
 use serde_json::Value;
 
-use crate::doc_pages::pages;
+use crate::doc_pages::{FORMAT_REFERENCE, is_scenario, pages};
 
 /// The file that includes pages as doctests.
 const DOCTESTS: &str = include_str!("../../src/lib.rs");
 
-/// `rust` runs as a doctest, `jsonc` is checked here, `sh`, `json`, `netsplit` and `markdown` run in the tests of the
+/// `rust` runs as a doctest, `sh`, `netsplit` and `markdown` run in the tests of the
 /// command line, `python` in those of the Python package, the others end to end.
-const TESTED: [&str; 11] = [
+const TESTED: [&str; 9] = [
     "rust",
-    "jsonc",
     "sh",
-    "json",
     "netsplit",
     "markdown",
     "javascript",
@@ -25,33 +24,24 @@ const TESTED: [&str; 11] = [
     "python",
 ];
 
-/// Output and the configuration of other tools, which only the manual may show.
+/// Output, fragments and the configuration of other tools, which only the manual may show.
 const QUOTED: [&str; 2] = ["text", "yaml"];
 
-/// The JSON of a code span that shows an object, a list of objects, or some fields.
-fn fragment(span: &str) -> Option<Value> {
-    let text = span.replace("[...]", "[]");
-    let text = if span.starts_with("{ \"") || span.starts_with("[{") {
-        text
-    } else if span.starts_with('"') && span.contains("\": ") {
-        format!("{{{text}}}")
-    } else {
-        return None;
-    };
-    Some(serde_json::from_str(&text).unwrap_or_else(|error| panic!("{span}: {error}")))
+/// True if a code span shows an object, a list of objects, or a key with its value.
+fn is_fragment(span: &str) -> bool {
+    span.split_once(": ").is_some_and(|(key, _)| {
+        let key = key.trim_start_matches(['[', '{', ' ']);
+        key.chars()
+            .all(|letter| letter.is_ascii_lowercase() || letter == '_')
+    })
 }
 
-/// The JSON of a `jsonc` block without its comment lines: some fields, or objects separated by commas.
-fn block_fragments(block: &str) -> Vec<Value> {
-    let lines = block.lines().map(str::trim);
-    let lines: Vec<_> = lines.filter(|line| !line.starts_with("//")).collect();
-    let text = lines.join(" ").replace("[...]", "[]");
-    let list = if text.starts_with('"') {
-        format!("[{{{text}}}]")
-    } else {
-        format!("[{text}]")
-    };
-    serde_json::from_str(&list).unwrap_or_else(|error| panic!("{block}: {error}"))
+/// The value of a YAML fragment, in which `[...]` stands for a list.
+fn fragment(text: &str) -> Value {
+    let documents = yaml::read(&text.replace("[...]", "[]"));
+    documents
+        .unwrap_or_else(|error| panic!("{text}: {error}"))
+        .remove(0)
 }
 
 /// A validator for each subschema that a fragment can show. Its top-level required fields become optional.
@@ -89,25 +79,20 @@ fn the_fragments_fit_the_schema() {
             .any(|validator| validator.is_valid(fragment))
     };
     let mut checked = 0;
-    for page in pages() {
-        let blocks = page.blocks.iter().filter(|block| block.0 == "jsonc");
-        let mut blocks: Vec<_> = blocks.flat_map(|(_, text)| block_fragments(text)).collect();
-        // A row of `validate` is not part of a scenario.
-        blocks.retain(|shown| page.path != "docs/validation.md" || shown.get("figures").is_none());
-        let spans = page.spans.iter().filter_map(|span| fragment(span));
-        for shown in blocks.into_iter().chain(spans) {
-            assert!(fits(&shown), "{}: {shown}", page.path);
+    for page in pages().iter().filter(|page| page.is_in(&FORMAT_REFERENCE)) {
+        let blocks = page
+            .blocks
+            .iter()
+            .filter(|(language, text)| language == "yaml" && !is_scenario(language, text));
+        let spans = page.spans.iter().filter(|span| is_fragment(span));
+        for text in blocks.map(|(_, text)| text).chain(spans) {
+            assert!(fits(&fragment(text)), "{}: {text}", page.path);
             checked += 1;
         }
     }
     assert!(checked > 0);
-    for wrong in [
-        r#""fenced": true"#,
-        r#""isolation": "snapshots""#,
-        r#"[{ "reed": "db" }]"#,
-    ] {
-        let wrong = fragment(wrong).expect("it looks like a fragment");
-        assert!(!fits(&wrong), "{wrong}");
+    for wrong in ["fenced: true", "isolation: snapshots", "[{ reed: db }]"] {
+        assert!(is_fragment(wrong) && !fits(&fragment(wrong)), "{wrong}");
     }
 }
 
@@ -121,7 +106,7 @@ fn every_block_has_a_tested_language() {
             // `tests/e2e/generators/recipes.mjs` follows the numbered steps of this page, whose blocks are indented.
             let is_recipe = path == "docs/embedding.md" && text.ends_with("\n   ");
             assert!(
-                is_quoted || is_recipe || TESTED.contains(&language),
+                is_quoted || is_recipe || is_scenario(language, text) || TESTED.contains(&language),
                 "{path}: no test runs this block: {text}"
             );
             assert!(
