@@ -84,6 +84,9 @@ pub(super) fn of(trace: &RequestTrace, rows: &[Row], topic: Topic, finding: &Fin
     }
     painter.rows(rows);
     let mut drawing = painter.drawing;
+    drawing
+        .lanes
+        .retain(|lane| lane.bars.len() + lane.strands.len() > 0);
     if let (Finding::Race(RaceKind::LostUpdate(_) | RaceKind::WriteSkew), [_, _, _, _]) =
         (finding, &drawing.lanes[..])
     {
@@ -133,6 +136,9 @@ impl Painter<'_> {
                 }
                 bars.extend(stops);
             } else if lane.depth > 0 && reach - from < MIN_LANE_FRACTION && !needs_lane(row) {
+                if row.is_detached {
+                    index = self.lane_for(row, 1.0);
+                }
                 // The losing attempt of a hedge may still commit, but marking that would distract from the hedge.
                 if lane.calls.is_empty() && self.topic != Topic::Hedge {
                     self.mark(index, row, to);
@@ -149,7 +155,10 @@ impl Painter<'_> {
     /// Adds a lane, or continues the one that a row's process has if that is free from `start`.
     fn lane_for(&mut self, row: &Row, start: f64) -> usize {
         let (id, lanes) = (
-            row.lane.target.as_ref().map_or("", |target| &target.0),
+            row.lane
+                .target
+                .as_ref()
+                .map_or(&row.process, |target| &target.0),
             &mut self.drawing.lanes,
         );
         let new = Lane {
@@ -157,7 +166,7 @@ impl Painter<'_> {
             ..Lane::new(id, &row.name)
         };
         let is_free = |other: &Lane| {
-            other.name == new.name
+            (&other.id, &other.name) == (&new.id, &new.name)
                 && other.strands.is_empty()
                 && other.bars.iter().all(|bar| bar.to <= start + 0.002)
         };
@@ -251,7 +260,7 @@ fn needs_lane(row: &Row) -> bool {
     row.lane.target.is_some()
         && (matches!(row.role, Role::Retry | Role::Hedge)
             || row.is_down
-            || row.ending == Ending::EventHandled)
+            || matches!(row.ending, Ending::EventHandled | Ending::DuplicateEvent))
 }
 
 /// True if a crash ended an attempt whose work had begun.

@@ -129,14 +129,17 @@ impl Journey {
     }
 
     /// Cancels the calls whose caller crashed, which no step records.
-    pub(super) fn cancel_orphans(&mut self, outages: &[Vec<Outage>]) {
+    pub(super) fn cancel_orphans(&mut self, shape: &Shape, outages: &[Vec<Outage>]) {
         for call in self
             .calls
             .iter_mut()
             .filter(|call| call.to == Instant::NEVER)
         {
+            let sender =
+                &shape.topology.nodes[usize::from(shape.routes[usize::from(call.route)].from)];
             let caller_outages = call
                 .caller
+                .or((sender.replicas == 1).then_some(sender.first))
                 .map_or(&[][..], |caller| &outages[caller as usize]);
             let Some(crash) = caller_outages
                 .iter()

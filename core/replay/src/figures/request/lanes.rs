@@ -201,16 +201,30 @@ impl<'a> Builder<'a> {
                     (outage.from, outage.to, Spent::Standstill),
                     &text,
                 );
+                self.locate(published.process).is_down = outage.status != Status::Paused;
             }
         }
         self.add_background();
+    }
+
+    /// Assigns the last row to a process.
+    fn locate(&mut self, process: u32) -> &mut Row {
+        let last = self.rows.len() - 1;
+        let row = &mut self.rows[last];
+        row.process
+            .clone_from(&self.traced.plan.shape.topology.processes[process as usize].name);
+        row
     }
 
     /// Adds the calls and effects that the client did not wait for.
     fn add_background(&mut self) {
         let traced = self.traced;
         let background: Vec<_> = traced.journey.background().collect();
+        let first = self.rows.len();
         self.calls(&background, 1);
+        for row in &mut self.rows[first..] {
+            row.is_detached = row.lane.depth == 1;
+        }
         for note in std::mem::take(&mut self.unplaced) {
             self.push(
                 1,
@@ -218,6 +232,7 @@ impl<'a> Builder<'a> {
                 (note.at, note.at),
                 note.fact.describe(),
             );
+            self.locate(note.process).is_detached = !matches!(note.fact, Fact::Packet(..));
         }
         let missing = match self.finding {
             Finding::MissingEvent => "the event is never published",

@@ -65,6 +65,10 @@ pub(super) struct Row {
     pub(super) lane: Lane,
     /// The name of the row's lane in the drawing.
     pub(super) name: String,
+    /// The process of a row that is no attempt, as a fault target.
+    pub(super) process: String,
+    /// True if the row above is not this row's caller.
+    pub(super) is_detached: bool,
     pub(super) role: Role,
     /// True if the row's process crashed or lost its host during the row.
     pub(super) is_down: bool,
@@ -83,6 +87,8 @@ impl Row {
             },
             role: Role::Other,
             is_down: false,
+            process: String::new(),
+            is_detached: false,
             ending: remark.ending,
             brief: remark.brief,
         }

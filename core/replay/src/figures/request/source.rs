@@ -138,7 +138,7 @@ impl Examples {
             let kind =
                 kind.and_then(|kind| plan.request_types.get(usize::from(kind.0).checked_sub(1)?));
             let mut journey = rerun.journey(plan, number, horizon);
-            journey.cancel_orphans(&outages);
+            journey.cancel_orphans(&plan.shape, &outages);
             Traced {
                 plan,
                 number,
