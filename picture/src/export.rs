@@ -14,7 +14,7 @@ use crate::chart::{self, ChartOptions};
 use crate::diagram::{self, Marks};
 use crate::figure;
 use crate::geometry::Point;
-use crate::layout::fitted::fitted;
+use crate::layout::fitted::{fitted, for_width};
 use crate::layout::{Direction, Layout};
 use crate::lettering::Face;
 use crate::scene::{Anchor, Element, Scene};
@@ -34,8 +34,8 @@ pub struct Renderer<'a> {
 }
 
 impl<'a> Renderer<'a> {
-    /// Creates a renderer whose figures and charts are `width` by `height` pixels. The architecture diagram keeps its
-    /// natural size, in the orientation that fits best. Given both lengths, it has compact nodes if detailed ones would be illegible.
+    /// Creates a renderer whose figures and charts are `width` by `height` pixels. Given a width, the architecture diagram
+    /// is laid out for it, with compact nodes if detailed ones would be illegible. Otherwise it keeps its natural size.
     ///
     /// # Errors
     /// If the run was truncated.
@@ -54,9 +54,10 @@ impl<'a> Renderer<'a> {
         Ok(Self {
             run,
             replay: Replay::new(Arc::clone(&run.plan), Arc::clone(&run.recording)),
-            layout: match width.zip(height) {
-                Some(size) => fitted(topology, &positions, size).0,
-                None => natural_layout(topology, &positions, (width, height)),
+            layout: match (width, height) {
+                (Some(width), Some(height)) => fitted(topology, &positions, (width, height)).0,
+                (Some(width), None) => for_width(topology, &positions, width),
+                (None, _) => natural_layout(topology, &positions, height),
             },
             size: (width.unwrap_or(SIZE.0), height.unwrap_or(SIZE.1)),
         })
@@ -77,6 +78,7 @@ impl<'a> Renderer<'a> {
                 &Marks::default(),
             ));
         }
+        netsplit_analysis::internal::measure_causes(&self.replay, self.run);
         let shown = self.replay.figure(id, at).ok_or_else(|| {
             let ids = self.replay.figures().into_iter().map(|name| name.id);
             not_found(
@@ -112,17 +114,17 @@ impl<'a> Renderer<'a> {
     }
 }
 
-/// The layout at its natural size, in the direction that best fits the given width or height.
+/// The layout at its natural size, in the direction that best fits the given height.
 fn natural_layout(
     topology: &Topology,
     positions: &[(String, [f64; 2])],
-    (width, height): (Option<f64>, Option<f64>),
+    height: Option<f64>,
 ) -> Layout {
     let [across, down] = [Direction::Across, Direction::Down]
         .map(|direction| Layout::with_positions(topology, direction, positions));
-    // Text stays readable down to this scale, so a slightly narrow box keeps the horizontal layout.
+    // Text stays readable down to this scale, so a slightly low box keeps the horizontal layout.
     let scale =
-        |layout: &Layout| scale_to_fit((layout.width, layout.height), width, height).min(0.75);
+        |layout: &Layout| scale_to_fit((layout.width, layout.height), None, height).min(0.75);
     if scale(&down) > scale(&across) {
         down
     } else {

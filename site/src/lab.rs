@@ -61,6 +61,7 @@ impl Snapshot {
         let wanted = opening_figure(&document);
         let figure = (wanted != DIAGRAM)
             .then(|| Replay::new(Arc::clone(&run.plan), Arc::clone(&run.recording)))
+            .inspect(|replay| netsplit_core::internal::measure_causes(replay, &run))
             .and_then(|replay| replay.figure(&clip.query(wanted, clip.still, true), at));
         if figure.is_none() && wanted != DIAGRAM {
             eprintln!(

@@ -3,6 +3,7 @@
 mod clock;
 mod drawings;
 mod request;
+mod system;
 mod texts;
 
 use netsplit_core::figures::{DIAGRAM, Figure};

@@ -1,6 +1,8 @@
 //! Items that only other Netsplit crates need. They are no API, and any release may change them.
 
-pub use netsplit_replay::internal::{Episode, Focus, Query, drawing, episode, opening_figure};
+pub use netsplit_replay::internal::{
+    Episode, Focus, Query, RequestCause, drawing, episode, opening_figure, set_causes, was_killed,
+};
 pub use netsplit_scenario::internal::*;
 
 pub use crate::link::baseline::{CHANGED_FROM, reference_run};

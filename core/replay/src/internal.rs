@@ -1,5 +1,6 @@
 //! Items that only other Netsplit crates need. They are no API, and any release may change them.
 
+pub use crate::figures::causes::{RequestCause, was_killed};
 pub use crate::figures::cursor::{Focus, Query};
 pub use crate::figures::episode::Episode;
 pub use crate::figures::opening::opening_figure;
@@ -7,6 +8,11 @@ pub use crate::figures::opening::opening_figure;
 /// The playback schedule with which the figure `id` shows `focus`; `None` if the figure cannot draw it.
 pub fn episode(replay: &crate::replay::Replay, id: &str, focus: Focus) -> Option<Episode> {
     replay.episode(id, focus)
+}
+
+/// Gives a replay the causes that its figures may name, unless it has them already.
+pub fn set_causes(replay: &crate::replay::Replay, measure: &dyn Fn() -> Vec<RequestCause>) {
+    replay.causes.get_or_init(measure);
 }
 
 /// What a figure draws.

@@ -16,6 +16,11 @@ const BALANCER: &[Stroke] = &[
     (-1.5, 0.0, "l6.5 -4.6"),
     (-1.5, 0.0, "l6.5 4.6"),
 ];
+const ROUTER: &[Stroke] = &[
+    (-5.4, 0.0, "a5.4 5.4 0 1 1 10.8 0a5.4 5.4 0 1 1 -10.8 0"),
+    (0.0, -5.4, "v5.4l4.7 2.7"),
+    (0.0, 0.0, "l-4.7 2.7"),
+];
 const SERVICE: &[Stroke] = &[(0.0, -5.6, "l4.9 2.8v5.6l-4.9 2.8l-4.9 -2.8v-5.6z")];
 const STORE: &[Stroke] = &[
     (-4.8, -3.4, "v6.8a4.8 2 0 0 0 9.6 0v-6.8"),
@@ -103,9 +108,35 @@ pub(super) fn icon(kind: &str, middle: Point) -> Option<Element> {
 
 /// SVG path data of a node kind's icon, 12 by 12 pixels and centred on `middle`; `None` if the kind has no icon.
 pub fn outline(kind: &str, middle: Point) -> Option<String> {
+    scaled_outline(kind, middle, 1.0)
+}
+
+/// Scales relative path data. The rotation and the flags of an arc are no lengths.
+fn scaled(data: &str, scale: f64) -> String {
+    let commands = data
+        .matches(char::is_alphabetic)
+        .zip(data.split(char::is_alphabetic).skip(1));
+    let mut scaled = String::new();
+    for (command, numbers) in commands {
+        scaled += command;
+        for (index, number) in numbers
+            .split(' ')
+            .filter_map(|number| number.parse::<f64>().ok())
+            .enumerate()
+        {
+            let is_length = command != "a" || !(2..5).contains(&index);
+            scaled += if index > 0 { " " } else { "" };
+            scaled += &print(if is_length { number * scale } else { number });
+        }
+    }
+    scaled
+}
+
+pub(crate) fn scaled_outline(kind: &str, middle: Point, scale: f64) -> Option<String> {
     let strokes = match kind {
         "client" => CLIENT,
-        "balancer" | "router" => BALANCER,
+        "balancer" => BALANCER,
+        "router" => ROUTER,
         "service" => SERVICE,
         "store" => STORE,
         "cache" => CACHE,
@@ -124,8 +155,8 @@ pub fn outline(kind: &str, middle: Point) -> Option<String> {
         _ => return None,
     };
     let words = strokes.iter().map(|(dx, dy, rest)| {
-        let (x, y) = (print(middle.x + dx), print(middle.y + dy));
-        format!("M{x} {y}{rest}")
+        let (x, y) = (print(middle.x + dx * scale), print(middle.y + dy * scale));
+        format!("M{x} {y}{}", scaled(rest, scale))
     });
     Some(words.collect())
 }

@@ -13,6 +13,7 @@ mod words;
 mod zone;
 
 pub use icon::outline;
+pub(crate) use icon::scaled_outline;
 pub use key::key;
 
 use netsplit_base::frame::Frame;

@@ -26,8 +26,9 @@ pub(super) enum Paint {
 
 impl Paint {
     fn class(self) -> String {
-        const STYLES: [&str; 8] = [
-            "plain", "accent", "good", "busy", "bad", "repeat", "idle", "network",
+        const STYLES: [&str; 12] = [
+            "plain", "accent", "good", "busy", "bad", "repeat", "idle", "network", "first",
+            "second", "third", "fourth",
         ];
         let (kind, style) = match self {
             Self::Tint(style) => ("f-tint", style),
@@ -60,6 +61,8 @@ pub(super) struct Canvas {
     pub targets: Targets,
     /// The places that a label must not cover.
     pub taken: Vec<Rect>,
+    /// The box of each line of text, which no token may cover.
+    pub texts: Vec<Rect>,
     /// The number of words so far.
     pub words: usize,
     layers: [Vec<Element>; 6],
@@ -79,6 +82,7 @@ impl Canvas {
             targets: Targets::default(),
             taken: Vec::new(),
             words: 0,
+            texts: Vec::new(),
             layers: Default::default(),
         }
     }
@@ -107,6 +111,14 @@ impl Canvas {
     /// The radius of a request.
     pub(super) fn radius(&self) -> f64 {
         (self.em * 0.97).round()
+    }
+
+    /// Draws labels that must also stay clear of these boxes.
+    pub(super) fn avoiding(&mut self, boxes: &[Rect], draw: &dyn Fn(&mut Self)) {
+        let first = self.taken.len();
+        self.taken.extend(boxes);
+        draw(self);
+        self.taken.drain(first..first + boxes.len());
     }
 
     pub(super) fn push(&mut self, element: Element) {

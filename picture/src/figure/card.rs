@@ -1,12 +1,15 @@
 //! Draws one card: its name and state above its content, and notes below. A low card has them side by side.
 
-use netsplit_model::internal::drawing::{Card, Content, Label, Stop, Style};
+use netsplit_model::internal::drawing::{Card, Content, Label, Row, Stop, Style};
 
-use super::canvas::{Canvas, Paint};
+use super::canvas::{Canvas, Paint, Path};
 use super::rows::{self, RowLayout};
 use super::symbols::{self, SIDES};
 use crate::geometry::{Point, Rect};
 use crate::scene::Anchor;
+
+/// The width of the icon before a card's name, in ems.
+pub(super) const ICON: f64 = 1.4;
 
 /// The parts of a card. They depend on its box and not on its state, so nothing jumps.
 pub(super) struct Frame<'a> {
@@ -40,7 +43,8 @@ impl Parts {
             rect.width - 2.0 * across,
             rect.height - 2.0 * down,
         );
-        let width = canvas.bold().width(&card.name.text) + 1.0;
+        let text = canvas.bold().width(&card.name.text) + 1.0;
+        let width = text + em * ICON * f64::from(text + em * ICON <= inner.width);
         let aside = Rect {
             x: inner.x + width + em * 0.4,
             width: inner.width - width - em * 0.4,
@@ -80,7 +84,13 @@ impl Parts {
         };
         let spare = inner.height - name.height - em * 1.7 * card.rows.len() as f64;
         let is_tight = spare < line * 2.6 && inner.width > em * 8.0;
-        let has_two = !is_tight && (inner.width < em * 11.0 || spare > line * 4.0);
+        let needs_line = card.rows.iter().any(rows::has_captions) && spare < line * 3.0;
+        let is_divided = card
+            .rows
+            .iter()
+            .any(|row| row.content == Content::Compartment);
+        let has_two = !(is_tight || needs_line || is_divided)
+            && (inner.width < em * 11.0 || spare > line * 4.0);
         let lines = (spare / line).floor().clamp(0.0, 1.0 + f64::from(has_two));
         let body = Rect {
             y: name.bottom() + 1.0,
@@ -99,6 +109,30 @@ impl Parts {
             foot: (0..lines as u32).map(note).collect(),
         }
     }
+}
+
+/// The box of a row. In a narrow figure, compartments stand side by side like their callees.
+fn row_box(canvas: &Canvas, card: &Card, area: Rect, index: usize) -> Rect {
+    let is_stacked = |row: &&Row| !canvas.is_narrow() || row.content != Content::Compartment;
+    let stacked = card.rows.iter().take_while(is_stacked).count();
+    let pitch = area.height / card.rows.len().min(stacked + 1) as f64;
+    let gap = (pitch * 0.1).min(canvas.em * 0.5);
+    let mut rect = Rect {
+        y: area.y + index.min(stacked) as f64 * pitch + gap / 2.0,
+        height: (pitch - gap).max(0.0),
+        ..area
+    };
+    if index >= stacked {
+        let weight = |rows: &[Row]| {
+            rows.iter()
+                .map(|row| 1.0 + f64::from(row.queue_scale > 0))
+                .sum::<f64>()
+        };
+        let unit = (area.width + gap) / weight(&card.rows[stacked..]);
+        rect.x += unit * weight(&card.rows[stacked..index]);
+        rect.width = unit * weight(&card.rows[index..=index]) - gap;
+    }
+    rect
 }
 
 impl<'a> Frame<'a> {
@@ -120,26 +154,14 @@ impl<'a> Frame<'a> {
         } else {
             0.0
         };
-        let pitch = body.height / card.rows.len().max(1) as f64;
-        let row = |(row, index)| {
-            let rect = Rect::new(
-                body.x + indent,
-                body.y + f64::from(index) * pitch,
-                body.width - indent,
-                pitch,
-            );
-            RowLayout::new(
-                canvas,
-                row,
-                Rect::around(
-                    rect.center(),
-                    rect.width,
-                    (pitch - (pitch * 0.1).min(em * 0.5)).max(0.0),
-                ),
-            )
+        let area = Rect {
+            x: body.x + indent,
+            width: body.width - indent,
+            ..body
         };
+        let row = |(index, row)| RowLayout::new(canvas, row, row_box(canvas, card, area, index));
         Self {
-            rows: card.rows.iter().zip(0..).map(row).collect(),
+            rows: card.rows.iter().enumerate().map(row).collect(),
             radius: canvas.radius(),
             is_vertical: canvas.is_narrow(),
             card,
@@ -151,15 +173,27 @@ impl<'a> Frame<'a> {
         }
     }
 
-    /// The point of a stop. The serial number of a request selects its thread.
-    pub(super) fn stop(&self, stop: Stop, serial: u32) -> Point {
+    /// The point of a stop. The serial number of a request selects its thread, and its callee selects the row.
+    pub(super) fn stop(&self, stop: Stop, serial: u32, callee: Option<u32>) -> Point {
         let (rect, center) = (self.rect, self.rect.center());
-        let last = self.card.rows.last().zip(self.rows.last());
+        let rows = || self.card.rows.iter().zip(&self.rows);
+        let is_queued = matches!(stop, Stop::QueueTail | Stop::QueueHead);
+        let chosen = rows().find(|(row, _)| {
+            let is_inside =
+                stop != Stop::Entrance && !(is_queued && row.content == Content::Compartment);
+            is_inside && callee.is_some_and(|callee| row.callees.contains(&callee))
+        });
+        let last = chosen.or_else(|| rows().rfind(|(row, _)| row.callees.is_empty()));
         let y = last
-            .filter(|_| self.rows.len() == 1)
+            .filter(|_| self.rows.len() == 1 || chosen.is_some())
             .map_or(center.y, |(_, places)| places.rect.center().y);
         match (stop, last) {
             (Stop::Entrance, _) if self.is_vertical => Point::new(center.x, rect.y),
+            (Stop::Exit, Some((row, places)))
+                if self.is_vertical && row.content == Content::Compartment =>
+            {
+                Point::new(places.rect.center().x, rect.bottom())
+            }
             (Stop::Exit, _) if self.is_vertical => Point::new(center.x, rect.bottom()),
             (Stop::Exit, _) => Point::new(rect.right(), y),
             (Stop::QueueTail | Stop::QueueHead, Some((row, places))) => {
@@ -178,9 +212,9 @@ impl<'a> Frame<'a> {
             (Stop::Middle, Some((_, places))) if places.slots.count > 0 => {
                 places.slots.cell(serial % places.slots.count)
             }
-            // A request would hide the entries of a log.
-            (Stop::Middle, Some((row, _))) if row.content == Content::Log => {
-                self.stop(Stop::Entrance, serial)
+            // A request would hide the chips, or seem to belong to one callee's row.
+            (Stop::Middle, _) if last.is_none_or(|(row, _)| !row.chips.is_empty()) => {
+                self.stop(Stop::Entrance, serial, None)
             }
             (Stop::Middle, _) => Point::new(self.body.center().x, y),
             _ => Point::new(rect.x, y),
@@ -209,6 +243,24 @@ impl<'a> Frame<'a> {
                 .any(|row| row.content == Content::Log && row.chips.len() > 6)
     }
 
+    /// Draws the name, after the icon of its node kind if both fit.
+    fn title(&self, canvas: &mut Canvas) {
+        let (em, mut rect) = (canvas.em, self.name);
+        let font = canvas.font(Style::Plain);
+        let lines = font.wrap(&self.card.name.text, rect.width - em * ICON);
+        let fits = font.widest(&lines) + em * ICON <= rect.width
+            && font.line() * lines.len() as f64 <= rect.height + 2.0;
+        let center = Point::new(rect.x + em * 0.55, rect.center().y);
+        if let Some(outline) =
+            crate::diagram::scaled_outline(&self.card.kind, center, em / 11.5).filter(|_| fits)
+        {
+            canvas.path(Paint::Class("p-icon"), Path(outline));
+            canvas.taken.push(Rect::around(center, em, em));
+            (rect.x, rect.width) = (rect.x + em * ICON, rect.width - em * ICON);
+        }
+        canvas.name(&self.card.name, (rect, Anchor::Start));
+    }
+
     /// Draws the box, the name and the content.
     pub(super) fn draw(&self, canvas: &mut Canvas) {
         let (card, corner) = (self.card, (canvas.em * 0.75).min(self.rect.height / 3.0));
@@ -227,7 +279,7 @@ impl<'a> Frame<'a> {
         canvas
             .targets
             .process((&card.id, &card.name.text), self.rect, corner);
-        canvas.name(&card.name, (self.name, Anchor::Start));
+        self.title(canvas);
         if let Some(left) = card.timer.filter(|_| !self.is_down()) {
             let radius = (self.body.height * 0.36).min(canvas.em);
             symbols::timer(
@@ -259,9 +311,19 @@ impl<'a> Frame<'a> {
         }
     }
 
-    /// Draws either the styled labels or the plain ones. An important label that does not fit is placed beside the card.
-    pub(super) fn annotate(&self, canvas: &mut Canvas, is_important: bool) {
+    /// Draws either the styled labels or the plain ones. An important label that does not fit is placed beside the card, well away
+    /// from the other `cards`.
+    pub(super) fn annotate(&self, canvas: &mut Canvas, is_important: bool, cards: &[Rect]) {
         let card = self.card;
+        for (row, places) in card.rows.iter().zip(&self.rows) {
+            if (row.content == Content::Compartment) == is_important
+                && self.keeps_content()
+                && !self.is_absent()
+            {
+                places.caption(canvas, row);
+            }
+        }
+
         let labels = [&card.status]
             .into_iter()
             .chain(&card.notes)
@@ -300,7 +362,13 @@ impl<'a> Frame<'a> {
                 is_placed
             });
             if !is_placed && is_important && index < 2 {
-                canvas.beside(label, self.rect, &[SIDES[1], SIDES[0], SIDES[2]]);
+                let others = cards
+                    .iter()
+                    .filter(|other| **other != self.rect && other.width * other.height > 0.0);
+                let others: Vec<_> = others.map(|other| other.grown(3.0)).collect();
+                canvas.avoiding(&others, &|canvas| {
+                    canvas.beside(label, self.rect, &[SIDES[1], SIDES[0], SIDES[2], SIDES[3]]);
+                });
             }
         }
     }

@@ -30,7 +30,7 @@ fn size(canvas: &Canvas, card: &Card) -> (f64, f64) {
             _ => 11.0,
         };
         let content = match (row.content, row.places) {
-            (Content::Outcomes, _) => 9.0,
+            (Content::Outcomes, _) => 10.5,
             (Content::Log, _) => {
                 5.0 + 2.6
                     * row
@@ -38,6 +38,7 @@ fn size(canvas: &Canvas, card: &Card) -> (f64, f64) {
                         .len()
                         .max(if row.chips.len() > 6 { 12 } else { 0 }) as f64
             }
+            (Content::Compartment, _) => 18.0,
             (Content::Keys, _) => 22.0,
             (Content::Value, _) => 2.0,
             (Content::Replicas, _) => 2.0 + 2.0 * row.chips.len().min(8) as f64,
@@ -52,8 +53,9 @@ fn size(canvas: &Canvas, card: &Card) -> (f64, f64) {
             _ => 3.0,
         }
         .max(3.0);
+        height += super::rows::CAPTION * f64::from(super::rows::has_captions(row));
     }
-    let name = canvas.bold().width(&card.name.text) / canvas.em + 1.6;
+    let name = canvas.bold().width(&card.name.text) / canvas.em + 1.6 + super::card::ICON;
     (
         width.max(name.min(12.0)).max(
             if card
@@ -106,7 +108,9 @@ fn gap(canvas: &Canvas, drawing: &Drawing, column: u32, is_last: bool) -> Length
             .iter()
             .filter(|wire| drawing.cards[wire.path[0] as usize].column == column)
     };
-    let has_gate = outgoing().any(|wire| !wire.gate.is_empty());
+    let gates = || outgoing().filter_map(|wire| wire.gate.as_ref());
+    let has_gate = gates().any(|gate| !gate.name.is_empty());
+    let has_states = gates().any(|gate| !gate.states.is_empty());
     let has_arcs = outgoing().any(|wire| drawing.cards[wire.path[1] as usize].column == column)
         || drawing
             .cards
@@ -116,6 +120,8 @@ fn gap(canvas: &Canvas, drawing: &Drawing, column: u32, is_last: bool) -> Length
         (_, true) if !has_arcs => (0.0, 0.0),
         (true, true) => (2.2, 2.6),
         (false, true) => (3.5, 7.0),
+        (true, false) if has_states => (4.3, 5.4),
+        (false, false) if has_states => (9.0, 19.0),
         (true, false) if has_gate => (3.0, 4.4),
         (true, false) => (1.5, 3.4),
         (false, false) if has_gate => (7.0, 12.0),

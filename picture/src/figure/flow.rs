@@ -8,7 +8,6 @@ use super::card::Frame;
 use super::symbols::{self, SIDES};
 use super::{columns, keys};
 use crate::geometry::{Point, Rect};
-use crate::scene::Anchor;
 
 /// Cubic Bézier segments, each of three points after the first.
 struct Track(Vec<Point>);
@@ -30,9 +29,9 @@ impl Track {
                 to.x - from.x
             }
         };
-        let mut points = vec![frame(0).stop(Stop::Exit, 0)];
+        let mut points = vec![frame(0).stop(Stop::Exit, 0, wire.path.last().copied())];
         if frame(0).card.column == frame(1).card.column {
-            let (from, to) = (points[0], frame(1).stop(Stop::Exit, 0));
+            let (from, to) = (points[0], frame(1).stop(Stop::Exit, 0, None));
             let room = distance(
                 from,
                 Point::new(canvas.sheet.right(), canvas.sheet.bottom()),
@@ -47,7 +46,7 @@ impl Track {
                 .into_iter()
                 .take(1 + usize::from(index + 1 < wire.path.len()));
             for stop in stops {
-                let (from, to) = (points[points.len() - 1], frame(index).stop(stop, 0));
+                let (from, to) = (points[points.len() - 1], frame(index).stop(stop, 0, None));
                 let reach = (distance(from, to).abs() / 2.0).min(canvas.em * 7.0);
                 points.extend([along(from, reach), along(to, -reach), to]);
             }
@@ -106,26 +105,23 @@ pub(super) fn draw(
             keys::draw(canvas, ring, frame.body);
         }
     }
-    for (wire, track) in drawing.wires.iter().zip(&tracks) {
-        gate(canvas, wire, track);
-    }
+    canvas.avoiding(&boxes, &|canvas| gates(canvas, drawing, &tracks));
     for frame in &frames {
-        frame.annotate(canvas, true);
+        frame.annotate(canvas, true, &boxes);
     }
     let mut wall = partition_lines(canvas, &frames, area);
     // If no adjacent cards are on opposite sides, the partition's label goes on a blocked wire.
     let cut = drawing.wires.iter().zip(&tracks);
     let cut = cut.filter(|(wire, _)| wire.label.style == Style::Bad);
     wall.extend(cut.map(|(_, track)| track.at(0.5)));
-    let fixed = canvas.taken.len();
-    canvas.taken.extend(frames.iter().map(|frame| frame.rect));
-    symbols::label_partition(canvas, &wall);
-    label_wires(canvas, drawing, &tracks);
-    canvas.taken.drain(fixed..fixed + frames.len());
+    canvas.avoiding(&boxes, &|canvas| {
+        symbols::label_partition(canvas, &wall);
+        label_wires(canvas, drawing, &tracks);
+    });
     // Reserve part of the word budget for the labels beside requests.
     canvas.words += 6;
     for frame in &frames {
-        frame.annotate(canvas, false);
+        frame.annotate(canvas, false, &boxes);
     }
     canvas.words -= 6;
     tokens(canvas, drawing, &frames, &tracks);
@@ -142,7 +138,7 @@ fn tokens(canvas: &mut Canvas, drawing: &Drawing, frames: &[Frame<'_>], tracks: 
         if !token.is_on_wire {
             let [from, to] = token
                 .way
-                .map(|stop| frames[token.place as usize].stop(stop, token.serial));
+                .map(|stop| frames[token.place as usize].stop(stop, token.serial, token.callee));
             return from.towards(to, progress);
         }
         let [from, to] = token.way.map(share);
@@ -209,7 +205,7 @@ fn label_wires(canvas: &mut Canvas, drawing: &Drawing, tracks: &[Track]) {
         if !labelled.contains(&key)
             && canvas.beside(
                 &wire.label,
-                Rect::around(track.at(0.5), canvas.em, canvas.em),
+                Rect::around(track.at(0.5), canvas.em * 1.6, canvas.em * 1.6),
                 &SIDES,
             )
         {
@@ -218,47 +214,23 @@ fn label_wires(canvas: &mut Canvas, drawing: &Drawing, tracks: &[Track]) {
     }
 }
 
-/// A bar across a wire, which is shut while it rejects calls. Its name and state stand beside it.
-fn gate(canvas: &mut Canvas, wire: &Wire, track: &Track) {
-    let [name, state] = &wire.gate[..] else {
-        return;
-    };
-    let (em, is_narrow) = (canvas.em, canvas.is_narrow());
-    let center = track.at(0.5);
-    let turned = |x: f64, y: f64| {
-        if is_narrow {
-            center.shifted(y * em, x * em)
-        } else {
-            center.shifted(x * em, y * em)
+/// Draws the gates between the cards. Those that reject calls get their room first.
+fn gates(canvas: &mut Canvas, drawing: &Drawing, tracks: &[Track]) {
+    for is_shut in [true, false] {
+        for (wire, track) in drawing.wires.iter().zip(tracks) {
+            if let Some(gate) = wire
+                .gate
+                .as_ref()
+                .filter(|gate| (gate.style == Style::Bad) == is_shut)
+            {
+                super::gate::draw(
+                    canvas,
+                    gate,
+                    track.at(0.5),
+                    (track.at(1.0).x - track.at(0.0).x).abs(),
+                );
+            }
         }
-    };
-    let opening = if state.style == Style::Bad {
-        0.0
-    } else if state.style == Style::Waiting {
-        0.6
-    } else {
-        1.25
-    };
-    let mut path = Path::default();
-    for side in [-1.0, 1.0] {
-        path.lines(&[turned(1.2, side * opening), turned(1.2, side * 1.9)]);
-    }
-    canvas.stroke(
-        Paint::Line(if state.style == Style::Plain {
-            Style::Idle
-        } else {
-            state.style
-        }),
-        path,
-        em * 0.45,
-    );
-    for (label, side) in [(name, -1.0), (state, 1.0)] {
-        let place = if is_narrow {
-            Rect::around(turned(0.3, side * 7.5), em * 10.0, em * 2.5)
-        } else {
-            Rect::around(turned(0.0, side * 3.5), em * 7.0, em * 2.5)
-        };
-        canvas.label(label, (place, Anchor::Middle));
     }
 }
 

@@ -7,6 +7,7 @@ mod card;
 mod cluster;
 mod columns;
 mod flow;
+mod gate;
 mod keys;
 mod lanes;
 mod rows;

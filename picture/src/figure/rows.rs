@@ -11,6 +11,13 @@ use crate::scene::Anchor;
 const MAX_DOTS: u32 = 240;
 const MIN_PITCH: f64 = 6.5;
 
+/// The height of the names above a queue and its slots, in ems.
+pub(super) const CAPTION: f64 = 1.2;
+
+pub(super) fn has_captions(row: &Row) -> bool {
+    row.captions.iter().any(|caption| !caption.text.is_empty())
+}
+
 /// Equal cells that fill a box column by column.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Grid {
@@ -81,6 +88,10 @@ impl Grid {
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct RowLayout {
     pub rect: Rect,
+    /// The row with its captions and walls.
+    outer: Rect,
+    /// The height of the captions; 0 if there is no room for them.
+    heading: f64,
     /// The queue's background; empty if the row has no queue.
     tray: Rect,
     /// The queue's cells. The first is at the right, beside the slots.
@@ -89,7 +100,51 @@ pub(super) struct RowLayout {
 }
 
 impl RowLayout {
-    pub(super) fn new(canvas: &Canvas, row: &Row, rect: Rect) -> Self {
+    pub(super) fn new(canvas: &Canvas, row: &Row, outer: Rect) -> Self {
+        let inner = outer.grown(
+            -(canvas.em * 0.25).min(outer.height / 4.0)
+                * f64::from(row.content == Content::Compartment),
+        );
+        let line = canvas.em * CAPTION;
+        let heading = line * f64::from(has_captions(row) && inner.height >= line + canvas.em * 0.8);
+        let rect = Rect {
+            y: inner.y + heading,
+            height: inner.height - heading,
+            ..inner
+        };
+        Self {
+            outer,
+            heading,
+            ..Self::of_dots(canvas, row, rect)
+        }
+    }
+
+    /// Writes each caption just above its dots, or else at its end of the row.
+    pub(super) fn caption(&self, canvas: &mut Canvas, row: &Row) {
+        let (slots, middle) = (self.slots, self.rect.center().y);
+        let height = self.tray.height.max(slots.pitch * f64::from(slots.rows));
+        let line = Rect {
+            y: middle - height / 2.0 - self.heading,
+            height: self.heading,
+            ..self.rect
+        };
+        let starts = [
+            (self.tray.x + 2.0, Anchor::Start),
+            (slots.first.x - slots.pitch * 0.4, Anchor::End),
+        ];
+        for (caption, (x, anchor)) in row.captions.iter().zip(starts).rev() {
+            let above = Rect {
+                x,
+                width: line.right() - x,
+                ..line
+            };
+            if !canvas.label(caption, (above, Anchor::Start)) {
+                canvas.label(caption, (line, anchor));
+            }
+        }
+    }
+
+    fn of_dots(canvas: &Canvas, row: &Row, rect: Rect) -> Self {
         let pitch = canvas.radius() * 2.25;
         let mut layout = Self {
             rect,
@@ -175,7 +230,15 @@ fn scale(row: &Row) -> u32 {
 pub(super) fn draw(canvas: &mut Canvas, card: &Card, row: &Row, places: &RowLayout) {
     let rect = places.rect;
     match row.content {
-        Content::Work | Content::Pool => {
+        Content::Work | Content::Pool | Content::Compartment => {
+            if row.content == Content::Compartment {
+                canvas.rect(Paint::Class("p-ground"), places.outer, canvas.em * 0.4);
+                canvas.rect(
+                    Paint::Line(row.captions[1].style),
+                    places.outer,
+                    canvas.em * 0.4,
+                );
+            }
             if row.queue_scale > 0 {
                 canvas.rect(Paint::Class("f-tray"), places.tray, canvas.em * 0.5);
                 places.queue.fill(canvas, &row.queue, scale(row));
@@ -187,7 +250,7 @@ pub(super) fn draw(canvas: &mut Canvas, card: &Card, row: &Row, places: &RowLayo
                 );
             }
             let used = places.slots.fill(canvas, &row.slots, row.places);
-            if row.content == Content::Pool {
+            if row.content != Content::Work {
                 places
                     .slots
                     .dots(canvas, Paint::Class("f-free"), used..places.slots.count);

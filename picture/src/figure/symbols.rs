@@ -38,6 +38,28 @@ pub(super) fn timer(canvas: &mut Canvas, center: Point, radius: f64, left: f64) 
     canvas.stroke(Paint::Line(Style::Waiting), path, canvas.em * 0.24);
 }
 
+/// The centre and radius of a disc that covers no text. It shrinks as it nears a text, and then steps aside.
+fn clear_of_text(canvas: &Canvas, center: Point, radius: f64) -> (Point, f64) {
+    let min = radius * 0.65;
+    let places = (0..24).flat_map(|step| {
+        let distance = f64::from(step) * canvas.em / 6.0;
+        SIDES[..4]
+            .iter()
+            .map(move |(dx, dy)| center.shifted(dx * distance, dy * distance))
+    });
+    let room = |at: Point| {
+        canvas
+            .texts
+            .iter()
+            .map(|text| text.distance(at) - 2.0)
+            .fold(radius, f64::min)
+    };
+    places
+        .map(|at| (at, room(at)))
+        .find(|(_, room)| *room >= min)
+        .unwrap_or((center, min))
+}
+
 /// Draws tokens at their places, and returns the box of each.
 pub(super) fn tokens(
     canvas: &mut Canvas,
@@ -47,18 +69,24 @@ pub(super) fn tokens(
     canvas.layer = Layer::Tokens;
     let mut boxes = Vec::new();
     for token in tokens {
-        let radius = canvas.radius() * if token.attempt == 0 { 0.5 } else { 1.0 };
-        let (center, style) = (place(token), token.label.style);
+        let size = canvas.radius() * if token.attempt == 0 { 0.5 } else { 1.0 };
+        let ring = if token.timer.is_some() { 1.28 } else { 1.0 };
+        let (center, reach) = clear_of_text(canvas, place(token), size * ring);
+        let (radius, style) = (reach / ring, token.label.style);
         canvas.circle(Paint::Class("p-ground"), center, radius + 2.0);
         disc(canvas, style, center, radius);
-        if style == Style::Repeat {
-            let number = token.attempt.to_string();
+        if radius >= canvas.em * 0.6 {
+            let symbol = if style == Style::Repeat {
+                token.attempt.to_string()
+            } else {
+                token.initial.clone()
+            };
             canvas.write(
                 canvas.bold(),
                 "f-text-inverse",
                 (center, Anchor::Middle),
                 radius * 3.0,
-                &number,
+                &symbol,
             );
         }
         if let Some(message) = &token.message {
@@ -78,6 +106,7 @@ pub(super) fn tokens(
 /// Writes each reason beside one of the tokens that have it, failures first.
 pub(super) fn reasons(canvas: &mut Canvas, tokens: &[Token], boxes: &[Rect]) {
     canvas.layer = Layer::Labels;
+    canvas.taken.extend(boxes);
     let mut labelled: Vec<&Label> = Vec::new();
     for is_failure in [true, false] {
         for (token, rect) in tokens.iter().zip(boxes) {

@@ -49,7 +49,7 @@ impl Font {
         lines
     }
 
-    fn widest(self, lines: &[String]) -> f64 {
+    pub(super) fn widest(self, lines: &[String]) -> f64 {
         lines
             .iter()
             .map(|line| self.width(line))
@@ -59,7 +59,7 @@ impl Font {
 
 /// The CSS class that colours a text.
 pub(super) fn class(style: Style) -> &'static str {
-    const CLASSES: [&str; 8] = [
+    const CLASSES: [&str; 12] = [
         "f-text",
         "f-text-accent",
         "f-text-good",
@@ -68,6 +68,10 @@ pub(super) fn class(style: Style) -> &'static str {
         "f-text-repeat",
         "f-text-idle",
         "f-text-network",
+        "f-text-first",
+        "f-text-network",
+        "f-text-third",
+        "f-text",
     ];
     CLASSES[style as usize]
 }
@@ -112,6 +116,20 @@ impl Canvas {
         let text = face.fit(&text, (width + 0.01) * face.size() / font.size);
         if !text.is_empty() {
             self.words += words(&text);
+            if self.layer != Layer::Tokens {
+                let width = font.width(&text);
+                let shift = match anchor {
+                    Anchor::Start => 0.5,
+                    Anchor::Middle => 0.0,
+                    Anchor::End => -0.5,
+                };
+                self.texts.push(Rect::around(
+                    at.shifted(width * shift, font.size * 0.05),
+                    width,
+                    font.size,
+                ));
+            }
+
             let at = Point::new(snap(at.x), snap(at.y + font.size * 0.35));
             self.push_text(Element::words(
                 format!("{class} {SIZE_CLASS}{}", font.size),
@@ -186,7 +204,7 @@ impl Canvas {
         );
     }
 
-    fn is_free(&self, rect: Rect, text: &str) -> bool {
+    pub(super) fn is_free(&self, rect: Rect, text: &str) -> bool {
         let is_inside = self.sheet.united(rect.grown(1.0)) == self.sheet;
         is_inside
             && self.words + words(text) <= MAX_WORDS
@@ -241,6 +259,15 @@ impl Canvas {
                     rect.x = rect.x.min(self.sheet.width - width - 3.0).max(3.0);
                 }
                 if width > 0.0 && self.is_free(rect.grown(-0.5), &label.text) {
+                    // A request's label may stand on the dots of a queue.
+                    if self.layer == Layer::Labels {
+                        self.rect(
+                            Paint::Class("p-ground"),
+                            Rect::around(rect.center(), width + 5.0, height),
+                            4.0,
+                        );
+                    }
+
                     self.lines(
                         font,
                         &[class(label.style), " p-over"].concat(),

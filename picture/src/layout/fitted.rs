@@ -11,6 +11,9 @@ const MIN_DETAILED_SCALE: f64 = 0.96;
 /// The largest scale of detailed nodes, and of compact ones.
 const MAX_SCALES: (f64, f64) = (1.3, 1.6);
 
+/// A diagram without a given height is higher than this only if it would be illegible otherwise.
+const PREFERRED_HEIGHT: f64 = 720.0;
+
 /// The width that the legend and a tag need.
 const MIN_WIDTH: f64 = 220.0;
 
@@ -84,6 +87,26 @@ pub(crate) fn fitted(
     }
 }
 
+/// The layout for a given width and any height: the natural one if it stays legible, and otherwise one that is made for that width.
+pub(crate) fn for_width(
+    topology: &Topology,
+    positions: &[(String, [f64; 2])],
+    width: f64,
+) -> Layout {
+    let natural = Layout::with_positions(topology, Direction::Across, positions);
+    if natural.width * MIN_DETAILED_SCALE <= width {
+        return natural;
+    }
+    let (mut layout, mut scale) = fitted(topology, positions, (width, PREFERRED_HEIGHT));
+    if scale < MIN_DETAILED_SCALE {
+        (layout, scale) = fitted(topology, positions, (width, f64::INFINITY));
+    }
+    // Margins fill the rest of the width, or a narrow layout would be magnified.
+    let spare = (width / scale.min(1.0) - layout.width).max(0.0);
+    layout.width += spare;
+    layout.shifted(spare / 2.0, 0.0)
+}
+
 impl Layout {
     /// Removes the empty space around the diagram.
     fn trimmed(mut self) -> Self {
@@ -100,6 +123,10 @@ impl Layout {
         self.width = (content.width + 2.0 * margin.0).max(MIN_WIDTH);
         self.height = content.height + margin.1 + MARGIN + FOOTER_HEIGHT;
         let (dx, dy) = (self.width / 2.0 - content.center().x, margin.1 - content.y);
+        self.shifted(dx, dy)
+    }
+
+    fn shifted(mut self, dx: f64, dy: f64) -> Self {
         for node in &mut self.boxes {
             node.shift(dx, dy);
         }

@@ -98,12 +98,14 @@ fn animated_requests_have_their_recorded_outcomes_in_fair_proportions() {
 #[test]
 fn the_callout_follows_the_run() {
     let callout = |id, settings: &[_], figure, seconds| {
-        drawn(&lab(id, settings).1, figure, seconds).callout.text
+        let (run, replay) = lab(id, settings);
+        netsplit_core::internal::measure_causes(&replay, &run);
+        drawn(&replay, figure, seconds).callout.text
     };
     assert_eq!(callout("start", &[], "system", 8.0), "All requests succeed");
     assert_eq!(
         callout("start", &[], "system", 15.0),
-        "App 2 is down, and requests fail"
+        "App 2 is down, so requests fail"
     );
     assert_eq!(
         callout("start", &[("attempts", "2")], "system", 15.0),
@@ -155,6 +157,18 @@ fn a_custom_design_opens_with_the_system_figure() {
     assert_eq!(opening_figure(&document), "system");
     document.set("story.figure", json!("diagram")).unwrap();
     assert_eq!(opening_figure(&document), "diagram");
+}
+
+#[test]
+fn a_diagram_is_laid_out_for_a_given_width() {
+    let document = five_nodes();
+    let run = labs::run(&document, 1);
+    for width in [340.0, 480.0, 624.0, 700.0] {
+        let renderer =
+            netsplit_picture::export::Renderer::new(&document, &run, Some(width), None).unwrap();
+        let scale = width / renderer.figure("diagram", 1.0).unwrap().width;
+        assert!((0.96..1.1).contains(&scale), "{width}: {scale}");
+    }
 }
 
 #[test]

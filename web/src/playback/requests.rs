@@ -38,11 +38,12 @@ pub(crate) fn use_figure(state: &Handle, client: &SessionClient) {
     let is_due = run > 0 && (at.is_some() || !state.settings.is_dragging());
     let sent = use_mut_ref(|| None);
     let id = state.playback.query(id, &state.view);
-    let wanted = Some((run, at, id.clone()));
+    // A figure can name a cause only once the worker has measured it for the finding.
+    let wanted = Some((run, at, id.clone(), state.findings.covers(run)));
     if is_due && *sent.borrow() != wanted {
         let is_new_run = sent
             .replace(wanted)
-            .is_some_and(|(before, _, query)| before != run && query == id);
+            .is_some_and(|(before, _, query, _)| before != run && query == id);
         // A figure that is still in flight would replace the current one, so only a new run may skip the request.
         if !(is_new_run && state.stage().has_figure_at(state.playback.cursor())) {
             let at = state.playback.cursor();

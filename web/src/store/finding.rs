@@ -74,6 +74,13 @@ impl Findings {
             .filter(|_| settings.design().controls.is_empty())
     }
 
+    /// True once a finding for this run has arrived.
+    pub(crate) fn covers(&self, run: u32) -> bool {
+        self.latest
+            .as_ref()
+            .is_some_and(|answer| answer.0.run == run)
+    }
+
     /// The finding for these runs, once it has arrived.
     pub(crate) fn of(
         &self,

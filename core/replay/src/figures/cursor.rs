@@ -107,6 +107,8 @@ impl fmt::Display for Query<'_> {
 /// The moment that a figure draws.
 pub(super) struct Cursor<'a> {
     pub moment: &'a Moment<'a>,
+    /// Empty until the causes have been measured.
+    pub causes: &'a [super::causes::RequestCause],
     pub is_playing: bool,
     pub focus: Option<Focus>,
 }
@@ -157,10 +159,9 @@ impl<'a> Cursor<'a> {
     pub(super) fn recent(&self) -> (Instant, Instant) {
         let (steady, change) = (self.steady().at, self.last_change());
         let from = Instant(steady.0.saturating_sub(playback_second(self.plan).0));
-        (
-            from.max(change),
-            if steady == change { self.at } else { steady },
-        )
+        // A sample just after a change would cover no request.
+        let is_early = steady - change < playback_second(self.plan).scaled(0.1);
+        (from.max(change), if is_early { self.at } else { steady })
     }
 
     /// The instant whose operation is drawn if there is no focus. It advances once per playback second.

@@ -34,6 +34,11 @@ pub enum Style {
     Idle,
     /// Network transit, replication and other messages of a protocol.
     Network,
+    /// Tells apart the requests for each callee behind bulkheads.
+    FirstCallee,
+    SecondCallee,
+    ThirdCallee,
+    FourthCallee,
 }
 
 impl From<Tone> for Style {
@@ -97,6 +102,8 @@ pub struct Card {
     /// The card's name as a fault target. Empty for a placeholder, which lets a wire cross a column.
     pub id: String,
     pub name: Label,
+    /// The node kind, which selects the icon.
+    pub kind: String,
     /// Requests flow from column to column. The cards of a column are adjacent, in their order on screen.
     pub column: u32,
     /// The card's side of a network partition, from 1; 0 if it is on neither side.
@@ -130,6 +137,10 @@ pub struct Row {
     pub slots: Vec<(u32, Style)>,
     /// The number of slots to leave room for.
     pub places: u32,
+    /// The names above the queue and above the slots.
+    pub captions: [Label; 2],
+    /// The cards whose wires start at this row.
+    pub callees: Vec<u32>,
 }
 
 /// The kind of a row.
@@ -140,6 +151,8 @@ pub enum Content {
     Work,
     /// A queue and slots, of which the free ones are shown too.
     Pool,
+    /// The permits of a bulkhead and the calls that wait for one, within walls.
+    Compartment,
     /// The chips show the outcomes of the latest requests, in their proportions.
     Outcomes,
     /// Each chip is a replica, and has its number.
@@ -161,8 +174,20 @@ pub struct Wire {
     pub label: Label,
     /// True for a long-distance link.
     pub is_long: bool,
-    /// The name and state of the wire's circuit breaker, limit or pool.
-    pub gate: Vec<Label>,
+    pub gate: Option<Gate>,
+}
+
+/// A circuit breaker, limit or pool on a wire.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+pub struct Gate {
+    /// Empty if the caller's card shows the policy.
+    pub name: String,
+    /// [`Style::Bad`] if it is shut, and [`Style::Waiting`] if it admits only probes.
+    pub style: Style,
+    /// The states of a breaker. All but the current one are [`Style::Idle`].
+    pub states: Vec<Label>,
+    /// Counts and timers, each with the filled part of its bar.
+    pub gauges: Vec<(Label, f64)>,
 }
 
 /// A point on a request's way through a card or along a wire.
@@ -194,6 +219,10 @@ pub struct Token {
     pub label: Label,
     /// The attempt number; 0 for a protocol message.
     pub attempt: u32,
+    /// Within a card: the card that the request calls from there.
+    pub callee: Option<u32>,
+    /// The initial of its callee, if requests are told apart by callee.
+    pub initial: String,
     /// The remaining fraction of the timeout, if it is shown.
     pub timer: Option<f64>,
     pub message: Option<Message>,
@@ -314,7 +343,25 @@ impl Drawing {
         for card in &self.cards {
             add(
                 &card.name,
-                &mut [&card.status, &card.tag].into_iter().chain(&card.notes),
+                &mut [&card.status, &card.tag]
+                    .into_iter()
+                    .chain(&card.notes)
+                    .chain(
+                        card.rows
+                            .iter()
+                            .filter(|row| row.content == Content::Compartment)
+                            .flat_map(|row| &row.captions),
+                    ),
+            );
+        }
+        for gate in self.wires.iter().filter_map(|wire| wire.gate.as_ref()) {
+            let current = gate
+                .states
+                .iter()
+                .filter(|state| state.style != Style::Idle);
+            add(
+                &Style::Plain.says(&gate.name),
+                &mut current.chain(gate.gauges.iter().map(|(label, _)| label)),
             );
         }
         for lane in &self.lanes {

@@ -4,6 +4,7 @@
 //! `family:subject`, where the subject is a node or a call: `consensus:db`, `queue:users->app`.
 
 mod axis;
+pub(crate) mod causes;
 pub mod consensus;
 pub(crate) mod cursor;
 pub(crate) mod drawing;
@@ -192,7 +193,12 @@ impl Figures {
     }
 
     /// The figure for the text of a [`Query`].
-    pub(crate) fn at(&self, query: &str, moment: &Moment<'_>) -> Option<Figure> {
+    pub(crate) fn at(
+        &self,
+        query: &str,
+        moment: &Moment<'_>,
+        causes: &[causes::RequestCause],
+    ) -> Option<Figure> {
         let Query {
             id,
             is_playing,
@@ -202,6 +208,7 @@ impl Figures {
         let focus = focus.map(|focus| focus.within(moment.recording));
         let cursor = Cursor {
             moment,
+            causes,
             is_playing,
             focus,
         };

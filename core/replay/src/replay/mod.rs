@@ -21,6 +21,7 @@ use netsplit_engine::observer::{Course, FlightState, Moment, NodeTable, State, r
 use netsplit_engine::plan::{Capacity, Plan};
 use netsplit_engine::recording::Recording;
 
+use crate::figures::causes::RequestCause;
 use crate::figures::cursor::Focus;
 use crate::figures::episode::Episode;
 use crate::figures::{Figure, FigureName, Figures};
@@ -39,6 +40,7 @@ pub struct Replay {
     /// State tables, each with its node; built on first use.
     tables: OnceLock<Vec<(u32, Box<dyn NodeTable>)>>,
     figures: Figures,
+    pub(crate) causes: OnceLock<Vec<RequestCause>>,
     keyframes: Vec<State>,
 }
 
@@ -49,6 +51,7 @@ impl Clone for Replay {
             recording: Arc::clone(&self.recording),
             tables: OnceLock::new(),
             figures: Figures::of(&self.plan),
+            causes: self.causes.clone(),
             keyframes: self.keyframes.clone(),
         }
     }
@@ -78,6 +81,7 @@ impl Replay {
         Self {
             tables: OnceLock::new(),
             figures: Figures::of(&plan),
+            causes: OnceLock::new(),
             plan,
             recording,
             keyframes,
@@ -99,7 +103,7 @@ impl Replay {
     ) -> (Frame, Option<Figure>) {
         let replay = Self::without_keyframes(plan, recording);
         replay.with_moment(at, |moment| {
-            (replay.frame_of(moment), replay.figures.at(id, moment))
+            (replay.frame_of(moment), replay.figures.at(id, moment, &[]))
         })
     }
 
@@ -107,6 +111,7 @@ impl Replay {
         Self {
             tables: OnceLock::new(),
             figures: Figures::of(plan),
+            causes: OnceLock::new(),
             plan: Arc::clone(plan),
             recording: Arc::clone(recording),
             keyframes: vec![State::start(plan)],
@@ -133,7 +138,8 @@ impl Replay {
     /// The data of a figure at `at`. `id` is a full id such as `consensus:db`, or a family such as `consensus`, which
     /// selects that family's first figure.
     pub fn figure(&self, id: &str, at: Instant) -> Option<Figure> {
-        self.with_moment(at, |moment| self.figures.at(id, moment))
+        let causes = self.causes.get().map_or(&[][..], Vec::as_slice);
+        self.with_moment(at, |moment| self.figures.at(id, moment, causes))
     }
 
     pub(crate) fn episode(&self, id: &str, focus: Focus) -> Option<Episode> {

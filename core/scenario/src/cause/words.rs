@@ -3,6 +3,8 @@
 //! In a phrase, `@` is the node or callee, `#` is the process if only one is involved, and `^` is the two ends of a route.
 //! `*` is like `#`, but never stands for a whole replicated node.
 
+pub mod requests;
+
 use netsplit_engine::plan::Shape;
 use netsplit_engine::vocabulary::Outcome;
 
@@ -284,6 +286,7 @@ pub fn tag(mechanism: Mechanism) -> &'static str {
         Mechanism::Shed => "shed",
         Mechanism::Crashed => "crashed",
         Mechanism::Failed(Outcome::Rejected) => "queue full",
+        Mechanism::Failed(Outcome::BreakerOpen) => "rejected",
         Mechanism::TimedOut(_) | Mechanism::Failed(Outcome::Timeout | Outcome::GatewayTimeout) => {
             "timed out"
         }

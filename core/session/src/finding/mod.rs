@@ -181,6 +181,9 @@ impl Finder {
             self.study.trace(shown, events, recorded);
             return None;
         }
+        if let Some(profile) = self.study.shown_profile(shown).filter(|_| is_whole) {
+            profile.annotate(replay);
+        }
         let summary = self.study.shown_profile(shown).map(Profile::summary);
         let mut metrics = question.brief.metrics.clone();
         if let Some(summary) = summary {

@@ -13,6 +13,7 @@ use netsplit_engine::plan::Shape;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_model::internal::cause::{Cause, Delay, Harm, Mechanism};
+use netsplit_model::internal::was_killed;
 use serde::{Deserialize, Serialize};
 
 use super::critical::TracedRun;
@@ -247,16 +248,6 @@ impl TracedRun<'_> {
         Root::of_wait(call, outcome, (delay, Place::Call(call.route)))
     }
 
-    /// True if a liveness probe began the latest outage of a process.
-    fn was_killed(&self, process: u32, at: Instant) -> bool {
-        let outages = self.circumstances.outages[process as usize]
-            .chunk_by(|earlier, later| earlier.to == later.from);
-        outages
-            .map(|phases| phases[0].from)
-            .rfind(|start| *start <= at)
-            .is_some_and(|start| self.index.kills.contains(&(process, start)))
-    }
-
     /// The state of a callee that explains its response to an attempt.
     fn callee_state(&self, request: u32, journey: &Journey, attempt: &Attempt) -> Option<Cause> {
         let (process, circumstances) = (attempt.to?, &self.circumstances);
@@ -264,8 +255,11 @@ impl TracedRun<'_> {
             .iter()
             .any(|at| circumstances.outage(process, *at) == Some(Delay::Downtime));
         let key = circumstances.ring_key(journey, process, attempt.sent);
+        let outages = &circumstances.outages[process as usize];
         let mechanism = match attempt.outcome? {
-            Outcome::Refused if is_down && self.was_killed(process, attempt.over) => {
+            Outcome::Refused
+                if is_down && was_killed(self.recording, outages, process, attempt.over) =>
+            {
                 Mechanism::Killed
             }
             Outcome::Refused if is_down && attempt.task.is_some() => Mechanism::Crashed,

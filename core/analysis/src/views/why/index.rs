@@ -3,7 +3,7 @@
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::recording::{Observation, Recording};
-use netsplit_engine::vocabulary::{CommitmentChange, HealthChange, Observed, ReplicaRole};
+use netsplit_engine::vocabulary::{CommitmentChange, Observed, ReplicaRole};
 use netsplit_machines::events::SourceChange;
 use netsplit_machines::transactions::two_phase::Turn;
 
@@ -20,8 +20,6 @@ pub(super) struct Index<'a> {
     pub(super) databases: SortedSet<u32>,
     /// By participant and time of a prepare vote: when the previous transaction on that key ended there.
     pub(super) releases: SortedMap<(u32, Instant), Instant>,
-    /// The process and time of each restart by a liveness probe.
-    pub(super) kills: SortedSet<(u32, Instant)>,
     /// The requests that a fencing token has rejected.
     pub(super) fenced: SortedSet<u32>,
     /// By process: the end and the duration of each replay of an event log.
@@ -78,10 +76,6 @@ impl<'a> Index<'a> {
                     .entry(seen.process)
                     .or_default()
                     .push((seen.at, took.into())),
-                Observed::Health {
-                    of,
-                    change: HealthChange::Killed,
-                } => index.kills.extend([(of, seen.at)]),
                 _ => {}
             }
         }

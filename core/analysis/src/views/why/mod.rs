@@ -6,6 +6,7 @@
 
 mod attribution;
 mod breakdown;
+pub(crate) mod callouts;
 pub(crate) mod change;
 mod circumstances;
 mod critical;

@@ -21,7 +21,7 @@ pub(super) fn of(index: &Index, moment: &Cursor<'_>) -> Drawing {
     for (history, state) in active.iter().take(MAX_ROWS) {
         let lag: u32 = state.partitions.iter().map(|partition| partition.lag).sum();
         notes.extend(state.counters.iter().map(counter));
-        let mut status = Style::from(state.tone).says(&state.status);
+        let mut status = status(history, state, active.len());
         match (history.route, &state.partitions[..]) {
             (None, [only]) => rows.push(Row {
                 label: history.subscriber.clone(),
@@ -43,11 +43,10 @@ pub(super) fn of(index: &Index, moment: &Cursor<'_>) -> Drawing {
             }
             _ => {
                 let shown = state.most_lagging(MAX_ROWS / active.len().min(MAX_ROWS));
-                let scale = log.scale(steady.at);
                 rows.extend(
                     shown
                         .into_iter()
-                        .map(|partition| backlog(state, partition, scale)),
+                        .map(|partition| backlog(index, &steady, history, partition)),
                 );
                 if lag >= super::SIGNIFICANT_LAG && state.tone != Tone::Good {
                     notes.push(Style::Waiting.says(format!("{} waiting", counted(lag, "event"))));
@@ -62,12 +61,14 @@ pub(super) fn of(index: &Index, moment: &Cursor<'_>) -> Drawing {
             .first()
             .filter(|&&(_, tone)| tone == Tone::Bad && state.tone != Tone::Bad);
         let (rank, label) = harm.map_or((state.severity() * 2, status), |(text, _)| {
-            (3, Style::Bad.says(format!("{} so far", text)))
+            (3, Style::Bad.says(format!("{text} so far")))
         });
         if rank.max(2 * u32::from(history.poll.is_some() && lag > 0)) > worst.0 {
             worst = (rank.max(2), label);
         }
     }
+    // Each queue stands opposite its consumer.
+    netsplit_base::sort::by_key(&mut rows, |row| row.callees.first().copied());
     let card = system.card(&mut drawing, log.leader(moment.at));
     if let Some(card) = card.filter(|_| !rows.is_empty()) {
         (card.rows, card.notes) = (rows, notes);
@@ -136,10 +137,37 @@ fn events(offset: u32, end: u32) -> Row {
     }
 }
 
-fn backlog(state: &Subscription, partition: &Partition, scale: u32) -> Row {
-    let label = match (state.total_partitions, &state.consumers[..]) {
-        (1, _) => state.topic.clone(),
-        _ => format!("{} P{}", state.topic, partition.number),
+/// The status of one of `count` subscriptions.
+fn status(history: &SubscriptionHistory, state: &Subscription, count: usize) -> Label {
+    let style = Style::from(state.tone);
+    if count > 1 {
+        style.says(format!("{}: {}", history.subscriber, state.status))
+    } else {
+        style.says(&state.status)
+    }
+}
+
+/// The row of a partition. It is named after its topic, or after its subscriber if the topic has several.
+fn backlog(
+    index: &Index,
+    moment: &Moment<'_>,
+    history: &SubscriptionHistory,
+    partition: &Partition,
+) -> Row {
+    let readers = index
+        .log
+        .subscriptions
+        .iter()
+        .filter(|other| other.topic == history.topic);
+    let name = if readers.count() > 1 {
+        &history.subscriber
+    } else {
+        &history.topic
+    };
+    let node = moment.plan.shape.processes[history.processes.start as usize].node;
+    let (label, callees) = match history.partitions.len() {
+        1 => (name.clone(), index.system.graph.cards_of(node.into())),
+        _ => (format!("{name} P{}", partition.number), Vec::new()),
     };
     let first = partition.in_flight.saturating_sub(partition.redelivered);
     Row {
@@ -148,7 +176,8 @@ fn backlog(state: &Subscription, partition: &Partition, scale: u32) -> Row {
             partition.lag.saturating_sub(partition.in_flight),
             Style::Waiting,
         )],
-        queue_scale: scale.max(1),
+        queue_scale: index.log.scale(moment.at).max(1),
+        callees,
         slots: vec![
             (partition.redelivered, Style::Repeat),
             (first, Style::Active),

@@ -1,14 +1,13 @@
-//! The state of circuit breakers, rate limiters, bulkheads and connection pools.
+//! The state of rate limiters, bulkheads and connection pools.
 
 use netsplit_base::panel::Tone;
 use netsplit_base::time::{Instant, Span};
-use netsplit_base::unit::Unit;
 use netsplit_engine::internal::{FailureSource, traced_failures};
 use netsplit_engine::observer::{Course, Moment};
 use netsplit_engine::plan::{RouteSettings, Settings};
 use netsplit_engine::recording::Recording;
-use netsplit_engine::vocabulary::{BreakerState, Feedback, Observed, Outcome, ReportName, Status};
-use netsplit_machines::resilience::{BreakerSettings, Counting, RateSettings, Trip};
+use netsplit_engine::vocabulary::{BreakerState, Observed, Outcome, ReportName, Status};
+use netsplit_machines::resilience::{BreakerSettings, Counting, RateSettings};
 
 use super::attempts::Attempts;
 use super::source::rate;
@@ -18,7 +17,7 @@ use netsplit_scenario::internal::{ResolvedBulkhead, ResolvedLimit, ResolvedPool}
 
 /// The changes of all circuit breakers: instant, process, route and new state.
 #[derive(Debug)]
-pub(in crate::figures) struct Gates(Vec<(Instant, u32, u16, BreakerState)>);
+pub(in crate::figures) struct Gates(pub(super) Vec<(Instant, u32, u16, BreakerState)>);
 
 /// A call policy that admits or rejects attempts.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -32,13 +31,13 @@ pub(in crate::figures) enum Policy {
 impl Policy {
     const ALL: [Self; 4] = [Self::Breaker, Self::Pool, Self::Bulkhead, Self::Limit];
 
-    fn from_rejection(rejection: Outcome) -> Option<Self> {
-        match rejection {
-            Outcome::BreakerOpen => Some(Self::Breaker),
-            Outcome::NoConnection => Some(Self::Pool),
-            Outcome::BulkheadFull => Some(Self::Bulkhead),
-            Outcome::TooManyRequests => Some(Self::Limit),
-            _ => None,
+    /// The outcome of an attempt that the policy rejects.
+    pub(in crate::figures) fn rejection(self) -> Outcome {
+        match self {
+            Self::Breaker => Outcome::BreakerOpen,
+            Self::Pool => Outcome::NoConnection,
+            Self::Bulkhead => Outcome::BulkheadFull,
+            Self::Limit => Outcome::TooManyRequests,
         }
     }
 
@@ -74,10 +73,10 @@ impl Policy {
         let recent = traced_failures(recording, since, moment.at)
             .iter()
             .filter(|failure| failure.source == FailureSource::Policy(route));
-        let count = |policy| {
+        let count = |policy: Self| {
             recent
                 .clone()
-                .filter(|failure| Self::from_rejection(failure.outcome) == Some(policy))
+                .filter(|failure| failure.outcome == policy.rejection())
                 .count()
         };
         let present = Self::ALL
@@ -154,14 +153,13 @@ impl Gates {
         let (policy, rejected) = Policy::shown(moment, policies, route)?;
         let mut title = policy.name(policies)?.to_owned();
         let caller = &shape.topology.nodes[usize::from(shape.routes[index].from)];
-        let is_tripped = |process: &u32| moment.breaker(*process, route) != BreakerState::Closed;
-        let process = caller.processes().find(is_tripped).unwrap_or(caller.first);
+        let process = super::breaker::shown_caller(moment, route);
         let in_flight = |process| {
             let outstanding = attempts.in_flight(process, at);
             outstanding.filter(|attempt| attempt.route == route).count() as u32
         };
         let state = if let (Policy::Breaker, Some(breaker)) = (policy, policies.gate_as()) {
-            self.breaker(moment, breaker, process, route)
+            self.breaker(moment, breaker, route).describe(breaker)
         } else if moment.plan.tracing.share < 1.0 {
             unknown()
         } else if let (Policy::Pool, Some(pool)) = (policy, policies.gate_as::<ResolvedPool>()) {
@@ -204,81 +202,6 @@ impl Gates {
         }
         Some(gate)
     }
-
-    fn breaker(
-        &self,
-        moment: &Moment<'_>,
-        settings: &BreakerSettings,
-        process: u32,
-        route: u16,
-    ) -> (GateState, String) {
-        let at = moment.at;
-        let before = &self.0[..self.0.partition_point(|change| change.0 <= at)];
-        let transitions = before
-            .iter()
-            .rev()
-            .filter(|&&(_, caller, call, _)| (caller, call) == (process, route));
-        let since = transitions
-            .clone()
-            .next()
-            .map_or(Instant::ZERO, |&(time, _, _, _)| time);
-        let (state, progress, status) = match (moment.breaker(process, route), settings.trip) {
-            (BreakerState::Open, _) => {
-                let outage =
-                    transitions.take_while(|&&(_, _, _, state)| state != BreakerState::Closed);
-                let trials = outage
-                    .filter(|&&(_, _, _, state)| state == BreakerState::HalfOpen)
-                    .count();
-                let period = settings.open_after(trials as u32);
-                let left = (period - (at - since)).as_secs();
-                let status = if left > 0.0 {
-                    format!("open, next probe in {}", Unit::Seconds.print(left))
-                } else {
-                    "open, the next call is a probe".to_owned()
-                };
-                (1, left / period.as_secs(), status)
-            }
-            (BreakerState::HalfOpen, _) => (2, 0.0, "half-open, probing".to_owned()),
-            (BreakerState::Closed, Trip::Failures { count, .. }) => {
-                let failed = consecutive_failures(moment, settings, (process, route), since);
-                let status = format!("closed, {failed} of {count} failures in a row");
-                (0, f64::from(failed) / f64::from(count), status)
-            }
-            (BreakerState::Closed, Trip::Rate { failures, .. }) => {
-                let percent = f64::from(failures) / 10.0;
-                (0, 0.0, format!("closed, opens at {percent} % failures"))
-            }
-        };
-        (GateState::Breaker(state, progress), status)
-    }
-}
-
-/// The failures since the last success, among the calls that a breaker has passed since an instant.
-fn consecutive_failures(
-    moment: &Moment<'_>,
-    settings: &BreakerSettings,
-    breaker: (u32, u16),
-    since: Instant,
-) -> u32 {
-    /// The most recent calls that are examined.
-    const MAX_CALLS: usize = 20_000;
-    let guarded = &moment.recording.guarded;
-    let before = &guarded[..guarded.partition_point(|call| call.asked.at <= moment.at)];
-    let recent = before.iter().rev().take(MAX_CALLS);
-    let recent = recent.take_while(|call| call.asked.at >= since);
-    let breaker_calls = recent.filter(|call| (call.asked.process, call.asked.route) == breaker);
-    let ended = breaker_calls.filter_map(|call| {
-        let completion = call.told.filter(|completion| completion.at <= moment.at)?;
-        let took = completion.local - call.asked.local;
-        let is_slow = settings
-            .slow
-            .is_some_and(|slow| slow.fails && took > slow.longer_than);
-        let failed = is_slow || completion.shows == Feedback::Failure;
-        (completion.shows != Feedback::Nothing).then_some((completion.turn, failed))
-    });
-    let successes = ended.clone().filter(|(_, failed)| !failed);
-    let last_success = successes.map(|(turn, _)| turn).max().unwrap_or(0);
-    ended.filter(|(turn, _)| *turn > last_success).count() as u32
 }
 
 /// The connections of all pools to a callee, against the callee's limit if it has one.

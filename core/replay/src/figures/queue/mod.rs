@@ -9,6 +9,7 @@
 //! node that it protects.
 
 pub(super) mod attempts;
+pub(super) mod breaker;
 pub(super) mod cache;
 pub(super) mod gate;
 #[doc(hidden)]

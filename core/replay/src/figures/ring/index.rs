@@ -465,8 +465,11 @@ impl Source for Index {
                 content: Content::Keys,
                 ..Row::default()
             }];
-            let strategy = ring.heading.split(':').next().unwrap_or_default();
-            card.tag = Style::Plain.says(strategy.to_lowercase());
+            card.tag = Style::Plain.says(match ring.layout {
+                Layout::Modulo => "modulo hashing",
+                Layout::Ranges => "range partitioning",
+                Layout::Ring => "consistent hashing",
+            });
             if ring.moving > 0 {
                 card.notes = vec![
                     Style::Network.says(format!("{} of {keys} keys change shard", ring.moving)),

@@ -4,16 +4,18 @@ use netsplit_base::params::counted;
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::Moment;
 use netsplit_engine::vocabulary::{ReportName, Status};
+use netsplit_scenario::internal::cause::Place;
 
+use super::System;
+use super::callout::{Sighting, Symptom};
 use super::graph::Vertex;
-use super::requests::ClientOutcome;
-use super::{Finding, System};
+use crate::figures::causes::was_killed;
 use crate::figures::cursor::{Cursor, playback_second};
 use crate::figures::drawing::{Card, Content, Label, Row, Style};
 use crate::figures::history::ProcessState;
 use crate::figures::queue::attempts::settings_at;
-use crate::figures::queue::source::rate;
 use crate::figures::queue::{GateState, gate};
+use crate::figures::request::journey::outages;
 use crate::replay::spares::shown_status;
 
 /// Builds one card from the state at the cursor.
@@ -23,15 +25,14 @@ pub(super) struct CardBuilder<'a> {
     pub vertex: &'a Vertex,
     pub card: Card,
     pub row: Row,
-    /// Candidates for the callout, each with its priority.
-    findings: Vec<(u8, Label)>,
+    pub symptoms: Vec<(Symptom, Place)>,
 }
 
 pub(super) fn card(
     system: &System,
     moment: &Cursor<'_>,
     index: u32,
-    findings: &mut Vec<Finding>,
+    symptoms: &mut Vec<Sighting>,
 ) -> Card {
     let (vertex, topology) = (
         &system.graph.vertices[index as usize],
@@ -56,9 +57,10 @@ pub(super) fn card(
         vertex,
         card,
         row: Row::default(),
-        findings: Vec::new(),
+        symptoms: Vec::new(),
     };
     (builder.card.id, builder.card.name) = (id.clone(), Style::Plain.says(name));
+    builder.card.kind.clone_from(&node.kind);
     if moment.plan.shape.traits[vertex.node].sends {
         builder.client();
     } else if vertex.processes.len() > 1 {
@@ -67,13 +69,15 @@ pub(super) fn card(
         builder.process(vertex.processes.start);
     }
     builder.fan_in();
-    for (priority, finding) in builder.findings {
-        if priority > 2 && builder.card.name.style != Style::Bad {
-            builder.card.name.style = finding.style;
+    for (symptom, place) in builder.symptoms {
+        if builder.card.name.style != Style::Bad {
+            builder.card.name.style = symptom.label().style;
         }
-        findings.push((priority, index, finding));
+        symptoms.push((symptom, place, index));
     }
-    builder.card.rows.push(builder.row);
+    if builder.card.rows.is_empty() {
+        builder.card.rows.push(builder.row);
+    }
     builder.card
 }
 
@@ -84,31 +88,33 @@ pub(in crate::figures) fn is_down(moment: &Moment<'_>, process: u32) -> bool {
     )
 }
 
-/// The fault of a process in a word or two, and as the end of a sentence.
-pub(in crate::figures) fn status(moment: &Moment<'_>, process: u32) -> (Label, &'static str) {
+/// The fault of a process in a word or two, and as a symptom.
+pub(in crate::figures) fn status(moment: &Moment<'_>, process: u32) -> (Label, Option<Symptom>) {
     let (status, condition) = (shown_status(moment, process), moment.condition(process));
-    match status {
-        Status::Crashed | Status::HostDown => (Style::Bad.says(status.word()), "is down"),
-        Status::Paused => (Style::Waiting.says("paused"), "is paused"),
-        Status::Starting => (Style::Waiting.says("starting"), "is not ready"),
-        Status::Terminating => (Style::Idle.says("stopping"), ""),
-        Status::Absent => (Style::Idle.says(""), ""),
-        Status::Up if condition.errors > 0.0 => {
-            let share = Unit::Share.print(condition.errors);
-            (Style::Bad.says(format!("{share} errors")), "returns errors")
-        }
-        Status::Up if condition.slowness > 1.0 => {
-            let text = format!("{}\u{d7} slower", condition.slowness);
-            (Style::Waiting.says(text), "is slow")
-        }
-        Status::Up => (Label::default(), ""),
-    }
+    let (text, symptom) = match status {
+        Status::Crashed | Status::HostDown => (status.word().to_owned(), Symptom::Down),
+        Status::Paused => ("paused".to_owned(), Symptom::Paused),
+        Status::Starting => ("starting".to_owned(), Symptom::NotReady),
+        Status::Terminating => return (Style::Idle.says("stopping"), None),
+        Status::Absent => return (Style::Idle.says(""), None),
+        Status::Up if condition.errors > 0.0 => (
+            format!("{} errors", Unit::Share.print(condition.errors)),
+            Symptom::Errors,
+        ),
+        Status::Up if condition.slowness > 1.0 => (
+            format!("{}\u{d7} slower", condition.slowness),
+            Symptom::Slow,
+        ),
+        Status::Up => return (Label::default(), None),
+    };
+    (symptom.label().style.says(text), Some(symptom))
 }
 
 impl CardBuilder<'_> {
-    pub(super) fn find(&mut self, priority: u8, style: Style, predicate: &str) {
-        let text = format!("{} {predicate}", self.card.name.text);
-        self.findings.push((priority, style.says(text)));
+    /// Records a symptom of the card's process.
+    pub(super) fn show(&mut self, symptom: Symptom) {
+        self.symptoms
+            .push((symptom, Place::Process(self.vertex.processes.start)));
     }
 
     pub(super) fn note(&mut self, style: Style, text: String) {
@@ -132,67 +138,6 @@ impl CardBuilder<'_> {
         }
     }
 
-    fn client(&mut self) {
-        let (moment, requests) = (self.moment, &self.system.requests);
-        let tally = requests.ended(self.vertex.node, moment.recent());
-        if let Some((percent, label)) = tally.trouble() {
-            self.note(label.style, format!("{percent} % {}", label.text));
-        }
-        if let Some(route) = moment.plan.shape.client_routes[self.vertex.node] {
-            let attempts = rate(
-                moment,
-                &moment.recording.routes[usize::from(route)].attempts,
-            );
-            if attempts >= 1.0 {
-                self.card.tag = Style::Plain.says(format!("{attempts:.0}/s"));
-            }
-            let retries = self.retry_share(route);
-            if retries >= 25 {
-                self.note(Style::Repeat, format!("{retries} % are retries"));
-            }
-            // Behind a network partition, retries are a symptom.
-            let is_partitioned = || moment.conditions.links.iter().any(|link| link.cut);
-            if retries > 50 && tally.count(ClientOutcome::TimedOut) > 0 && !is_partitioned() {
-                self.findings.push((
-                    10,
-                    Style::Repeat
-                        .says("Retry storm: most traffic is retries, and requests time out"),
-                ));
-            }
-        }
-        if let Some(latency) = tally.latency().filter(|_| self.card.notes.is_empty()) {
-            let text = format!("avg {}", Unit::Seconds.print(latency));
-            match requests
-                .first_latency(self.vertex.node)
-                .filter(|first| latency > 3.0 * first)
-            {
-                Some(first) => self.note(
-                    Style::Waiting,
-                    format!("{text}, was {}", Unit::Seconds.print(first)),
-                ),
-                None => self.note(Style::Plain, text),
-            }
-        }
-        (self.row.content, self.row.chips) = (Content::Outcomes, tally.outcomes());
-    }
-
-    /// The percentage of retries and hedges among the last attempts on a route.
-    fn retry_share(&self, route: u16) -> usize {
-        let (from, at) = self.moment.recent();
-        let recent = self
-            .system
-            .attempts
-            .sent_by(self.vertex.processes.start, at)
-            .take(200);
-        let recent = recent
-            .take_while(|attempt| from <= attempt.sent)
-            .filter(|attempt| attempt.route == route);
-        let (retries, total) = recent.fold((0, 0), |sum, attempt| {
-            (sum.0 + usize::from(attempt.number > 1), sum.1 + 1)
-        });
-        if total < 10 { 0 } else { retries * 100 / total }
-    }
-
     /// Shows a store replica's reads of the last playback second: stale data, or its version of the first key.
     fn reads(&mut self, process: u32) {
         let (reads, (from, at)) = (&self.system.requests.reads, self.moment.recent());
@@ -210,15 +155,16 @@ impl CardBuilder<'_> {
         let (stale, count) = served.clone().fold((0, 0), |sum, read| {
             (sum.0 + u32::from(read.is_stale), sum.1 + 1)
         });
-        if stale * 10 > count {
+        let is_stale = stale * 10 > count;
+        if is_stale {
             self.note(Style::Bad, "serves stale data".to_owned());
-            self.find(6, Style::Bad, "serves stale data");
+            self.card.name.style = Style::Bad;
         }
         if let Some(read) = served
             .find(|read| read.key == 0)
             .filter(|_| self.row.places + self.row.queue_scale == 0)
         {
-            let style = if read.is_stale {
+            let style = if is_stale || read.is_stale {
                 Style::Idle
             } else {
                 Style::Good
@@ -237,17 +183,15 @@ impl CardBuilder<'_> {
         let (mut down, mut unready, mut queued) = (0, 0, 0);
         for (process, number) in node.member_processes().zip(1..) {
             let (state, load) = (shown_status(moment, process), history.load(process, moment));
-            let (fault, predicate) = status(moment, process);
+            let (fault, symptom) = status(moment, process);
             if state == Status::Absent {
                 continue;
             }
             down += u32::from(matches!(state, Status::Crashed | Status::HostDown));
             unready += u32::from(state == Status::Starting);
             queued += load.2;
-            if !predicate.is_empty() && self.findings.is_empty() {
-                let text = format!("{} {predicate}", moment.name(process));
-                self.findings.push((3, fault.style.says(text)));
-            }
+            self.symptoms
+                .extend(symptom.zip(Some(Place::Process(process))));
             let style = if fault.style == Style::Plain {
                 Style::Good
             } else {
@@ -264,10 +208,6 @@ impl CardBuilder<'_> {
             if count > 0 {
                 self.note(style, format!("{count} of {total} {word}"));
             }
-            if count > 1 {
-                let text = format!("{count} of {total} {} replicas are {word}", node.label);
-                self.findings.push((5, style.says(text)));
-            }
         }
         if queued > 0 {
             self.note(Style::Waiting, format!("{queued} queued"));
@@ -276,15 +216,10 @@ impl CardBuilder<'_> {
 
     fn process(&mut self, process: u32) {
         let (moment, node) = (self.moment, self.vertex.node);
-        let (fault, predicate) = status(moment, process);
+        let (fault, symptom) = status(moment, process);
         self.card.is_down = is_down(moment, process);
-        if !predicate.is_empty() {
-            self.find(
-                if self.card.is_down { 5 } else { 3 },
-                fault.style,
-                predicate,
-            );
-        }
+        self.symptoms
+            .extend(symptom.zip(Some(Place::Process(process))));
         self.card.status = fault;
         let life = self.system.history.life(process, moment.at);
         self.tag(process, life);
@@ -306,10 +241,19 @@ impl CardBuilder<'_> {
         }
         if !moment.condition(process).is_running() || life.status == Status::Absent {
             self.card.notes.clear();
-            self.findings.truncate(usize::from(!predicate.is_empty()));
-            if self.system.was_killed(process, moment.at) {
+            self.symptoms.truncate(usize::from(symptom.is_some()));
+            let outages = self
+                .system
+                .outages
+                .get_or_init(|| outages(moment.plan, moment.recording));
+            if was_killed(
+                moment.recording,
+                &outages[process as usize],
+                process,
+                moment.at,
+            ) {
                 self.note(Style::Bad, "killed by liveness probe".to_owned());
-                self.find(6, Style::Bad, "was killed by its liveness probe");
+                self.show(Symptom::Killed);
             }
             let misdirected = &self.system.misdirected;
             let recent = misdirected[..misdirected.partition_point(|&(time, _)| time <= moment.at)]
@@ -321,7 +265,6 @@ impl CardBuilder<'_> {
                 .any(|&(_, target)| target == process)
             {
                 self.note(Style::Bad, "callers still list it".to_owned());
-                self.find(6, Style::Bad, "is down, but callers still list it");
             }
         } else if moment.plan.shape.traits[node].is_store {
             self.reads(process);
@@ -331,13 +274,7 @@ impl CardBuilder<'_> {
     /// The role, the version or the region of a process.
     fn tag(&mut self, process: u32, life: ProcessState) {
         let plan = self.moment.plan;
-        let region = |process: u32| {
-            plan.shape.topology.processes[process as usize]
-                .zone
-                .split('/')
-                .next()
-                .unwrap_or_default()
-        };
+        let region = |process| super::graph::region(plan, process);
         let mut replicas = plan.shape.topology.nodes[self.vertex.node].member_processes();
         let mut deployments = plan
             .deployments
@@ -356,10 +293,7 @@ impl CardBuilder<'_> {
             {
                 self.card.status =
                     Style::Bad.says(format!("{} errors", Unit::Share.print(release.errors)));
-                self.findings.push((
-                    4,
-                    Style::Bad.says(format!("Version {} returns errors", life.version)),
-                ));
+                self.show(Symptom::Errors);
             }
         } else if !releases.is_empty() {
             self.card.tag = Style::Plain.says("version 1");
@@ -377,7 +311,7 @@ impl CardBuilder<'_> {
                     self.note(Style::Plain, format!("{} left", counted(left, "token")));
                 } else {
                     self.note(Style::Bad, "rejecting".to_owned());
-                    self.find(4, Style::Bad, "rejects requests");
+                    self.show(Symptom::Rejecting);
                 }
             }
             GateState::Entries(entries) => {
@@ -387,7 +321,7 @@ impl CardBuilder<'_> {
                         self.note(Style::Plain, state.clone());
                     } else {
                         self.note(Style::Bad, format!("entry {state}"));
-                        self.find(4, Style::Bad, "misses on every read");
+                        self.show(Symptom::CacheMisses);
                     }
                 }
                 let chip = |(key, left, _): &(u32, f64, String)| {
@@ -432,7 +366,7 @@ impl CardBuilder<'_> {
         self.note(style, format!("{open} of {limit} connections taken"));
         self.note(Style::Idle, format!("{} idle", open - busy));
         if open >= limit {
-            self.find(8, Style::Bad, "has no free connection");
+            self.show(Symptom::NoConnections);
         }
     }
 }

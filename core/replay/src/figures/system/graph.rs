@@ -32,6 +32,13 @@ pub(in crate::figures) struct Edge {
     pub links: Vec<u32>,
 }
 
+impl Edge {
+    /// The card at which the wire ends.
+    pub(super) fn callee(&self) -> u32 {
+        self.path[self.path.len() - 1]
+    }
+}
+
 #[derive(Debug, Default)]
 pub(in crate::figures) struct Graph {
     pub vertices: Vec<Vertex>,
@@ -107,6 +114,15 @@ impl Graph {
         Some(vertex as u32)
     }
 
+    /// The cards of a node.
+    pub(in crate::figures) fn cards_of(&self, node: usize) -> Vec<u32> {
+        let vertices = (0..).zip(&self.vertices);
+        vertices
+            .filter(|(_, vertex)| vertex.node == node && !vertex.processes.is_empty())
+            .map(|(index, _)| index)
+            .collect()
+    }
+
     /// Adds the edges, and a dummy vertex in each column that an edge crosses.
     fn connect(
         &mut self,
@@ -171,9 +187,36 @@ impl Graph {
         path
     }
 
-    /// Sorts each column by the side of the first network partition, and then to reduce edge crossings.
+    /// By vertex: the group that it stands in. Servers are grouped by region, so that no fault moves them. Clients stand beside the servers
+    /// on their side of a network partition.
+    fn groups(&self, plan: &Plan, partition: Option<&Conditions>) -> Vec<u32> {
+        let is_client = |vertex: &Vertex| plan.shape.traits[vertex.node].sends;
+        let mut groups = Vec::new();
+        for vertex in &self.vertices {
+            let home = region(plan, vertex.processes.start);
+            let earlier = self
+                .vertices
+                .iter()
+                .filter(|other| !is_client(other))
+                .take_while(|other| region(plan, other.processes.start) != home);
+            groups.push(earlier.count() as u32);
+        }
+        let sides = partition.map_or_else(Vec::new, |conditions| self.sides(plan, conditions));
+        let servers = (0..sides.len())
+            .filter(|index| sides[*index] > 0 && !is_client(&self.vertices[*index]));
+        if let Some(top) = servers.min_by_key(|index| groups[*index]) {
+            for (index, vertex) in self.vertices.iter().enumerate() {
+                if is_client(vertex) && sides[index] != sides[top] {
+                    groups[index] += self.vertices.len() as u32;
+                }
+            }
+        }
+        groups
+    }
+
+    /// Sorts each column by group, and then to reduce edge crossings.
     fn order(&mut self, plan: &Plan, partition: Option<&Conditions>) {
-        let sides = partition.map(|conditions| self.sides(plan, conditions));
+        let groups = self.groups(plan, partition);
         let (mut order, mut heights) = (Vec::new(), vec![0.5; self.vertices.len()]);
         for column in 0..=self
             .vertices
@@ -193,8 +236,7 @@ impl Graph {
                     (sum + heights[step[0] as usize], count + 1.0)
                 });
                 let place = plan.shape.topology.nodes[vertex.node].place;
-                let side = sides.as_ref().map_or(0, |sides| sides[index]);
-                let height = f64::from(side) * 100.0 + sum / count;
+                let height = f64::from(groups[index]) * 100.0 + sum / count;
                 (height + place.map_or(0.0, |place| place.1 / 100.0), index)
             };
             let indices =
@@ -229,6 +271,12 @@ impl Graph {
         };
         self.vertices.iter().map(side).collect()
     }
+}
+
+/// The region of a process.
+pub(super) fn region(plan: &Plan, process: u32) -> &str {
+    let zone = &plan.shape.topology.processes[process as usize].zone;
+    zone.split('/').next().unwrap_or_default()
 }
 
 /// True if a gate ever rejects a call on a route.

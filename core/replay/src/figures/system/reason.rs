@@ -62,13 +62,10 @@ pub(super) fn of(script: &Script<'_>, index: usize, attempt: &Attempt) -> Reason
     }
 }
 
-/// The end of a request as its client sees it, with the version that it read.
+/// The end of a request as its client sees it.
 pub(super) fn at_client(outcome: Outcome, read: Option<&VersionRead>) -> Label {
     match (outcome, read) {
         (Outcome::Success, Some(read)) if read.is_stale => Style::Bad.says("stale read"),
-        (Outcome::Success, Some(read)) if read.key == 0 && read.version > 0 => {
-            Style::Good.says(format!("reads v{}", read.version))
-        }
         (Outcome::Success, _) => Style::Good.says(""),
         (Outcome::Fallback | Outcome::Declined, _) => Style::Good.says(outcome.word()),
         (Outcome::Timeout | Outcome::GatewayTimeout, _) => {

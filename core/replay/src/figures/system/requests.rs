@@ -4,6 +4,7 @@ use netsplit_base::time::{Instant, Span};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{ClientRequest, Recording};
 use netsplit_engine::vocabulary::Outcome;
+use netsplit_scenario::internal::cause::Harm;
 
 use crate::figures::cursor::playback_second;
 use crate::figures::drawing::{Label, Style};
@@ -26,12 +27,24 @@ pub(super) enum ClientOutcome {
     Stale,
     TimedOut,
     Failed,
+    /// The request has no response yet.
     Open,
 }
 
 const OUTCOME_COUNT: usize = 7;
 
-/// The requests of one client that ended in a time range.
+/// A request is overdue after this many times the usual latency.
+const OVERDUE_FACTOR: f64 = 10.0;
+
+/// The most common harm to the requests of a [`Tally`].
+pub(super) struct Trouble {
+    pub harm: Harm,
+    pub percent: u32,
+    /// A predicate, such as `time out`.
+    pub label: Label,
+}
+
+/// The requests that ended in a time range, and those that are overdue at its end.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Tally {
     counts: [u32; OUTCOME_COUNT],
@@ -52,6 +65,8 @@ pub(super) struct Requests {
     tick: Span,
     /// The completed requests, indexed by client and time bin.
     completions: Vec<Vec<Vec<Completion>>>,
+    /// The client of each request that becomes overdue, and the time range in which it is.
+    overdue: Vec<(usize, Instant, Instant)>,
     /// By request: true if it can be followed.
     traced: Vec<bool>,
     /// The reads of replicated stores, in the order of their requests.
@@ -81,6 +96,7 @@ impl Requests {
             completions: vec![Vec::new(); plan.shape.traits.len()],
             reads: versions_read(plan, recording),
             followed: Vec::new(),
+            overdue: Vec::new(),
         };
         for client in clients {
             requests.completions[*client] = vec![Vec::new(); TICKS];
@@ -123,7 +139,24 @@ impl Requests {
             requests.completions.len() * OUTCOME_COUNT,
             playback_second(plan),
         );
+        requests.find_overdue(plan, recording);
         requests
+    }
+
+    /// Without these, a client would look healthy while none of its requests ends.
+    fn find_overdue(&mut self, plan: &Plan, recording: &Recording) {
+        let limit = |client| {
+            let usual = self.first_latency(client).unwrap_or(0.0);
+            Span::from_secs(usual * OVERDUE_FACTOR).max(playback_second(plan).scaled(0.1))
+        };
+        let limits: Vec<_> = (0..self.completions.len()).map(limit).collect();
+        for request in &recording.operations {
+            let client = usize::from(request.client);
+            let due = request.arrived + limits[client];
+            if due < request.completed {
+                self.overdue.push((client, due, request.completed));
+            }
+        }
     }
 
     /// The mean latency of a client's first requests, in seconds.
@@ -162,6 +195,11 @@ impl Requests {
             sum.counts[completion.client_outcome as usize] += 1;
             sum.latency += f64::from(completion.latency);
         }
+        let overdue = self
+            .overdue
+            .iter()
+            .filter(|&&(sender, due, ended)| sender == client && (due..ended).contains(&to));
+        sum.counts[ClientOutcome::Open as usize] = overdue.count() as u32;
         sum
     }
 }
@@ -215,8 +253,21 @@ impl Tally {
         self.counts[client_outcome as usize]
     }
 
+    pub(super) fn add(&mut self, other: &Self) {
+        for (sum, count) in self.counts.iter_mut().zip(other.counts) {
+            *sum += count;
+        }
+        self.latency += other.latency;
+    }
+
+    /// The number of requests that have ended.
     pub(super) fn total(&self) -> u32 {
-        self.counts.iter().sum()
+        self.counts[..ClientOutcome::Open as usize].iter().sum()
+    }
+
+    /// The number of overdue requests, if the ended ones alone would mislead.
+    pub(super) fn overdue(&self) -> Option<u32> {
+        Some(self.count(ClientOutcome::Open)).filter(|count| count * 8 > self.total())
     }
 
     /// Eight outcomes in representative proportions. Failures are spread out, so every prefix is also representative.
@@ -228,9 +279,12 @@ impl Tally {
             Style::Bad,
             Style::Waiting,
             Style::Bad,
-            Style::Plain,
+            Style::Waiting,
         ];
-        let (total, mut deficit) = (i64::from(self.total()), [0; OUTCOME_COUNT]);
+        let (total, mut deficit) = (
+            i64::from(self.total() + self.count(ClientOutcome::Open)),
+            [0; OUTCOME_COUNT],
+        );
         let next = |_| {
             for (deficit, count) in deficit.iter_mut().zip(self.counts) {
                 *deficit += i64::from(count);
@@ -251,8 +305,7 @@ impl Tally {
         (count > 0).then(|| self.latency / f64::from(count))
     }
 
-    /// The most common problem of the requests: its percentage and its label.
-    pub(super) fn trouble(&self) -> Option<(u32, Label)> {
+    pub(super) fn trouble(&self) -> Option<Trouble> {
         let [failed, timed_out, stale, degraded] = [
             ClientOutcome::Failed,
             ClientOutcome::TimedOut,
@@ -260,14 +313,24 @@ impl Tally {
             ClientOutcome::Degraded,
         ]
         .map(|client_outcome| self.count(client_outcome));
-        let (count, label) = match (failed, timed_out) {
-            _ if stale > failed + timed_out => (stale, Style::Bad.says("read stale data")),
-            (0, 0) if degraded > 0 => (degraded, Style::Waiting.says("get a fallback")),
+        let (harm, count, label) = match (failed, timed_out) {
+            _ if stale > failed + timed_out => {
+                (Harm::StaleReads, stale, Style::Bad.says("read stale data"))
+            }
+            (0, 0) if degraded > 0 => (
+                Harm::Fallbacks,
+                degraded,
+                Style::Waiting.says("get a fallback"),
+            ),
             (0, 0) => return None,
-            (0, _) => (timed_out, Style::Waiting.says("time out")),
-            _ => (failed + timed_out, Style::Bad.says("fail")),
+            (0, _) => (Harm::Failures, timed_out, Style::Waiting.says("time out")),
+            _ => (Harm::Failures, failed + timed_out, Style::Bad.says("fail")),
         };
         let percent = (u64::from(count) * 100 / u64::from(self.total())).max(1);
-        Some((percent as u32, label))
+        Some(Trouble {
+            harm,
+            percent: percent as u32,
+            label,
+        })
     }
 }

@@ -8,6 +8,8 @@ use netsplit_base::time::{Instant, Span};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::Status;
+use netsplit_scenario::internal::cause::words::tag;
+use netsplit_scenario::internal::cause::{Delay, Mechanism};
 
 use super::System;
 use super::reason::{self, Reason};
@@ -47,12 +49,18 @@ pub(super) struct Leg {
 }
 
 impl Leg {
+    /// True once the attempt's timeout has been shown for long enough.
+    pub(super) fn is_abandoned(&self, now: f64, playback_second: f64) -> bool {
+        self.timeout
+            .is_some_and(|(_, end)| now >= end + READ_SECONDS * playback_second)
+    }
+
     pub(super) fn token(&self, now: f64, playback_second: f64) -> Token {
         let mut token = self.token.clone();
         token.progress = (now - self.from) / (self.to - self.from);
         match self.timeout {
-            Some((_, end)) if now >= end + READ_SECONDS * playback_second => {
-                token.label = Style::Idle.says("abandoned")
+            _ if self.is_abandoned(now, playback_second) => {
+                token.label = Style::Idle.says("abandoned");
             }
             Some((_, end)) if now >= end => token.label = Style::Idle.says("timed out"),
             Some((start, end)) => token.timer = Some((end - now) / (end - start)),
@@ -111,7 +119,12 @@ pub(super) fn of(
     if let Some(outcome) = operation.outcome {
         let is_refused = outcome.is_failure() && called.is_none_or(|style| style == Style::Good);
         if is_refused && let Some(route) = plan.shape.client_routes[usize::from(operation.client)] {
-            script.reject_at_gate(vertex, route, outcome.word(), operation.completed);
+            script.reject_at_gate(
+                vertex,
+                route,
+                tag(Mechanism::Failed(outcome)),
+                operation.completed,
+            );
         }
         script.token.label = reason::at_client(outcome, system.requests.read_of(request));
         script.enter(vertex);
@@ -132,10 +145,34 @@ pub(super) fn of(
             .timeout
             .map(|(start, end)| (start - time_offset, end - time_offset));
     }
+    script.add_callees();
     script.legs
 }
 
 impl Script<'_> {
+    /// Tells each move within a card which call it leads to or returns from.
+    fn add_callees(&mut self) {
+        for index in 0..self.legs.len() {
+            let (earlier, later) = self.legs.split_at(index);
+            let token = &later[0].token;
+            let callee = |leg: &Leg| {
+                let is_call = leg.token.is_on_wire && leg.token.serial == token.serial;
+                let edge = is_call.then(|| &self.system.graph.edges[leg.token.place as usize])?;
+                (!token.is_on_wire && edge.path[0] == token.place).then(|| edge.callee())
+            };
+            let (last, next) = (
+                earlier.iter().rev().find_map(callee),
+                later.iter().find_map(callee),
+            );
+            let callee = if token.way[1] == Entrance {
+                last.or(next)
+            } else {
+                next.or(last)
+            };
+            self.legs[index].token.callee = callee;
+        }
+    }
+
     fn now(&self) -> (Instant, f64) {
         self.clock[self.clock.len() - 1]
     }
@@ -285,7 +322,11 @@ impl Script<'_> {
             {
                 self.travel(edge);
                 if reason::is_lost(self, attempt.link ^ 1, attempt.left, attempt.ended) {
-                    self.lose_packet([Entrance, Middle], attempt.ended, "packet lost");
+                    self.lose_packet(
+                        [Entrance, Middle],
+                        attempt.ended,
+                        tag(Mechanism::Spent(Delay::Retransmission)),
+                    );
                 }
                 let has_label = !self.token.label.text.is_empty();
                 let min_seconds = hop * if has_label { 1.5 } else { 0.6 };

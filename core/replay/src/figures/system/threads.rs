@@ -1,8 +1,11 @@
 //! The queue and the thread pool of a card.
 
 use netsplit_base::params::counted;
+use netsplit_scenario::internal::cause::Place;
 
+use super::callout::Symptom;
 use super::cards::CardBuilder;
+use crate::figures::cursor::playback_second;
 use crate::figures::drawing::{Content, Style};
 use crate::figures::queue::attempts::settings_at;
 use crate::figures::queue::source::{replica, requests};
@@ -28,8 +31,12 @@ impl CardBuilder<'_> {
             .slots
             .filter(|slots| *slots <= 8 || peak_busy >= *slots);
         let is_full = limit.is_some_and(|threads| busy >= threads) && queued > 0;
-        // Waiting for a callee is ordinary until it exhausts the pool.
-        let blocked = replica.blocked.iter().sum::<u32>() * u32::from(is_full || busy > 8);
+        // A brief wait for a callee is ordinary until it exhausts the pool.
+        let is_slow = attempts
+            .in_flight(process, at)
+            .any(|call| at - call.sent > playback_second(moment.plan).scaled(0.1));
+        let blocked =
+            replica.blocked.iter().sum::<u32>() * u32::from(is_full || is_slow || busy > 8);
         let runs = vec![
             (replica.wasted, Style::Idle),
             (blocked, Style::Waiting),
@@ -38,13 +45,22 @@ impl CardBuilder<'_> {
         let is_replicated = shape.traits[node].is_store && shape.peer_routes[node].is_some();
         if let Some(threads) = limit {
             self.slots(Content::Pool, threads, runs);
+            self.row.captions[1] = Style::Plain.says(counted(threads, "thread"));
         } else if calls.is_empty() && peak_busy > 12 && !is_replicated {
             // Without a limit, requests that wait for a callee would only distract from it.
             self.slots(Content::Work, peak_busy.max(busy), runs);
         }
         let is_small = limit.is_some_and(|threads| threads <= 8);
         self.row.queue_scale = peak_queue.max(queued) * u32::from(peak_queue > 2 || is_small);
-        let is_long = self.queue(process, &replica, pool.queue);
+        let is_long = self.queue(&replica, pool.queue);
+        if let Some(bulkheads) = self
+            .system
+            .bulkheads
+            .as_ref()
+            .filter(|bulkheads| bulkheads.node == node)
+        {
+            self.compartments(bulkheads, at, &served);
+        }
         let main_blocker = calls
             .iter()
             .zip(replica.blocked)
@@ -61,9 +77,12 @@ impl CardBuilder<'_> {
     }
 
     /// Adds the queued requests, and returns true if they are many.
-    fn queue(&mut self, process: u32, replica: &Replica, capacity: Option<u32>) -> bool {
+    fn queue(&mut self, replica: &Replica, capacity: Option<u32>) -> bool {
         let (queued, expired) = (replica.queued, replica.expired);
         self.row.queue = vec![(expired, Style::Idle), (queued - expired, Style::Waiting)];
+        if self.row.queue_scale > 0 {
+            self.row.captions[0] = Style::Plain.says("queue");
+        }
         let is_full = queued > 0 && Some(queued) == capacity;
         let is_long = queued > 4.max(replica.busy) || is_full;
         if is_full {
@@ -75,14 +94,9 @@ impl CardBuilder<'_> {
         }
         if replica.wasted * 2 > replica.busy && expired > 0 {
             self.note(Style::Idle, "serves timed-out requests".to_owned());
-            let predicate = if self.moment.condition(process).slowness > 1.0 {
-                "is slow: requests time out in its queue"
-            } else {
-                "works on requests that have timed out"
-            };
-            self.find(6, Style::Waiting, predicate);
+            self.show(Symptom::WastedWork);
         } else if is_long {
-            self.find(4, Style::Waiting, "is overloaded");
+            self.show(Symptom::LongQueue);
         }
         is_long
     }
@@ -92,9 +106,12 @@ impl CardBuilder<'_> {
         let shape = &self.moment.plan.shape;
         let callee = &shape.topology.nodes[usize::from(shape.routes[usize::from(route)].to)].label;
         let verb = if count == 1 { "waits" } else { "wait" };
-        self.note(Style::Waiting, format!("{count} {verb} for {callee}"));
+        // A compartment has its own count.
+        if self.card.rows.is_empty() {
+            self.note(Style::Waiting, format!("{count} {verb} for {callee}"));
+        }
         if is_stuck {
-            self.find(5, Style::Waiting, &format!("is stuck waiting for {callee}"));
+            self.symptoms.push((Symptom::Stuck, Place::Call(route)));
         }
     }
 
@@ -126,7 +143,6 @@ impl CardBuilder<'_> {
                     usize::from(!holds_threads).min(self.card.notes.len()),
                     Style::Waiting.says(text),
                 );
-                self.find(7, Style::Waiting, &format!("is swamped by {name}"));
             }
         }
     }

@@ -9,7 +9,7 @@ use netsplit_engine::recording::Recording;
 use super::System;
 use super::script::{self, Leg};
 use crate::figures::cursor::{Cursor, Focus, playback_second};
-use crate::figures::drawing::{Drawing, Label, Style};
+use crate::figures::drawing::{Drawing, Label, Stop, Style};
 use crate::figures::episode::Episode;
 
 /// The maximum number of requests in a paused figure, besides the run's sample and the focused request.
@@ -81,6 +81,20 @@ impl System {
         for leg in others.iter().chain(sample) {
             if (leg.from..leg.to).contains(&now) && !self.contradicts(cursor, drawing, leg) {
                 let mut token = leg.token(now, playback_second.as_secs());
+                // The queue's grey dots stand for these, and their discs would bury it.
+                if token.way[1] == Stop::QueueHead
+                    && leg.is_abandoned(now, playback_second.as_secs())
+                {
+                    continue;
+                }
+                if let Some(bulkheads) = &self.bulkheads {
+                    let card = if token.is_on_wire {
+                        self.graph.edges[token.place as usize].callee()
+                    } else {
+                        token.place
+                    };
+                    bulkheads.mark(&mut token, card, leg.real.1);
+                }
                 if Some(token.serial) == witness {
                     drawing.focus = cursor.focus;
                     let text = format!("#{} {}", token.serial, token.label.text);
@@ -130,11 +144,11 @@ impl System {
         });
         let is_gate_closed = drawing.wires[place]
             .gate
-            .last()
-            .is_some_and(|state| state.style == Style::Good);
+            .as_ref()
+            .is_some_and(|gate| gate.style == Style::Good);
         has_other_faults
             || leg.is_rejection && is_gate_closed
-            || has_changed(edge.path[edge.path.len() - 1] as usize)
+            || has_changed(edge.callee() as usize)
     }
 
     /// The outcome of the focused request, for a callout that has no problem to report.
@@ -149,8 +163,11 @@ impl System {
             (true, false) => (Style::Plain, ["takes", "took"]),
         };
         let is_drawn = drawing.focus.is_some();
+        // A slowed-down request sets out early, possibly before the fault that harms it.
+        if cursor.at < request.arrived {
+            return is_drawn.then(|| Style::Plain.says(format!("Follow request #{id}")));
+        }
         let verb = verbs[usize::from(!is_drawn && request.completed <= cursor.at)];
-        (is_drawn || request.arrived <= cursor.at)
-            .then(|| style.says(format!("Request #{id} {verb} {latency}")))
+        Some(style.says(format!("Request #{id} {verb} {latency}")))
     }
 }

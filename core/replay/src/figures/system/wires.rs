@@ -1,19 +1,18 @@
-//! The state of the wires: partitions, latency, packet loss, gates and the messages of protocols.
+//! The state of the wires: partitions, latency, packet loss and the messages of protocols.
 
-use netsplit_base::panel::Tone;
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::Moment;
 use netsplit_engine::plan::Plan;
+use netsplit_scenario::internal::cause::Place;
 
+use super::System;
+use super::callout::{Sighting, Symptom};
 use super::graph::Edge;
-use super::{Finding, System};
 use crate::figures::consensus::fraction;
 use crate::figures::cursor::{Cursor, playback_second};
 use crate::figures::drawing::{Drawing, Label, Stop, Style, Token, Wire};
-use crate::figures::queue::GateState;
 use crate::figures::queue::attempts::settings_at;
-use crate::figures::queue::gate::Policy;
 
 /// A shorter latency, in seconds, is not labelled.
 const NOTABLE_LATENCY: f64 = 0.008;
@@ -32,32 +31,34 @@ impl System {
         &self,
         moment: &Cursor<'_>,
         drawing: &mut Drawing,
-        findings: &mut Vec<Finding>,
+        symptoms: &mut Vec<Sighting>,
     ) {
-        let (edges, mut slowest) = (&self.graph.edges, (0_u32, 0));
+        let edges = &self.graph.edges;
         for (index, edge) in edges.iter().enumerate() {
             let condition = Condition::of(moment, edge);
             let mut wire = Wire {
                 path: edge.path.clone(),
                 label: condition.label(),
                 is_long: latency(moment.plan, edge.links[0], Instant::ZERO) >= 0.03,
-                gate: Vec::new(),
+                gate: None,
             };
-            let vertex = edge.path[0];
+            let mut show =
+                |symptom| symptoms.push((symptom, Place::Call(edge.route as u16), edge.path[0]));
             match condition {
-                Condition::Partitioned => {
-                    findings.push((9, vertex, Style::Bad.says("The network is partitioned")));
-                }
-                Condition::Lossy(_) => {
-                    findings.push((2, vertex, Style::Waiting.says("The network loses packets")));
-                }
-                Condition::Slow(millis @ 30.., _) => slowest = slowest.max((millis, vertex)),
+                Condition::Partitioned => show(Symptom::Partition),
+                Condition::Lossy(_) => show(Symptom::PacketLoss),
+                Condition::Slow(millis @ 30.., _) => show(Symptom::LongHop(millis)),
                 Condition::Slow(..) | Condition::Usual => {}
             }
             // One wire of a route carries its gate.
             let same = |other: &&Edge| other.route == edge.route;
             if edges[..index].iter().filter(same).count() == edges.iter().filter(same).count() / 2 {
-                wire.gate = self.gate(moment, edge, findings);
+                wire.gate = self.gate(
+                    moment,
+                    edge,
+                    &drawing.cards[edge.path[0] as usize],
+                    &mut show,
+                );
             }
             drawing.wires.push(wire);
             drawing.tokens.extend(
@@ -66,72 +67,6 @@ impl System {
                     .find_map(|link| self.protocol_token(moment, *link)),
             );
         }
-        if let (millis @ 1.., vertex) = slowest {
-            findings.push((
-                0,
-                vertex,
-                Style::Network.says(format!("One network hop takes {millis} ms")),
-            ));
-        }
-    }
-
-    /// The gate of a route, if it ever rejects a call or is the subject.
-    fn gate(&self, moment: &Moment<'_>, edge: &Edge, findings: &mut Vec<Finding>) -> Vec<Label> {
-        let settings = settings_at(moment.plan, moment.at);
-        let callee = self.graph.vertices[edge.path[edge.path.len() - 1] as usize].node;
-        // The callee shows the connections that it limits.
-        let is_shown = self.gated[edge.route] && !self.limits_connections[callee];
-        let gate = is_shown.then(|| {
-            self.gates
-                .at(moment, settings, &self.attempts, edge.route as u16)
-        });
-        let route = &settings.routes[edge.route];
-        let shown = gate
-            .flatten()
-            .and_then(|gate| Some((gate, Policy::shown(moment, route, edge.route as u16)?)));
-        let Some((gate, (policy, _))) = shown else {
-            return Vec::new();
-        };
-        let name = policy.name(route).unwrap_or_default();
-        let is_rejecting = gate.tone == Tone::Bad;
-        let style = if is_rejecting {
-            Style::Bad
-        } else {
-            Style::Plain
-        };
-        let state = match gate.state {
-            GateState::Breaker(0, _) => Style::Good.says("closed"),
-            GateState::Breaker(1, _) => Style::Bad.says("open"),
-            GateState::Breaker(..) => Style::Waiting.says("half-open"),
-            GateState::Tokens(left, _) => style.says(format!("{left} left")),
-            GateState::Permits(used, _, capacity) if used >= capacity => {
-                Style::Bad.says(format!("all {capacity} in use"))
-            }
-            GateState::Permits(used, _, capacity) => style.says(format!("{used} of {capacity}")),
-            _ => style.says(if is_rejecting { "rejecting" } else { "passing" }),
-        };
-        let callee = &moment.plan.shape.topology.nodes[callee].label;
-        match gate.state {
-            GateState::Breaker(1, _) => {
-                let text = format!("The open breaker rejects calls to {callee}");
-                findings.push((7, edge.path[0], Style::Bad.says(text)));
-            }
-            _ if policy == Policy::Pool && state.style == Style::Bad => {
-                findings.push((
-                    8,
-                    edge.path[0],
-                    Style::Bad.says("The connection pool is exhausted"),
-                ));
-            }
-            // Its recent rejections date from before it closed.
-            GateState::Breaker(0, _) => {}
-            _ if is_rejecting => {
-                let text = format!("The {} rejects calls to {callee}", name.to_lowercase());
-                findings.push((7, edge.path[0], Style::Bad.says(text)));
-            }
-            _ => {}
-        }
-        vec![Style::Plain.says(name), state]
     }
 
     /// A message of a protocol on a link.

@@ -5,6 +5,7 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{HealthChange, Observed, Status};
 use netsplit_machines::detection::Opinion;
+use netsplit_scenario::internal::cause::Harm;
 
 use super::{BINS, MAX_LANES, count, peak};
 use crate::figures::axis::{Axis, ticks};
@@ -86,26 +87,45 @@ impl Replicas {
         let operations = &recording.operations;
         let [first, last] =
             [from, to].map(|at| operations.partition_point(|request| request.arrived < at));
-        drawing.histogram = vec![(0, 0); BINS.min(last - first).max(1)];
+        // An excerpt sets single requests against single outages, so each needs its exact place.
+        let is_excerpt = self.excerpt.is_some();
+        drawing.histogram = vec![
+            (0, 0);
+            if is_excerpt {
+                BINS
+            } else {
+                (last - first).clamp(1, BINS)
+            }
+        ];
         for request in operations[first..last]
             .iter()
             .filter(|request| request.outcome.is_some())
         {
-            count(
-                &mut drawing.histogram,
-                x(request.arrived) + 1e-6,
-                request.is_success(),
-            );
+            let at = if is_excerpt && request.is_success() {
+                request.completed
+            } else {
+                request.arrived
+            };
+            count(&mut drawing.histogram, x(at) + 1e-6, request.is_success());
         }
         let length = (to - from).max(Span(1)).as_secs();
         let rate = f64::from(peak(&drawing.histogram)) * drawing.histogram.len() as f64 / length;
-        let peak = if rate > 5.0 {
+        let peak = if rate > 5.0 && last - first >= drawing.histogram.len() {
             format!("{:.0}/s", rate * recording.times() as f64)
         } else {
             String::new()
         };
         drawing.histogram_labels = ["Requests".to_owned(), peak];
         drawing.ticks = ticks(from.as_secs(), length, false);
+        if is_excerpt {
+            let failed = operations[first..last]
+                .iter()
+                .filter(|request| request.outcome.is_some() && !request.is_success());
+            let failures: Vec<_> = failed
+                .map(|request| [request.arrived, request.completed].map(x))
+                .collect();
+            drawing.callout = tally_outages(&mut drawing, &failures);
+        }
         drawing
     }
 
@@ -215,7 +235,8 @@ impl Replicas {
             .iter()
             .any(|request| request.completed <= to && !request.is_success())
         {
-            return Style::Bad.says(format!("{text}, and requests fail"));
+            let cause = moment.blame(Harm::Failures, (from, to));
+            return Style::Bad.says(cause.as_ref().map_or("Requests fail", |(_, text)| text));
         }
         style.says(text)
     }
@@ -263,30 +284,30 @@ fn state(life: &ProcessState) -> Label {
     }
 }
 
-/// Joins each outage of an excerpt to the requests that failed during it.
-fn tally_outages(drawing: &mut Drawing) -> Label {
-    let bins = drawing.histogram.len() as f64;
-    for bar in drawing.lanes.iter().flat_map(|lane| &lane.bars) {
-        let during = &drawing.histogram
-            [((bar.from * bins) as usize).min(bins as usize - 1)..(bar.to * bins).ceil() as usize];
-        if bar.label.style == Style::Bad && during.iter().any(|bin| bin.1 > 0) {
-            drawing
-                .bands
-                .push(Style::Bad.says("").during(bar.from, bar.to));
+/// Marks the overlap of the outages at the start or end of each failed request.
+fn tally_outages(drawing: &mut Drawing, failures: &[[f64; 2]]) -> Label {
+    let overlap = |x: f64| {
+        let bars = drawing.lanes.iter().flat_map(|lane| &lane.bars);
+        let outages =
+            bars.filter(|bar| bar.label.style == Style::Bad && (bar.from..bar.to).contains(&x));
+        outages.fold((0_u32, 0.0, 1.0), |(count, from, to), bar| {
+            (count + 1, bar.from.max(from), bar.to.min(to))
+        })
+    };
+    let mut fewest = u32::MAX;
+    for ends in failures {
+        let [start, end] = ends.map(overlap);
+        let (count, from, to) = if start.0 < end.0 { end } else { start };
+        let band = Style::Bad.says("").during(from, to);
+        if count > 0 && !drawing.bands.contains(&band) {
+            fewest = fewest.min(count);
+            drawing.bands.push(band);
         }
     }
-    let is_alone = |band: &crate::figures::drawing::Bar| {
-        let others = drawing
-            .bands
-            .iter()
-            .filter(|other| other.from < band.to && band.from < other.to);
-        others.count() == 1
-    };
-    match drawing.bands.len() {
-        0 => Style::Good.says("No outage here fails a request"),
-        _ if drawing.bands.iter().any(is_alone) => {
-            Style::Bad.says("One part down is enough to fail requests")
-        }
+    match fewest {
+        _ if failures.is_empty() => Style::Good.says("No outage here fails a request"),
+        u32::MAX => Style::Bad.says("Requests fail between outages"),
+        1 => Style::Bad.says("One part down is enough to fail requests"),
         _ => Style::Bad.says("Requests fail when outages overlap"),
     }
 }
@@ -318,7 +339,6 @@ impl Source for Replicas {
             .focus
             .map_or(page, |focus| excerpt_start(focus, length));
         let mut drawing = self.between(moment.plan, moment.recording, from, from + length);
-        drawing.callout = tally_outages(&mut drawing);
         linear(from, length).place(moment, &mut drawing);
         drawing
     }

@@ -68,8 +68,10 @@ impl Retries {
             "Request"
         };
 
-        let stride = requests.len().div_ceil(MAX_LANES);
-        for (request, rank) in requests.iter().step_by(stride).zip(0..) {
+        for (request, rank) in sample(recording, &requests, &route_attempts)
+            .iter()
+            .zip(0..)
+        {
             let mut lane = Lane::new(&caller.name, &format!("{noun} {}", rank + 1));
             // Interleave the ranks, so that a figure with room for few lanes still covers the whole range.
             lane.rank = rank % 2 * 6 + rank / 2;
@@ -154,36 +156,73 @@ fn busiest(recording: &Recording, attempts: &[Attempt]) -> (Vec<u32>, (Instant, 
     (requests, range)
 }
 
-fn fill(lane: &mut Lane, attempts: &[&Attempt], x: &dyn Fn(Instant) -> f64, recording: &Recording) {
-    let (first, last) = (attempts[0], attempts[attempts.len() - 1]);
-    lane.strands = vec![vec![
-        Style::Repeat
-            .says(if lane.rank == 0 { "" } else { "backoff" })
-            .during(x(first.sent), x(last.sent)),
-    ]];
-    if x(first.ended) - x(first.sent) > 0.02 {
-        lane.bars.push(
-            Style::Waiting
-                .says(if lane.rank == 0 { "waiting" } else { "" })
-                .during(x(first.sent), x(first.ended)),
-        );
+/// Evenly spaced requests. If any retried request fails, so does the third, which a small figure keeps.
+fn sample(recording: &Recording, requests: &[u32], attempts: &[Attempt]) -> Vec<u32> {
+    let mut sample: Vec<_> = requests
+        .iter()
+        .copied()
+        .step_by(requests.len().div_ceil(MAX_LANES))
+        .collect();
+    let retried = attempts
+        .iter()
+        .filter(|attempt| attempt.number > 1)
+        .map(|attempt| &attempt.request);
+    let failed = requests
+        .iter()
+        .chain(retried)
+        .find(|request| has_failed(recording, **request));
+    if let Some(&failed) = failed.filter(|_| {
+        !sample
+            .iter()
+            .skip(1)
+            .any(|request| has_failed(recording, *request))
+    }) {
+        sample.retain(|request| *request != failed);
+        sample.insert(sample.len().min(2), failed);
+        sample.truncate(MAX_LANES);
     }
+    sample
+}
+
+fn has_failed(recording: &Recording, request: u32) -> bool {
+    let request = &recording.operations[request as usize];
+    request.outcome.is_some() && !request.is_success()
+}
+
+fn fill(lane: &mut Lane, attempts: &[&Attempt], x: &dyn Fn(Instant) -> f64, recording: &Recording) {
+    let last = attempts[attempts.len() - 1];
+    let pauses = attempts
+        .windows(2)
+        .filter(|pair| pair[0].ended < pair[1].sent);
+    lane.strands = vec![
+        pauses
+            .map(|pair| {
+                Style::Repeat
+                    .says("backoff")
+                    .during(x(pair[0].ended), x(pair[1].sent))
+            })
+            .collect(),
+    ];
     for attempt in attempts {
+        let (sent, ended) = (x(attempt.sent), x(attempt.ended));
+        if ended - sent > 0.02 {
+            lane.bars
+                .push(Style::Waiting.says("waiting").during(sent, ended));
+        }
+        let is_final = attempt.number == last.number
+            && recording.operations[attempt.request as usize].completed <= attempt.ended;
         let is_named = attempt.number + 1 == last.number;
         let label = match attempt.succeeded {
             _ if has_succeeded(attempt) => {
                 Style::Good.says(if lane.rank < 2 { "done" } else { "" })
             }
             None if attempt.ended == Instant::NEVER => Style::Active.says(""),
+            _ if is_final && has_failed(recording, attempt.request) => Style::Bad.says("gives up"),
             _ if !is_named => Style::Bad.says(""),
             _ if attempt.ended >= attempt.expires => Style::Bad.says(Outcome::Timeout.word()),
             _ => Style::Bad.says(attempt.failure(recording).map_or("failed", Outcome::word)),
         };
-        lane.bars.push(label.at(x(if attempt.number == 1 {
-            attempt.ended
-        } else {
-            attempt.sent
-        })));
+        lane.bars.push(label.at(ended));
     }
 }
 

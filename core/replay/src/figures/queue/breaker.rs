@@ -1,0 +1,182 @@
+//! The state, failure count and timer of a circuit breaker, from its recorded transitions and calls.
+
+use netsplit_base::sort;
+use netsplit_base::time::Instant;
+use netsplit_base::unit::Unit;
+use netsplit_engine::observer::Moment;
+use netsplit_engine::vocabulary::{BreakerState, Feedback};
+use netsplit_machines::resilience::{BreakerSettings, Trip, Window};
+
+use super::GateState;
+use super::gate::Gates;
+
+/// The most recent calls that are examined.
+const MAX_CALLS: usize = 20_000;
+
+/// The number of slices in a breaker's time window.
+const SLICES: u64 = 20;
+
+pub(in crate::figures) struct Breaker {
+    pub state: BreakerState,
+    /// The calls that count towards the next transition, or that opened the breaker, and the failures among them.
+    pub calls: u32,
+    pub failed: u32,
+    pub has_failed_probe: bool,
+    /// The open period and its remainder, in seconds.
+    pub period: f64,
+    pub left: f64,
+}
+
+/// The first calling process whose breaker has tripped, or else the first.
+pub(super) fn shown_caller(moment: &Moment<'_>, route: u16) -> u32 {
+    let shape = &moment.plan.shape;
+    let caller = &shape.topology.nodes[usize::from(shape.routes[usize::from(route)].from)];
+    let is_tripped = |process: &u32| moment.breaker(*process, route) != BreakerState::Closed;
+    caller.processes().find(is_tripped).unwrap_or(caller.first)
+}
+
+impl Gates {
+    /// The last time at which any breaker opened or closed.
+    pub(in crate::figures) fn last_switch(&self, at: Instant) -> Instant {
+        let mut changes = self.0.iter();
+        changes
+            .rfind(|&&(time, .., state)| time <= at && state != BreakerState::HalfOpen)
+            .map_or(Instant::ZERO, |change| change.0)
+    }
+
+    pub(in crate::figures) fn breaker(
+        &self,
+        moment: &Moment<'_>,
+        settings: &BreakerSettings,
+        route: u16,
+    ) -> Breaker {
+        let (at, process) = (moment.at, shown_caller(moment, route));
+        let before = &self.0[..self.0.partition_point(|change| change.0 <= at)];
+        let transitions = before
+            .iter()
+            .rev()
+            .filter(|&&(_, caller, call, _)| (caller, call) == (process, route));
+        let [since, earlier] = [0, 1].map(|back| {
+            transitions
+                .clone()
+                .nth(back)
+                .map_or(Instant::ZERO, |change| change.0)
+        });
+        let outage = transitions.take_while(|change| change.3 != BreakerState::Closed);
+        let trials = outage
+            .filter(|change| change.3 == BreakerState::HalfOpen)
+            .count();
+        let (state, period) = (
+            moment.breaker(process, route),
+            settings.open_after(trials as u32),
+        );
+        let is_open = state == BreakerState::Open;
+        let results = results(
+            moment,
+            settings,
+            (process, route),
+            if is_open {
+                (earlier, since)
+            } else {
+                (since, at)
+            },
+        );
+        let counted = &results[..if trials > 0 {
+            results.len()
+        } else {
+            window(&results, settings.trip)
+        }];
+        Breaker {
+            state,
+            calls: counted.len() as u32,
+            failed: counted.iter().filter(|result| result.has_failed).count() as u32,
+            has_failed_probe: trials > 0,
+            period: period.as_secs(),
+            left: if is_open {
+                (period - (at - since)).as_secs()
+            } else {
+                0.0
+            },
+        }
+    }
+}
+
+struct CallResult {
+    sequence: u32,
+    /// The end of the call on the caller's clock.
+    at: Instant,
+    has_failed: bool,
+}
+
+/// The calls through a breaker that began and ended in a time range, the last to end first.
+fn results(
+    moment: &Moment<'_>,
+    settings: &BreakerSettings,
+    breaker: (u32, u16),
+    (from, to): (Instant, Instant),
+) -> Vec<CallResult> {
+    let guarded = &moment.recording.guarded;
+    let before = &guarded[..guarded.partition_point(|call| call.asked.at <= to)];
+    let mut results = Vec::new();
+    for call in before
+        .iter()
+        .rev()
+        .take(MAX_CALLS)
+        .take_while(|call| call.asked.at >= from)
+    {
+        if let Some(end) = call
+            .told
+            .filter(|end| end.at <= to && end.shows != Feedback::Nothing)
+            && (call.asked.process, call.asked.route) == breaker
+        {
+            let is_slow = settings
+                .slow
+                .is_some_and(|slow| slow.fails && end.local - call.asked.local > slow.longer_than);
+            results.push(CallResult {
+                sequence: end.turn,
+                at: end.local,
+                has_failed: is_slow || end.shows == Feedback::Failure,
+            });
+        }
+    }
+    sort::by_key(&mut results, |result| !result.sequence);
+    results
+}
+
+/// The number of the latest results that a closed breaker counts.
+fn window(results: &[CallResult], trip: Trip) -> usize {
+    let is_counted = |(index, result): &(usize, &CallResult)| match trip {
+        Trip::Failures { .. } => result.has_failed,
+        Trip::Rate { window, .. } => match window {
+            Window::Calls(size) => *index < size as usize,
+            Window::Time(length) | Window::Interval(length) => {
+                let slice = (length.0 / SLICES).max(1);
+                result.at.0 / slice + SLICES > results[0].at.0 / slice
+            }
+        },
+    };
+    results.iter().enumerate().take_while(is_counted).count()
+}
+
+impl Breaker {
+    pub(super) fn describe(&self, settings: &BreakerSettings) -> (GateState, String) {
+        let Self { failed, left, .. } = *self;
+        let (progress, status) = match (self.state, settings.trip) {
+            (BreakerState::Open, _) if left > 0.0 => (
+                left / self.period,
+                format!("open, next probe in {}", Unit::Seconds.print(left)),
+            ),
+            (BreakerState::Open, _) => (0.0, "open, the next call is a probe".to_owned()),
+            (BreakerState::HalfOpen, _) => (0.0, "half-open, probing".to_owned()),
+            (BreakerState::Closed, Trip::Failures { count, .. }) => (
+                f64::from(failed) / f64::from(count),
+                format!("closed, {failed} of {count} failures in a row"),
+            ),
+            (BreakerState::Closed, Trip::Rate { failures, .. }) => (
+                0.0,
+                format!("closed, opens at {} % failures", f64::from(failures) / 10.0),
+            ),
+        };
+        (GateState::Breaker(self.state as u8, progress), status)
+    }
+}

@@ -1,0 +1,149 @@
+//! The callout: the measured cause while requests are harmed, and otherwise the most notable state in the picture.
+
+use netsplit_base::time::Instant;
+use netsplit_scenario::internal::cause::{Delay, Mechanism, Place, words};
+
+use super::System;
+use super::clients::retry_percent;
+use super::requests::{ClientOutcome, Tally, Trouble};
+use crate::figures::cursor::Cursor;
+use crate::figures::drawing::{Drawing, Label, Style};
+
+/// A notable state, the least notable first. It is never given as the reason for a harm.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(in crate::figures) enum Symptom {
+    /// A link has this latency, in milliseconds.
+    LongHop(u32),
+    PacketLoss,
+    Slow,
+    Errors,
+    NotReady,
+    Paused,
+    CacheMisses,
+    LongQueue,
+    /// Most threads wait for one callee, and requests queue behind them.
+    Stuck,
+    Down,
+    WastedWork,
+    Killed,
+    Rejecting,
+    NoConnections,
+    Partition,
+}
+
+/// A symptom, its place, and the card that shows it.
+pub(super) type Sighting = (Symptom, Place, u32);
+
+impl Symptom {
+    /// Its style, and its phrase for [`words::locate`].
+    pub(super) fn label(self) -> Label {
+        let (style, phrase) = match self {
+            Self::LongHop(millis) => {
+                return Style::Network.says(format!("One network hop takes {millis} ms"));
+            }
+            Self::PacketLoss => (Style::Waiting, "The network loses packets"),
+            Self::Slow => (Style::Waiting, "# is slow"),
+            Self::Errors => (Style::Bad, "# returns errors"),
+            Self::NotReady => (Style::Waiting, "# is not ready"),
+            Self::Paused => (Style::Waiting, "# is paused"),
+            Self::CacheMisses => (Style::Bad, "# misses on every read"),
+            Self::LongQueue => (Style::Waiting, "Requests queue up at #"),
+            Self::Stuck => (Style::Waiting, "Threads are stuck waiting for @"),
+            Self::Down => (Style::Bad, "# is down"),
+            Self::WastedWork => (Style::Waiting, "# works on requests that have timed out"),
+            Self::Killed => (Style::Bad, "# was killed by its liveness probe"),
+            Self::Rejecting => (Style::Bad, "Calls to @ are rejected"),
+            Self::NoConnections => (Style::Bad, "No connection to @ is free"),
+            Self::Partition => (Style::Bad, "The network is partitioned"),
+        };
+        style.says(phrase)
+    }
+}
+
+impl System {
+    /// The time range over which outcomes are counted. Like a fault, a breaker that opens or closes starts a new one.
+    pub(super) fn recent(&self, cursor: &Cursor<'_>) -> (Instant, Instant) {
+        let ((from, to), switched) = (cursor.recent(), self.gates.last_switch(cursor.at));
+        (
+            from.max(switched),
+            if switched < to { to } else { cursor.at },
+        )
+    }
+
+    pub(super) fn call_out(
+        &self,
+        cursor: &Cursor<'_>,
+        drawing: &mut Drawing,
+        symptoms: Vec<Sighting>,
+    ) {
+        let (shape, mut tally, mut is_storm) = (&cursor.plan.shape, Tally::default(), false);
+        for vertex in self
+            .graph
+            .vertices
+            .iter()
+            .filter(|vertex| shape.traits[vertex.node].sends)
+        {
+            tally.add(&self.requests.ended(vertex.node, self.recent(cursor)));
+            is_storm |= retry_percent(cursor, vertex.node) > 50;
+        }
+        if let Some(trouble) = tally.trouble() {
+            return self.explain(cursor, drawing, &trouble, is_storm);
+        }
+        drawing.callout = if let Some((symptom, place, card)) =
+            symptoms.into_iter().max_by_key(|(symptom, ..)| *symptom)
+        {
+            let Label { style, text } = symptom.label();
+            let text = words::locate(&text, place, true, shape);
+            drawing.subject = Some(card);
+            if symptom > Symptom::PacketLoss && tally.count(ClientOutcome::Retried) > 0 {
+                Style::Repeat.says(format!("{text}, but retries succeed"))
+            } else {
+                Label { style, text }
+            }
+        } else if tally.total() == 0 || tally.overdue().is_some() {
+            Style::Plain.says("Waiting for responses")
+        } else {
+            self.witness_callout(cursor, drawing)
+                .unwrap_or_else(|| Style::Good.says("All requests succeed"))
+        };
+    }
+
+    /// States the measured cause of a harm, or else only its extent.
+    fn explain(
+        &self,
+        cursor: &Cursor<'_>,
+        drawing: &mut Drawing,
+        trouble: &Trouble,
+        is_storm: bool,
+    ) {
+        let Trouble {
+            harm,
+            percent,
+            label,
+        } = trouble;
+        let Some((cause, text)) = cursor.blame(*harm, self.recent(cursor)) else {
+            drawing.callout = label
+                .style
+                .says(format!("{percent} % of requests {}", label.text));
+            return;
+        };
+        drawing.callout = if is_storm && cause.mechanism == Mechanism::TimedOut(Delay::Queue) {
+            Style::Repeat.says(format!("Retry storm: {text}"))
+        } else {
+            label.style.says(text)
+        };
+        if let Place::Process(process) = cause.place
+            && let Some(vertex) = self.graph.vertex_of(process)
+        {
+            let name = &mut drawing.cards[vertex as usize].name;
+            // The blamed replica of a busy node changes from frame to frame, and the callout would jump with it.
+            let node = self.graph.vertices[vertex as usize].node;
+            if self.graph.cards_of(node).len() == 1 {
+                drawing.subject = Some(vertex);
+                if name.style == Style::Plain {
+                    name.style = label.style;
+                }
+            }
+        }
+    }
+}

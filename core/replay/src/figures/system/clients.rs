@@ -1,0 +1,72 @@
+//! The card of a client: its load, and how its latest requests fared.
+
+use netsplit_base::unit::Unit;
+use netsplit_engine::observer::{Course, Moment};
+
+use super::cards::CardBuilder;
+use super::requests::Trouble;
+use crate::figures::drawing::{Content, Style};
+use crate::figures::queue::source::rate;
+use crate::replay::retries::Repeat;
+
+/// The percentage of retries and hedges in the attempt rate on a client's card.
+pub(super) fn retry_percent(moment: &Moment<'_>, client: usize) -> u32 {
+    let (recording, course) = (moment.recording, Course::of(moment.recording));
+    let route = moment.plan.shape.client_routes[client].map(usize::from);
+    let Some(route) = route.filter(|route| Repeat::on(moment.plan, *route).is_some()) else {
+        return 0;
+    };
+    let (from, to) = course.range_before(course.before(moment.at));
+    let attempts = rate(moment, &recording.routes[route].attempts) * (to - from).as_secs();
+    if attempts < 10.0 || recording.sampled > 0 {
+        return 0;
+    }
+    let [first, last] = [from, to].map(|at| {
+        recording
+            .operations
+            .partition_point(|request| request.arrived < at)
+    });
+    let requests = recording.operations[first..last]
+        .iter()
+        .filter(|request| usize::from(request.client) == client);
+    (100.0 - 100.0 * requests.count() as f64 / attempts).round() as u32
+}
+
+impl CardBuilder<'_> {
+    pub(super) fn client(&mut self) {
+        let (moment, requests, node) = (self.moment, &self.system.requests, self.vertex.node);
+        let tally = requests.ended(node, self.system.recent(moment));
+        if let Some(Trouble { percent, label, .. }) = tally.trouble() {
+            self.note(label.style, format!("{percent} % {}", label.text));
+        }
+        if let retries @ 25.. = retry_percent(moment, node) {
+            self.note(Style::Repeat, format!("{retries} % are retries"));
+        }
+        if let Some(count) = tally.overdue() {
+            self.note(Style::Waiting, format!("{count} waiting"));
+        }
+        if let Some(route) = moment.plan.shape.client_routes[node] {
+            let attempts = rate(
+                moment,
+                &moment.recording.routes[usize::from(route)].attempts,
+            );
+            if attempts >= 1.0 {
+                self.card.tag = Style::Plain.says(format!("{attempts:.0}/s"));
+            }
+        }
+        if let Some(latency) = tally.latency().filter(|_| self.card.notes.is_empty()) {
+            let text = format!("avg {}", Unit::Seconds.print(latency));
+            match requests
+                .first_latency(node)
+                .filter(|first| latency > 3.0 * first)
+            {
+                Some(first) => self.note(
+                    Style::Waiting,
+                    format!("{text}, was {}", Unit::Seconds.print(first)),
+                ),
+                None => self.note(Style::Plain, text),
+            }
+        }
+        (self.row.content, self.row.chips) = (Content::Outcomes, tally.outcomes());
+    }
+}

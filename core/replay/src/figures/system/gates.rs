@@ -1,0 +1,164 @@
+//! The gates on wires: circuit breakers, limits and pools.
+
+use netsplit_base::panel::Tone;
+use netsplit_base::unit::Unit;
+use netsplit_engine::vocabulary::BreakerState;
+use netsplit_machines::resilience::{BreakerSettings, Trip};
+
+use super::System;
+use super::callout::Symptom;
+use super::graph::Edge;
+use crate::figures::cursor::Cursor;
+use crate::figures::drawing::{Card, Gate, Style};
+use crate::figures::queue::GateState;
+use crate::figures::queue::attempts::settings_at;
+use crate::figures::queue::breaker::Breaker;
+use crate::figures::queue::gate::Policy;
+
+const STATES: [(BreakerState, Style, &str); 3] = [
+    (BreakerState::Closed, Style::Good, "closed"),
+    (BreakerState::Open, Style::Bad, "open"),
+    (BreakerState::HalfOpen, Style::Waiting, "half-open"),
+];
+
+impl System {
+    /// The gate of a route. A breaker stays in view while another policy of the route rejects calls.
+    pub(super) fn gate(
+        &self,
+        cursor: &Cursor<'_>,
+        edge: &Edge,
+        caller: &Card,
+        show: &mut dyn FnMut(Symptom),
+    ) -> Option<Gate> {
+        // The callee shows the connections that it limits.
+        if !self.gated[edge.route]
+            || self.limits_connections[self.graph.vertices[edge.callee() as usize].node]
+        {
+            return None;
+        }
+        let limit = self.limit(cursor, edge, show);
+        let Some(settings) = settings_at(cursor.plan, cursor.at).routes[edge.route].gate_as()
+        else {
+            let (policy, gate) = limit?;
+            let has_compartment = caller
+                .rows
+                .iter()
+                .any(|row| row.callees.contains(&edge.callee()));
+            return Some(if policy == Policy::Bulkhead && has_compartment {
+                Gate {
+                    style: gate.style,
+                    ..Gate::default()
+                }
+            } else {
+                gate
+            });
+        };
+        let mut gate = breaker(
+            &self.gates.breaker(cursor, settings, edge.route as u16),
+            settings,
+        );
+        if gate.style == Style::Bad {
+            show(Symptom::Rejecting);
+        } else if let Some((policy, _)) = limit.filter(|(_, limit)| limit.style == Style::Bad) {
+            gate.style = Style::Bad;
+            gate.gauges[1] = (Style::Bad.says(policy.rejection().word()), 1.0);
+        }
+        Some(gate)
+    }
+
+    /// The policy that has rejected most calls lately, unless it is a breaker.
+    fn limit(
+        &self,
+        cursor: &Cursor<'_>,
+        edge: &Edge,
+        show: &mut dyn FnMut(Symptom),
+    ) -> Option<(Policy, Gate)> {
+        // Cards are sampled at the same instants, so their counts agree.
+        let (moment, route) = (&cursor.steady(), edge.route as u16);
+        let settings = settings_at(moment.plan, moment.at);
+        let (policy, _) = Policy::shown(moment, &settings.routes[edge.route], route)
+            .filter(|(policy, _)| *policy != Policy::Breaker)?;
+        let gate = self.gates.at(moment, settings, &self.attempts, route)?;
+        let is_rejecting = gate.tone == Tone::Bad;
+        let is_full =
+            matches!(gate.state, GateState::Permits(used, _, capacity) if used >= capacity);
+        let (text, part, whole) = match gate.state {
+            GateState::Tokens(left, capacity) => (format!("{left} left"), left, capacity),
+            GateState::Permits(.., capacity) if is_full => (format!("all {capacity} in use"), 1, 1),
+            GateState::Permits(used, _, capacity) => {
+                (format!("{used} of {capacity}"), used, capacity)
+            }
+            _ if is_rejecting => ("rejecting".to_owned(), 1, 1),
+            _ => ("passing".to_owned(), 0, 1),
+        };
+        let style = if is_rejecting || is_full {
+            Style::Bad
+        } else {
+            Style::Plain
+        };
+        if policy == Policy::Pool && style == Style::Bad {
+            show(Symptom::NoConnections);
+        } else if is_rejecting {
+            show(Symptom::Rejecting);
+        }
+        let gate = Gate {
+            name: policy.name(&settings.routes[edge.route])?.to_owned(),
+            style,
+            states: Vec::new(),
+            gauges: vec![(style.says(text), f64::from(part) / f64::from(whole.max(1)))],
+        };
+        Some((policy, gate))
+    }
+}
+
+/// The three states, the failure count and the timer.
+fn breaker(breaker: &Breaker, settings: &BreakerSettings) -> Gate {
+    let Breaker {
+        state,
+        failed,
+        calls,
+        ..
+    } = *breaker;
+    let (count, level) = match (state, settings.trip) {
+        (BreakerState::HalfOpen, _) => (
+            format!("{} of {} passed", calls - failed, settings.trial.successes),
+            f64::from(calls - failed) / f64::from(settings.trial.successes),
+        ),
+        (BreakerState::Open, _) if breaker.has_failed_probe => ("probe failed".to_owned(), 1.0),
+        (_, Trip::Failures { count, .. }) => (
+            format!("{} of {count} failures", failed.min(count)),
+            f64::from(failed) / f64::from(count),
+        ),
+        (_, Trip::Rate { failures, .. }) => (
+            format!("{failed} of {calls} failed"),
+            f64::from(failed) / f64::from(calls.max(1)) * 1e3 / f64::from(failures),
+        ),
+    };
+    let time = |seconds: f64| {
+        if seconds < 3.0 {
+            Unit::Seconds.print(seconds)
+        } else {
+            format!("{seconds:.0} s")
+        }
+    };
+    let timer = match state {
+        BreakerState::Closed => Style::Idle.says(format!("{} timer", time(breaker.period))),
+        BreakerState::Open if breaker.left > 0.0 => {
+            Style::Waiting.says(format!("probe in {}", time(breaker.left)))
+        }
+        BreakerState::Open => Style::Waiting.says("probe is due"),
+        BreakerState::HalfOpen => Style::Waiting.says("probing"),
+    };
+    let count_style = if failed > 0 { Style::Bad } else { Style::Plain };
+    Gate {
+        name: "Circuit breaker".to_owned(),
+        style: STATES[state as usize].1,
+        states: STATES
+            .map(|(other, style, word)| if other == state { style } else { Style::Idle }.says(word))
+            .into(),
+        gauges: vec![
+            (count_style.says(count), level),
+            (timer, breaker.left / breaker.period.max(1e-9)),
+        ],
+    }
+}

@@ -1,0 +1,190 @@
+//! Draws a gate: a bar across its wire, its name and states on one side, and its counts and timers on the other.
+
+use netsplit_model::internal::drawing::{Gate, Label, Style};
+
+use super::canvas::{Canvas, Paint, Path};
+use super::text::{self, Font};
+use crate::geometry::{Point, Rect};
+use crate::scene::Anchor;
+
+/// Heights in ems: of a line of text, of a state, and of a gauge.
+const LINE: f64 = 1.3;
+const STATE: f64 = 1.7;
+const GAUGE: f64 = 2.0;
+
+struct Painter<'a> {
+    canvas: &'a mut Canvas,
+    gate: &'a Gate,
+    center: Point,
+    /// Half the length of the bar.
+    reach: f64,
+    /// The width that is available on each side.
+    room: f64,
+}
+
+/// `center` is the middle of the wire, and `length` its extent between the cards.
+pub(super) fn draw(canvas: &mut Canvas, gate: &Gate, center: Point, length: f64) {
+    let (em, is_narrow) = (canvas.em, canvas.is_narrow());
+    let reach = em * if is_narrow { 1.2 } else { 1.7 };
+    let room = if is_narrow {
+        canvas.sheet.width / 2.0 - reach - em * 0.3 - 2.0
+    } else {
+        length - em * 0.5
+    };
+    let mut painter = Painter {
+        canvas,
+        gate,
+        center,
+        reach,
+        room,
+    };
+    painter.bar();
+    if !gate.name.is_empty() {
+        painter.heading();
+        painter.gauges();
+    }
+}
+
+impl Painter<'_> {
+    /// The bar is shut while the gate rejects calls. It stands just beyond the middle, where rejected requests turn back.
+    fn bar(&mut self) {
+        let (style, opening) = match self.gate.style {
+            Style::Bad => (Style::Bad, 0.0),
+            Style::Waiting => (Style::Waiting, 0.35),
+            Style::Plain => (Style::Idle, 0.7),
+            style => (style, 0.7),
+        };
+        let (em, mut path) = (self.canvas.em, Path::default());
+        let at = |part: f64| {
+            if self.canvas.is_narrow() {
+                self.center.shifted(part * self.reach, em * 1.1)
+            } else {
+                self.center.shifted(em * 1.3, part * self.reach)
+            }
+        };
+        for side in [-1.0, 1.0] {
+            path.lines(&[at(side * opening), at(side)]);
+        }
+        let bounds = Rect::around(at(-1.0), 2.0, 2.0).united(Rect::around(at(1.0), 2.0, 2.0));
+        self.canvas.taken.push(bounds);
+        self.canvas.stroke(Paint::Line(style), path, em * 0.45);
+    }
+
+    /// A free box on the preferred side of the wire, or else on the other. The side -1 is above, or left in a narrow figure.
+    fn place(&self, width: f64, height: f64, side: f64) -> Option<Rect> {
+        let em = self.canvas.em;
+        let boxes = [side, -side].map(|side| {
+            let center = if self.canvas.is_narrow() {
+                self.center
+                    .shifted(side * (self.reach + em * 0.3 + width / 2.0), 0.0)
+            } else {
+                self.center
+                    .shifted(0.0, side * (self.reach + em * 0.6 + height / 2.0))
+            };
+            Rect::around(center, width, height)
+        });
+        boxes
+            .into_iter()
+            .find(|rect| width <= self.room && self.canvas.is_free(*rect, ""))
+    }
+
+    /// The name above the states. They stand in a row, or else in a stack, or else the current one stands alone.
+    fn heading(&mut self) {
+        let (em, font, gate) = (self.canvas.em, self.canvas.font(Style::Plain), self.gate);
+        let padding = em * if self.canvas.is_narrow() { 0.7 } else { 1.4 };
+        let width_of = |state: &Label| font.width(&state.text) + padding;
+        let current = gate
+            .states
+            .iter()
+            .position(|state| state.style != Style::Idle);
+        let current = current.map_or(&[][..], |index| &gate.states[index..=index]);
+        let name = font.wrap(&gate.name, self.room);
+        let name_height = em * LINE * name.len() as f64;
+        for (states, per_line, top) in [
+            (&gate.states[..], 3, name_height),
+            (&gate.states[..], 1, name_height),
+            (current, 1, name_height),
+            (current, 1, 0.0),
+        ] {
+            let lines = states
+                .chunks(per_line)
+                .map(|line| (line, line.iter().map(width_of).sum::<f64>()));
+            let width = lines
+                .clone()
+                .map(|(_, width)| width)
+                .fold(font.widest(&name) * f64::from(top > 0.0), f64::max);
+            let Some(rect) = self.place(width, top + em * STATE * lines.len() as f64, -1.0) else {
+                continue;
+            };
+            if top > 0.0 {
+                self.canvas.lines(
+                    font,
+                    "f-text",
+                    (
+                        Rect {
+                            height: top,
+                            ..rect
+                        },
+                        Anchor::Middle,
+                    ),
+                    &name,
+                );
+            }
+            for ((line, width), row) in lines.zip(0..) {
+                let mut cell = Rect::new(
+                    rect.center().x - width / 2.0,
+                    rect.y + top + f64::from(row) * em * STATE,
+                    0.0,
+                    em * STATE,
+                );
+                for state in line {
+                    (cell.x, cell.width) = (cell.right(), width_of(state));
+                    self.state(font, state, cell.grown(-em * 0.1));
+                }
+            }
+            return self.canvas.taken.push(rect);
+        }
+    }
+
+    fn state(&mut self, font: Font, state: &Label, rect: Rect) {
+        let (paint, class) = match state.style {
+            Style::Idle => (Paint::Class("f-tray"), text::class(Style::Idle)),
+            // White text would be illegible on the amber of shapes.
+            Style::Waiting => (Paint::Class("f-text-busy"), "f-text-inverse"),
+            style => (Paint::Solid(style), "f-text-inverse"),
+        };
+        self.canvas.rect(paint, rect, rect.height * 0.3);
+        self.canvas.write(
+            font,
+            class,
+            (rect.center(), Anchor::Middle),
+            rect.width,
+            &state.text,
+        );
+    }
+
+    fn gauges(&mut self) {
+        let (em, gauges) = (self.canvas.em, &self.gate.gauges);
+        let width = self.room.min(em * 9.5);
+        let Some(rect) = self.place(width, em * GAUGE * gauges.len() as f64, 1.0) else {
+            return;
+        };
+        for ((label, level), row) in gauges.iter().zip(0..) {
+            let line = Rect {
+                height: em * LINE,
+                ..rect.shifted(0.0, f64::from(row) * em * GAUGE)
+            };
+            if self.canvas.label(label, (line, Anchor::Middle)) {
+                let track = Rect::new(line.x + em * 0.5, line.bottom(), width - em, em * 0.36);
+                self.canvas.rect(Paint::Class("f-tray"), track, em * 0.18);
+                let filled = Rect {
+                    width: track.width * level.clamp(0.0, 1.0),
+                    ..track
+                };
+                self.canvas
+                    .rect(Paint::Solid(label.style), filled, em * 0.18);
+            }
+        }
+        self.canvas.taken.push(rect);
+    }
+}

@@ -1,0 +1,351 @@
+//! The system figure and its relatives show bulkheads, breakers and causes as the run has them, and keep their words legible.
+
+use netsplit_core::experiment::{self, Run};
+use netsplit_core::internal::drawing::{Card, Content, Drawing, Style};
+use netsplit_core::internal::measure_causes;
+use netsplit_core::replay::Replay;
+use netsplit_core::scenario::Document;
+use netsplit_core::time::Instant;
+use netsplit_picture::figure;
+use netsplit_picture::scene::{Element, Scene, Shape};
+use netsplit_tests::labs;
+use serde_json::{Value, json};
+
+use super::drawings::{drawn, lab, playing};
+use super::texts;
+
+/// `app` calls `slow` for reads and `fast` for writes. From 4 s on, `slow` takes 10 s.
+fn design(policies: &Value, fault: Option<Value>) -> (Run, Replay) {
+    let callee =
+        json!({ "kind": "service", "threads": 500, "handlers": { "any": [{ "work": "10ms" }] } });
+    let mut document = Document::from_value(json!({
+        "v": 1, "duration": "20s", "network": { "latency": "1ms" },
+        "nodes": {
+            "users": { "kind": "client" },
+            "app": { "kind": "service", "threads": 20, "handlers": { "read": [{ "call": "slow" }], "write": [{ "call": "fast" }] } },
+            "slow": callee, "fast": callee,
+        },
+        "calls": { "users->app": { "timeout": "4s" }, "app->slow": policies },
+        "workload": { "users": { "loop": "open", "to": "app", "rate": "40/s", "mix": { "reads": "50%" } } },
+        "faults": [{ "fault": "slow", "target": "slow", "at": "4s", "factor": 1000 }],
+    })).expect("valid");
+    if let Some(fault) = fault {
+        document.intervene(fault);
+    }
+    let run = labs::run(&document, 1);
+    let replay = Replay::new(run.plan.clone(), run.recording.clone());
+    (run, replay)
+}
+
+fn card<'a>(drawing: &'a Drawing, node: &str) -> &'a Card {
+    drawing
+        .cards
+        .iter()
+        .find(|card| card.id.starts_with(node))
+        .expect("drawn")
+}
+
+fn scene(replay: &Replay, id: &str, seconds: f64, (width, height): (f64, f64)) -> Scene {
+    figure::draw(
+        &replay
+            .figure(id, Instant::from_secs(seconds))
+            .expect("offered"),
+        width,
+        height,
+    )
+}
+
+fn layer<'a>(scene: &'a Scene, class: &str) -> &'a [Element] {
+    scene
+        .elements
+        .iter()
+        .find(|layer| layer.class == class)
+        .expect("a layer")
+        .children()
+}
+
+#[test]
+fn a_callout_blames_only_the_measured_cause() {
+    // Neither the closed breaker nor the paused node fails a request.
+    let policies =
+        json!({ "timeout": "30s", "bulkhead": { "permits": 5 }, "breaker": { "failures": 1000 } });
+    let pause = json!({ "fault": "pause", "target": "fast", "at": "7s", "duration": "400ms" });
+    let (run, replay) = design(&policies, Some(pause));
+    assert!(
+        drawn(&replay, "system", 7.39)
+            .callout
+            .text
+            .ends_with(" % of requests fail")
+    );
+    measure_causes(&replay, &run);
+    assert_eq!(
+        experiment::explain(&run, 1).failures.causes[0].outcome,
+        "bulkhead full"
+    );
+    for id in ["system", "queue:app", "timeline:replicas"] {
+        assert_eq!(
+            drawn(&replay, id, 7.39).callout.text,
+            "The bulkhead for slow is full, so requests fail",
+            "{id}"
+        );
+    }
+}
+
+#[test]
+fn a_compartment_holds_its_permits_and_its_queue() {
+    let (_, replay) = design(
+        &json!({ "timeout": "30s", "bulkhead": { "permits": 5, "queue": 3, "wait": "5s" } }),
+        None,
+    );
+    let drawing = drawn(&replay, "system", 7.0);
+    let row = card(&drawing, "app").rows.last().unwrap();
+    let style = card(&drawing, "slow").name.style;
+    assert_ne!(style, card(&drawing, "fast").name.style);
+    assert_eq!(
+        (row.content, row.slots[0], row.queue[0]),
+        (Content::Compartment, (5, style), (3, style))
+    );
+    assert!(
+        drawing
+            .tokens
+            .iter()
+            .any(|token| token.label.style == style && token.initial == "s")
+    );
+}
+
+#[test]
+fn a_breaker_counts_failures_and_then_time() {
+    let (_, replay) = design(
+        &json!({ "timeout": "500ms", "breaker": { "failures": 3, "open_duration": "8s" } }),
+        None,
+    );
+    let mut seen = Vec::new();
+    for millis in (4_000..5_500).chain((5_500..15_000).step_by(100)) {
+        let wires = drawn(&replay, "system", f64::from(millis) / 1e3).wires;
+        let gate = wires.into_iter().find_map(|wire| wire.gate).unwrap();
+        let state = gate
+            .states
+            .iter()
+            .find(|state| state.style != Style::Idle)
+            .unwrap();
+        seen.push(format!("{}: {}", state.text, gate.gauges[0].0.text));
+        if millis == 8_700 {
+            assert_eq!(gate.gauges[1].0.text, "probe in 4 s");
+        }
+    }
+    seen.dedup();
+    assert_eq!(
+        seen,
+        [
+            "closed: 0 of 3 failures",
+            "closed: 1 of 3 failures",
+            "closed: 2 of 3 failures",
+            "open: 3 of 3 failures",
+            "half-open: 0 of 1 passed",
+            "open: probe failed"
+        ]
+    );
+}
+
+#[test]
+fn the_parts_of_the_breaker_lab_are_named_once_on_every_screen() {
+    let (_, replay) = lab("circuit-breaker", &[]);
+    for size in [(1360.0, 480.0), (680.0, 300.0), (350.0, 340.0)] {
+        let scene = scene(&replay, &playing("system"), 20.0, size);
+        let count = |word: &str| {
+            texts(&scene.elements)
+                .iter()
+                .filter(|(text, _)| text.starts_with(word))
+                .count()
+        };
+        for word in [
+            "closed",
+            "open",
+            "half-open",
+            "5 of 5 failures",
+            "probe in",
+            "20 threads",
+        ] {
+            assert_eq!(count(word), 1, "{size:?}: {word}");
+        }
+        assert!(count("queue") > 0, "{size:?}");
+        assert_eq!(
+            layer(&scene, "f-shapes")
+                .iter()
+                .filter(|shape| shape.class == "p-icon")
+                .count(),
+            3,
+            "{size:?}"
+        );
+    }
+}
+
+#[test]
+fn a_client_whose_requests_hang_does_not_look_healthy() {
+    let (run, replay) = design(&json!({ "timeout": "30s" }), None);
+    let [due, at] = [5.4, 5.7].map(Instant::from_secs);
+    let hanging = run
+        .recording
+        .operations
+        .iter()
+        .filter(|request| request.arrived < due && at < request.completed);
+    let drawing = drawn(&replay, "system", 5.7);
+    let users = card(&drawing, "users");
+    assert!(
+        users.notes[0]
+            .text
+            .strip_suffix(" waiting")
+            .unwrap()
+            .parse::<usize>()
+            .unwrap()
+            >= hanging.count()
+    );
+    assert_eq!(users.rows[0].chips[0].style, Style::Waiting);
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn the_retries_on_a_card_are_its_rate_less_the_arrivals() {
+    let (run, replay) = lab("metastable-retry", &[]);
+    let arrivals = run.recording.operations.len() as f64 / run.summary.duration;
+    let number = |text: &str| {
+        text.split([' ', '/'])
+            .next()
+            .unwrap()
+            .parse::<f64>()
+            .unwrap()
+    };
+    for seconds in [10.4, 11.0, 30.0] {
+        let users = &drawn(&replay, "system", seconds).cards[0];
+        let retries = users
+            .notes
+            .iter()
+            .find(|note| note.style == Style::Repeat)
+            .unwrap();
+        assert!(
+            (number(&retries.text) / 100.0 + arrivals / number(&users.tag.text) - 1.0).abs() < 0.08,
+            "{users:?}"
+        );
+    }
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn requests_cover_no_label() {
+    for id in [
+        "start",
+        "bulkhead",
+        "circuit-breaker",
+        "metastable-retry",
+        "cap",
+        "sync-or-events",
+    ] {
+        let (run, replay) = lab(id, &[]);
+        for (step, size) in (1..60).zip(
+            [(1360.0, 480.0), (680.0, 220.0), (350.0, 340.0)]
+                .into_iter()
+                .cycle(),
+        ) {
+            let seconds = run.summary.duration * f64::from(step) / 60.0;
+            let scene = scene(&replay, &playing("system"), seconds, size);
+            for (text, bounds) in [
+                texts(layer(&scene, "f-words")),
+                texts(layer(&scene, "f-labels")),
+            ]
+            .concat()
+            {
+                for token in layer(&scene, "f-tokens") {
+                    if let Shape::Circle { center, radius } = token.shape {
+                        assert!(
+                            bounds.distance(center) > radius - 2.5,
+                            "{id} at {seconds} s, {size:?}: {text}"
+                        );
+                    }
+                }
+            }
+        }
+    }
+}
+
+#[test]
+fn each_queue_of_a_topic_stands_opposite_its_subscriber() {
+    let (_, replay) = lab("sync-or-events", &[("style", "publish an event")]);
+    let drawing = drawn(&replay, "log", 15.0);
+    let rows: Vec<_> = card(&drawing, "events")
+        .rows
+        .iter()
+        .map(|row| &row.label)
+        .collect();
+    let subscribers: Vec<_> = drawing.cards[drawing.cards.len() - 4..]
+        .iter()
+        .map(|card| &card.name.text)
+        .collect();
+    assert_eq!(rows, subscribers);
+}
+
+#[test]
+fn a_relayed_event_and_a_crash_are_on_the_lane_of_the_broker() {
+    let (_, replay) = lab("outbox", &[("way", "a row with an outbox")]);
+    let lanes = drawn(&replay, "request", 8.9).lanes;
+    let names = |text: &str| {
+        let marked = lanes
+            .iter()
+            .filter(|lane| lane.bars.iter().any(|bar| bar.label.text == text));
+        let mut names: Vec<_> = marked.map(|lane| lane.name.text.as_str()).collect();
+        names.dedup();
+        names
+    };
+    assert_eq!(
+        [names("event published"), names("down"), names("paused")],
+        [vec!["Events"], vec!["Events"], vec![]]
+    );
+}
+
+#[test]
+fn retry_lanes_show_only_real_backoff_and_include_a_failure() {
+    let lanes = |setting| drawn(&lab("retry-jitter", &[setting]).1, "timeline:retries", 1.0).lanes;
+    assert!(
+        lanes(("backoff", "none"))
+            .iter()
+            .all(|lane| lane.strands[0].is_empty())
+    );
+    let jittered = lanes(("jitter", "full"));
+    assert!(jittered.iter().all(|lane| !lane.strands[0].is_empty()));
+    assert!(
+        jittered
+            .iter()
+            .flat_map(|lane| &lane.bars)
+            .any(|bar| bar.label.text == "gives up")
+    );
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn a_red_band_covers_only_the_loss_of_a_majority() {
+    let (run, replay) = lab("two-is-not-enough", &[("replicas", "3")]);
+    let mut bands = 0;
+    for request in run
+        .recording
+        .operations
+        .iter()
+        .filter(|request| !request.is_success())
+    {
+        let drawing = drawn(
+            &replay,
+            "timeline:replicas",
+            request.arrived.as_secs() + 1e-3,
+        );
+        for band in &drawing.bands {
+            let bars = drawing.lanes.iter().flat_map(|lane| &lane.bars);
+            assert!(
+                bars.filter(|bar| bar.label.style == Style::Bad
+                    && bar.from <= band.from
+                    && band.to <= bar.to)
+                    .count()
+                    >= 2
+            );
+            bands += 1;
+        }
+    }
+    assert!(bands > 0);
+}
