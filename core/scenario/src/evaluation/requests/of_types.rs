@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use netsplit_base::params::capital;
 use netsplit_base::summary::{Line, Metric};
 use netsplit_engine::observer::{Derived, Facts, MetricDefinition};
 
@@ -64,7 +65,7 @@ pub fn metrics(facts: &Facts<'_>) -> Vec<Metric> {
         for (definition, (value, note)) in measured().iter().zip(values) {
             metrics.push(Metric {
                 id: format!("{} of {name}", definition.id),
-                name: format!("{} ({name})", definition.name),
+                name: format!("{} for {}", definition.name, capital(name)),
                 value,
                 unit: definition.unit,
                 definition: format!("For `{name}` requests only. {}", definition.text),
