@@ -1512,6 +1512,8 @@ export type ScenarioFields<Short> = {
   };
   /** The lab's id, if this scenario is a lab. */
   id?: string | null;
+  /** Names of sliders that hardly change the first two `story.tiles`, if that is the lesson. The page says so below each. */
+  immune_to?: string[];
   /** Network latency, packet loss and bandwidth. */
   network?: {
     /** Bandwidth of each link in one direction, in bytes per second. Unlimited if omitted. Range: 1B to 1000GB. */
@@ -3799,6 +3801,8 @@ export type ScenarioFields<Short> = {
     /** Relative weight of this request type in a client's traffic. Range: 0 to 1000000. Default: `1.0`. */
     weight?: number;
   }>;
+  /** Names of up to two sliders that the page shows beside the control of each step. By default, they are latency and packet loss. */
+  sliders?: string[];
   /** SLOs (service level objectives) that the run must meet. */
   slos?: ({
     /** The SLO to check, such as `availability >= 99.9%`, `p99 <= 250ms` or the id of a correctness check (verdict). */
@@ -4331,6 +4335,7 @@ export type CanonicalScenario = {
     loss?: string;
   };
   id?: string | null;
+  immune_to?: string[];
   network?: {
     bandwidth?: string | null;
     duplicate?: string;
@@ -5337,6 +5342,7 @@ export type CanonicalScenario = {
     skew?: number;
     stale_cost?: string;
   }>;
+  sliders?: string[];
   story?: {
     claim?: string;
     cues?: {

@@ -6,6 +6,7 @@ use netsplit_base::internal::NameSource;
 use netsplit_base::params::{Issues, Path, listed, shorten, unknown};
 use netsplit_engine::plan::{Plan, check_type};
 
+use crate::internal::{IMMUNE_TO, SLIDERS, slider_names};
 use crate::scenario::{
     Control, ControlState, Document, Editor, changed, controls, global_controls,
 };
@@ -13,6 +14,9 @@ use crate::{figures, runner};
 
 /// An embed has room for this many controls.
 const EMBED_CONTROLS: usize = 3;
+
+/// The simple view has room for this many sliders beside the control of a step.
+const MAX_SLIDERS: usize = 2;
 
 /// Lists the plan's figures for an error message if `id` is not among them.
 pub(crate) fn unknown_figure(id: &str, plan: &Plan) -> Option<String> {
@@ -58,12 +62,19 @@ pub fn check_story(document: &Document, issues: &mut Issues) {
         global_controls(document, document),
     ]
     .concat();
-    check_embed(
+    check_names(
         &story.embed_controls,
+        ("control", EMBED_CONTROLS),
         &states,
         &path.child("embed_controls"),
         issues,
     );
+    let mut sliders = states.clone();
+    sliders.retain(|state| matches!(state.editor, Editor::Slider { .. }));
+    for (key, max) in [(SLIDERS, MAX_SLIDERS), (IMMUNE_TO, usize::MAX)] {
+        let (names, path) = (slider_names(document, key), Path::root().child(key));
+        check_names(&names, ("slider", max), &sliders, &path, issues);
+    }
     for (index, control) in scenario.controls.iter().enumerate() {
         let path = Path::root().child("controls").child(&index.to_string());
         let mut before = scenario.controls[..index].iter();
@@ -86,12 +97,18 @@ fn mismatch(expected: &str, found: &str) -> String {
     format!("expected {expected}, found \"{}\"", shorten(found))
 }
 
-fn check_embed(names: &[String], states: &[ControlState], path: &Path, issues: &mut Issues) {
-    if names.len() > EMBED_CONTROLS {
+fn check_names(
+    names: &[String],
+    (noun, max): (&str, usize),
+    states: &[ControlState],
+    path: &Path,
+    issues: &mut Issues,
+) {
+    if names.len() > max {
         let found = names.len();
         issues.add(
             path,
-            format!("expected at most {EMBED_CONTROLS} controls, found {found}"),
+            format!("expected at most {max} {noun}s, found {found}"),
         );
     }
     let known = || states.iter().map(|state| state.name.as_str());
@@ -99,7 +116,7 @@ fn check_embed(names: &[String], states: &[ControlState], path: &Path, issues: &
         .iter()
         .filter(|name| known().all(|known| known != *name))
     {
-        issues.add(path, unknown("control", name, known()));
+        issues.add(path, unknown(noun, name, known()));
     }
 }
 

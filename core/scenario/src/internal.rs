@@ -20,7 +20,7 @@ pub use crate::scenario::extension::{
 pub use crate::scenario::lab::{DIAGRAM, fault_starts};
 pub use crate::scenario::lesson::Lesson;
 pub use crate::scenario::needs::inactive_parameters;
-pub use crate::scenario::question::question;
+pub use crate::scenario::question::{IMMUNE_TO, SLIDERS, question, slider_names};
 pub use crate::scenario::reserved::{RESERVED_NAMES, is_reserved};
 
 /// The measured causes of harms.

@@ -7,12 +7,14 @@ pub use crate::finding::clip::Clip;
 pub use crate::finding::subjects::{opening_metrics, worst_run};
 pub use crate::finding::{Brief, Finder, Finding, step_comparison};
 pub use crate::session::checks::{Check, checks, outcome_word};
-pub use crate::session::curves::{Curve, DefaultCurves, Point, coarse_scale};
+pub use crate::session::curves::{
+    Curve, DefaultCurves, HOME_CURVES, Point, coarse_scale, is_clear_change,
+};
 pub use crate::session::explainer::{FindingKey, FindingRequest};
 pub use crate::session::moves::{Move, PageSession, Update};
 pub use crate::session::race::differing_metric;
 pub use crate::session::scale::Scale;
 pub use crate::session::simple_view::{
-    all_controls, default_controls, default_metrics, is_slider, named_controls, opening_controls,
-    question, simple_figure,
+    all_controls, default_controls, default_metrics, is_immune, is_slider, named_controls,
+    opening_controls, question, simple_figure,
 };

@@ -1,4 +1,4 @@
-//! The question that a lab opens with. It stays in the [`Document`], because it does not change a run.
+//! The question and the sliders that a lab opens with. They stay in the [`Document`], because they do not change a run.
 
 use netsplit_base::params::{Field, Issues, Object, declare};
 use serde_json::Value;
@@ -7,23 +7,36 @@ use super::Document;
 
 const KEY: &str = "question";
 
+/// The key that lists the sliders of the simple view.
+pub const SLIDERS: &str = "sliders";
+
+/// The key that lists the sliders that are meant to have no effect.
+pub const IMMUNE_TO: &str = "immune_to";
+
 declare! {
-    /// The top-level key that only the page reads.
+    /// The top-level keys that only the page reads.
     pub(super) struct Opening {
         /// The question that the page asks above the figure, such as "The server is back. Why is the site still down?".
         /// `story.claim` is its answer.
         question: String = String::new(), @fixed;
+        /// Names of up to two sliders that the page shows beside the control of each step. By default, they are latency and packet loss.
+        sliders: Vec<String> = Vec::new(), @fixed;
+        /// Names of sliders that hardly change the first two `story.tiles`, if that is the lesson. The page says so below each.
+        immune_to: Vec<String> = Vec::new(), @fixed;
     }
 }
 
-/// Validates the key in a scenario whose top level is being read.
+/// Validates the keys in a scenario whose top level is being read.
 pub(super) fn check(object: &mut Object<'_>, issues: &mut Issues) {
     Opening::read_fields(object, issues);
 }
 
-/// Adds the key to the scenario's schema.
+/// Adds the keys to the scenario's schema.
 pub(super) fn describe(schema: &mut Value) {
-    schema["properties"][KEY] = Opening::schema()["properties"][KEY].take();
+    let mut opening = Opening::schema();
+    for key in [KEY, SLIDERS, IMMUNE_TO] {
+        schema["properties"][key] = opening["properties"][key].take();
+    }
 }
 
 /// The scenario's `question`; empty if it has none.
@@ -32,4 +45,11 @@ pub fn question(document: &Document) -> &str {
         .get(KEY)
         .and_then(Value::as_str)
         .unwrap_or_default()
+}
+
+/// The names under [`SLIDERS`] or [`IMMUNE_TO`].
+pub fn slider_names(document: &Document, key: &str) -> Vec<String> {
+    let names = document.get(key).and_then(Value::as_array);
+    let names = names.into_iter().flatten().filter_map(Value::as_str);
+    names.map(str::to_owned).collect()
 }

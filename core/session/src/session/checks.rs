@@ -3,7 +3,7 @@
 use netsplit_base::internal::{
     COMPARISON_SIGNS, names_verdict, result_id, result_names, slo_warnings,
 };
-use netsplit_base::summary::{Evidence, Holds, Summary};
+use netsplit_base::summary::{Evidence, Holds, Summary, Verdict};
 use netsplit_model::internal::is_accounting;
 
 /// An SLO or a verdict.
@@ -15,6 +15,8 @@ pub struct Check<'a> {
     pub is_slo: bool,
     /// The name of its verdict, or its bound: `Latency p99 ≤ 250ms`.
     pub name: String,
+    /// What it means if the check fails: `Latency p99 above 250ms`.
+    pub failure: String,
     /// The outcome.
     pub holds: Holds,
     /// The reason for the outcome.
@@ -33,13 +35,13 @@ pub fn checks(summary: &Summary) -> Vec<Check<'_>> {
             .verdicts
             .iter()
             .find(|verdict| names_verdict(&slo.want, &verdict.id));
+        let (name, failure) =
+            verdict.map_or_else(|| bound_words(&slo.want, summary), verdict_words);
         checks.push(Check {
             id: &slo.want,
             is_slo: true,
-            name: verdict.map_or_else(
-                || bound_name(&slo.want, summary),
-                |verdict| verdict.name.clone(),
-            ),
+            name,
+            failure,
             holds: slo.holds,
             says: &slo.says,
             evidence: verdict.and_then(|verdict| verdict.evidence.as_ref()),
@@ -51,10 +53,12 @@ pub fn checks(summary: &Summary) -> Vec<Check<'_>> {
             .iter()
             .any(|slo| slo.is_slo && names_verdict(slo.id, &verdict.id))
         {
+            let (name, failure) = verdict_words(verdict);
             checks.push(Check {
                 id: &verdict.id,
                 is_slo: false,
-                name: verdict.name.clone(),
+                name,
+                failure,
                 holds: verdict.holds,
                 says: &verdict.says,
                 evidence: verdict.evidence.as_ref(),
@@ -98,14 +102,33 @@ fn split(want: &str) -> (&str, &str) {
     (id.trim(), bound)
 }
 
-fn bound_name(want: &str, summary: &Summary) -> String {
+/// The name of a verdict, and its failure.
+fn verdict_words(verdict: &Verdict) -> (String, String) {
+    (verdict.name.clone(), format!("{} fails", verdict.name))
+}
+
+/// The name of a bound, and its failure.
+fn bound_words(want: &str, summary: &Summary) -> (String, String) {
     let (id, bound) = split(want);
     let known = result_id(id, summary.metrics.iter().map(|metric| metric.id.as_str()));
     let name = summary
         .metric(known.unwrap_or(id))
         .map_or(id, |metric| &metric.name);
     let bound = bound.replace(">=", "\u{2265}").replace("<=", "\u{2264}");
-    format!("{name} {bound}").trim_end().to_owned()
+    let limit = bound.trim_start_matches(COMPARISON_SIGNS).trim();
+    let is_zero = !limit.contains(|digit| ('1'..='9').contains(&digit));
+    let relation = match bound.chars().next() {
+        Some('\u{2264}') if is_zero => return (format!("{name} {bound}"), name.to_owned()),
+        Some('\u{2264}') => "above",
+        Some('\u{2265}') => "below",
+        Some('<') => "at least",
+        Some('>') => "at most",
+        _ => return (name.to_owned(), format!("{name} fails")),
+    };
+    (
+        format!("{name} {bound}"),
+        format!("{name} {relation} {limit}"),
+    )
 }
 
 /// The word for an outcome.
@@ -135,6 +158,19 @@ mod tests {
             "slos": [{ "want": slo }],
         });
         experiment::summarise(&Document::from_value(scenario).unwrap(), 1).unwrap()
+    }
+
+    #[test]
+    fn a_failure_is_the_opposite_of_its_bound() {
+        for (slo, failure) in [
+            ("availability >= 99%", "Availability below 99%"),
+            ("availability > 99%", "Availability at most 99%"),
+            ("p99 <= 0.5s", "p99 latency above 0.5s"),
+            ("p99 < 20ms", "p99 latency at least 20ms"),
+            ("wasted <= 0%", "Wasted work"),
+        ] {
+            assert_eq!(checks(&summary(slo))[0].failure, failure);
+        }
     }
 
     #[test]

@@ -2,7 +2,8 @@
 
 use netsplit_analysis::experiment;
 use netsplit_base::params::{Issues, Kind};
-use netsplit_base::summary::{Holds, Summary};
+use netsplit_base::summary::{Better, Holds, Metric, Summary};
+use netsplit_base::unit::Unit;
 use netsplit_model::link::DEFAULT_SEED;
 use netsplit_model::scenario::{ControlState, Document, Editor};
 use serde::{Deserialize, Serialize};
@@ -12,12 +13,27 @@ use super::scale::Scale;
 use super::simple_view::{default_controls, default_metrics, opening_controls};
 use super::{Design, Intention};
 
+/// The name under which the site stores the curves of the home page, in place of a lab's id.
+pub const HOME_CURVES: &str = "home";
+
+/// True if two values of a metric differ by a tenth. A percentage must also differ by one point, and for a percentage such as
+/// availability, a tenth of its distance from 100 % is enough.
+pub fn is_clear_change(metric: &Metric, from: f64, to: f64) -> bool {
+    let (size, difference) = (from.abs().min(to.abs()), (to - from).abs());
+    let threshold = match (metric.unit, metric.better) {
+        (Unit::Share, Better::Higher) => (0.1 * size.min(1.0 - from.max(to))).max(0.01),
+        (Unit::Share, _) => (0.1 * size).max(0.01),
+        _ => 0.1 * size,
+    };
+    difference > threshold
+}
+
 /// The results of the run at one position.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct Point {
     /// The values by metric id. A metric that was not kept is missing, and one that the run could not measure is `None`.
     pub metrics: Vec<(String, Option<f64>)>,
-    /// The names of the checks that fail.
+    /// The [`Check::failure`] of each check that fails.
     pub failed: Vec<String>,
     /// True if the run has checks, and all of them pass without a warning.
     pub passes: bool,
@@ -34,7 +50,7 @@ impl Point {
                 .iter()
                 .map(|metric| (metric.id.clone(), metric.value))
                 .collect(),
-            failed: failed.map(|check| check.name.clone()).collect(),
+            failed: failed.map(|check| check.failure.clone()).collect(),
             passes: summary.truncated.is_none()
                 && !checks.is_empty()
                 && checks.iter().all(Check::is_plain_pass),
@@ -106,6 +122,14 @@ pub struct DefaultCurves {
 }
 
 impl DefaultCurves {
+    /// The curves of the home page, which shows this lab without its first fault.
+    ///
+    /// # Errors
+    /// If the lab is invalid.
+    pub fn of_home(document: &Document) -> Result<Self, Issues> {
+        Self::of(&Intention::Remove(0).apply_to(document)?)
+    }
+
     /// Runs every position of the lab's opening sliders, and keeps the metrics that its opening shows.
     ///
     /// # Errors

@@ -4,7 +4,9 @@ use std::sync::Arc;
 
 use netsplit_analysis::experiment;
 use netsplit_base::params::Issues;
-use netsplit_model::internal::{fault_starts, opening_figure, question};
+use netsplit_model::internal::{
+    IMMUNE_TO, SLIDERS, fault_starts, opening_figure, question, slider_names,
+};
 use netsplit_model::link::Link;
 use netsplit_model::scenario::{
     ControlState, Document, Locks, controls, global_controls, located, standard_among,
@@ -42,6 +44,8 @@ pub struct Design {
     locks: Option<Locks>,
     assumed_slos: Vec<String>,
     pub(super) question: String,
+    pub(super) sliders: Vec<String>,
+    pub(super) immune_to: Vec<String>,
     pub(crate) opening_figure: String,
     pub(crate) fault_starts: Vec<f64>,
     pub(crate) first_moment: f64,
@@ -92,6 +96,8 @@ impl Design {
             locks: Locks::of(document),
             assumed_slos: document.assumed_slos(),
             question: question(document).to_owned(),
+            sliders: slider_names(document, SLIDERS),
+            immune_to: slider_names(document, IMMUNE_TO),
             opening_figure: opening_figure(document).to_owned(),
             fault_starts: fault_starts(&scenario).collect(),
             first_moment: scenario.first_moment(),

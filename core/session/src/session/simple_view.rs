@@ -63,12 +63,25 @@ pub fn opening_controls(design: &Design, count: usize) -> Vec<&ControlState> {
     }
 }
 
-/// Adds the sliders for latency and packet loss to fewer than three controls. The error rate stands in for one that is there already.
+/// True if the scenario lists the control under `immune_to`.
+pub fn is_immune(design: &Design, control: &ControlState) -> bool {
+    let listed = named_controls(design, &design.immune_to);
+    listed.iter().any(|slider| slider.name == control.name)
+}
+
+/// Adds the scenario's `sliders` to fewer than three controls. The default is latency and packet loss, and the error rate stands in
+/// for either if it is there already.
 pub fn default_controls<'a>(
     design: &'a Design,
     mut controls: Vec<&'a ControlState>,
 ) -> Vec<&'a ControlState> {
     if controls.len() >= DEFAULT_CONTROL_COUNT {
+        return controls;
+    }
+    let mut chosen = named_controls(design, &design.sliders);
+    if !chosen.is_empty() {
+        chosen.retain(|slider| controls.iter().all(|control| control.name != slider.name));
+        controls.append(&mut chosen);
         return controls;
     }
     for slot in [
