@@ -86,6 +86,8 @@ mod sessions;
 #[cfg(not(target_arch = "wasm32"))]
 mod settings;
 #[cfg(not(target_arch = "wasm32"))]
+mod sliders;
+#[cfg(not(target_arch = "wasm32"))]
 mod steady_state;
 #[cfg(not(target_arch = "wasm32"))]
 mod terms;

@@ -183,6 +183,9 @@ fn a_story_names_only_what_exists() {
             json!([{ "says": "Try.", "figure": "ring" }]),
             "story.tries.0.figure",
         ),
+        ("sliders", json!(["rate", "joy"]), "sliders"),
+        ("sliders", json!(["rate", "work", "latency"]), "sliders"),
+        ("immune_to", json!(["joy"]), "immune_to"),
         ("story.tiles", json!(["p99", "joy"]), "story.tiles"),
         (
             "story.embed_controls",
@@ -227,6 +230,7 @@ const SEARCHES: &str = "2PC=two-phase-commit; two phase commit=two-phase-commit;
     load shedding=backpressure; deadline propagation=timeouts-and-deadlines; Redis=caching cache-stampede; \
     cache-aside=caching; Kubernetes=rolling-deployment connection-stampede service-discovery; connection pool=connection-stampede; \
     service discovery=service-discovery; gossip=failure-detection; SLO=nines latency-budget; round robin=load-balancing; \
+    DynamoDB=partitioning; Bigtable=sharding; Istio=service-discovery; Linkerd=service-discovery; \
     chaos engineering=chaos; fan-out=timeline-fanout hedged-requests; multi-region=multi-region; fallback=graceful-degradation";
 
 #[test]

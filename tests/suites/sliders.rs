@@ -1,0 +1,98 @@
+//! Each slider that a lab opens with moves a shown number beyond chance, unless the lab lists it under `immune_to`.
+
+use netsplit_core::internal::{
+    coarse_scale, default_controls, default_metrics, is_clear_change, is_immune, opening_controls,
+};
+use netsplit_core::presets;
+use netsplit_core::scenario::{Document, apply};
+use netsplit_core::session::Source;
+use netsplit_core::summary::{Metric, Summary};
+use netsplit_tests::labs;
+use rayon::prelude::*;
+use serde_json::json;
+
+const SEEDS: u32 = 5;
+
+/// Without `--full`, one lab in this many is tested.
+const SAMPLE_STEP: usize = 8;
+
+/// True if the metric clearly changes on every seed, and always in the same direction.
+fn moves(metric: &Metric, from: &[Summary], to: &[Summary]) -> bool {
+    let rises = |(from, to): (&Summary, &Summary)| {
+        let [from, to] = [from, to].map(|summary| summary.metric(&metric.id)?.value);
+        is_clear_change(metric, from?, to?).then_some(to > from)
+    };
+    let directions: Vec<_> = from.iter().zip(to).map(rises).collect();
+    directions[0].is_some() && directions.iter().all(|rises| *rises == directions[0])
+}
+
+/// The sliders whose effect contradicts the lab's declaration. Each is compared at its ends, and then in its middle.
+fn problems(document: &Document) -> Vec<String> {
+    let file = Source::File {
+        name: "lab.json".to_owned(),
+        text: document.pretty(),
+    };
+    let design = file.open().expect("a lab opens").first.0;
+    let summary = labs::run(document, 1).summary;
+    let metrics = default_metrics(&summary, &design.outline.tiles);
+    let differ =
+        |from: &[Summary], to: &[Summary]| metrics.iter().any(|metric| moves(metric, from, to));
+    let mut problems = Vec::new();
+    for control in default_controls(&design, opening_controls(&design, 1)) {
+        let Some((kind, scale)) = coarse_scale(&design, control) else {
+            continue;
+        };
+        let runs = |position| -> Vec<Summary> {
+            let (mut changed, text) = (document.clone(), kind.print(scale.value(position)));
+            apply(&mut changed, &control.name, &text).expect("the slider offers this value");
+            (1..=SEEDS)
+                .map(|seed| labs::run(&changed, seed).summary)
+                .collect()
+        };
+        let (first, last) = (runs(0), runs(scale.last()));
+        let has_effect = differ(&first, &last) || {
+            let middle = runs(scale.last() / 2);
+            differ(&first, &middle) || differ(&middle, &last)
+        };
+        match (has_effect, is_immune(&design, control)) {
+            (false, false) => problems.push(format!("{} has no effect", control.name)),
+            (true, true) => problems.push(format!("{} has an effect", control.name)),
+            _ => {}
+        }
+    }
+    problems
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn opening_sliders_move_a_shown_number() {
+    let step = if netsplit_tests::is_full() {
+        1
+    } else {
+        SAMPLE_STEP
+    };
+    let sample = crate::claims::labs().into_par_iter().step_by(step);
+    let mut failures: Vec<_> = sample
+        .map(|lab| (lab.id, problems(&lab.document())))
+        .collect();
+    failures.retain(|(_, problems)| !problems.is_empty());
+    assert!(failures.is_empty(), "{failures:?}");
+}
+
+/// Latency does not change which keys move. At the lowest migration rate, the run ends before they have all moved.
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn an_idle_slider_and_a_false_immunity_are_found() {
+    let mut document = presets::find("partitioning").expect("a lab").document();
+    for (path, value) in [
+        ("story.tiles", json!(["keys_moved", "cost"])),
+        ("sliders", json!(["global.latency", "pace"])),
+        ("immune_to", json!(["pace"])),
+    ] {
+        document.set(path, value).expect("the path is there");
+    }
+    assert_eq!(
+        problems(&document),
+        ["global.latency has no effect", "pace has an effect"]
+    );
+}
