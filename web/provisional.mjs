@@ -62,7 +62,7 @@ export function writeProvisional(site) {
   const [labs, challenges] = ["presets", "challenges"].map((folder) => modelFiles(folder).map(([, text]) => ({ ...JSON.parse(text), text })));
   for (const { id, text } of [...labs, ...challenges]) {
     save(`labs/${id}.json`, text);
-    save(`labs/${id}.curves.json`, JSON.stringify({ events: 0, curves: [] }));
+    for (const name of id === FIRST_LAB ? [id, "home"] : [id]) save(`labs/${name}.curves.json`, JSON.stringify({ events: 0, curves: [] }));
     save(`labs/${id}/index.html`, labPage(template, id, "../../"));
     for (const ending of [".svg", ".narrow.svg"]) {
       save(`labs/${id}${ending}`, placeholder("Preview still building"));

@@ -4,10 +4,12 @@ use std::path::Path;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::{env, thread};
 
-use netsplit_core::internal::DefaultCurves;
+use netsplit_core::internal::{DefaultCurves, HOME_CURVES};
+use netsplit_core::params::Issues;
 use netsplit_core::presets::{self, Preset};
 
-/// Writes `ID.curves.json` for each lab. They take 5,000 runs, so other builds than the release compute only those of the first lab.
+/// Writes `ID.curves.json` for each lab and the home page. They take 5,000 runs, so other builds than the release skip all labs
+/// but the first.
 pub(crate) fn write(folder: &Path) -> Result<(), String> {
     let is_release = env::var("TRUNK_PROFILE").is_ok_and(|profile| profile == "release");
     let write_one = |index: usize, lab: &Preset| {
@@ -16,12 +18,10 @@ pub(crate) fn write(folder: &Path) -> Result<(), String> {
         } else {
             Ok(DefaultCurves::default())
         };
-        let curves = curves.map_err(|issues| format!("{}: {issues}", lab.id))?;
-        crate::save(
-            &folder.join(format!("{}.curves.json", lab.id)),
-            crate::json(&curves)?,
-        )
+        save(folder, lab.id, curves)
     };
+    let home = DefaultCurves::of_home(&presets::first().document());
+    save(folder, HOME_CURVES, home)?;
     let (labs, next) = (presets::all(), AtomicUsize::new(0));
     let work = || {
         let indices = std::iter::repeat_with(|| next.fetch_add(1, Ordering::Relaxed));
@@ -39,4 +39,12 @@ pub(crate) fn write(folder: &Path) -> Result<(), String> {
                 .map_err(|_| "a run of a curve panicked".to_owned())?
         })
     })
+}
+
+fn save(folder: &Path, name: &str, curves: Result<DefaultCurves, Issues>) -> Result<(), String> {
+    let curves = curves.map_err(|issues| format!("{name}: {issues}"))?;
+    crate::save(
+        &folder.join(format!("{name}.curves.json")),
+        crate::json(&curves)?,
+    )
 }

@@ -156,7 +156,7 @@ export const tests = {
   "a failed check says so, and opens its explanation": async (world) => {
     const page = await world.open("?lab=start&embed=1", SMALL);
     const outcome = page.locator(".c-checks summary");
-    assert.match(await outcome.innerText(), /: failed/);
+    assert.match(await outcome.textContent(), /\d checks? failed/);
     await outcome.click();
     await page.getByRole("listitem").filter({ hasText: ": failed" }).first().waitFor();
     assert.deepEqual(await violations(page), []);

@@ -118,6 +118,36 @@ export const tests = {
     for (const part of [".c-ghost", ".c-passes", ".c-fails"]) await latency.locator(part).first().waitFor({ state: "attached" });
   },
 
+  "the home page has curves, and they and the timeline have scales": async (world) => {
+    const page = await home(world);
+    await shows(control(page, "latency").locator(".c-note"), /^From \d+ms: .* (above|below) \d/);
+    await shows(control(page, "global.loss").locator(".c-scale"), /^100 %\s*0$/);
+    await shows(page.locator(".c-time .c-scale"), /^100 %\s*99 %$/);
+    assert.deepEqual(await page.locator(".c-tick").allTextContents(), ["0", "5 s", "10 s", "15 s", "20 s", "25 s"]);
+  },
+
+  "a lab chooses its sliders, and its badge says what failed": async (world) => {
+    const page = await world.open("?lab=bulkhead&t=15s");
+    assert.deepEqual(await page.$$eval("[data-control]", (fields) => fields.map((field) => field.dataset.control)), ["pools", "slow", "global.loss"]);
+    await shows(page.locator(".c-failed"), /2 checks failed\s+Availability for B below 99%/);
+  },
+
+  "a long sentence is whole and shifts nothing, and an open answer covers nothing": async (world) => {
+    for (const screen of [SCREENS.phone, { viewport: { width: 1280, height: 800 } }]) {
+      const page = await world.open("?lab=cap&t=10s&step=1&changed-from=", screen);
+      assert.ok((await explained(page)).length > 130);
+      assert.ok(await sentence(page).evaluate((box) => box.scrollHeight <= box.clientHeight));
+      const before = await boxes(page);
+      await page.locator(".step-details summary").click();
+      const [answer, card] = [await page.locator(".answer").boundingBox(), await page.locator(".c-card").boundingBox()];
+      assert.ok(answer.y + answer.height <= card.y);
+      await page.locator(".step-details summary").click();
+      await afterRun(page, () => page.locator(".c-controls [type=range]").first().press("ArrowRight"));
+      await explained(page);
+      assert.deepEqual(await boxes(page), before);
+    }
+  },
+
   "an own design opens on its failing SLO, whose figure and slider outlast the cure": async (world) => {
     const scenario = {
       v: 1,

@@ -272,7 +272,7 @@ fn Slider(props: &SliderProps) -> Html {
                 {oninput} {onkeydown} onchange={end_gesture} ondblclick={control.setter(control.control.original.clone())}
                 aria-labelledby={control.id("label")} aria-valuetext={control.control.label_of(control.text()).to_owned()} />
           </div>
-            if control.control.optional {
+            if has_none_button(&control.control) {
                 { none_button(control, *kind, scale) }
             }
         </div>
@@ -324,6 +324,11 @@ fn step_of(key: &str) -> Option<i64> {
         "PageDown" => Some(-STEPS_PER_PAGE_KEY),
         _ => None,
     }
+}
+
+/// A link's unset value is only the network's number, which the slider can select too.
+fn has_none_button(control: &ControlState) -> bool {
+    control.optional && control.standard.is_none() && !control.name.starts_with("network.links.")
 }
 
 /// A button that sets or clears an optional value.

@@ -6,13 +6,11 @@ use netsplit_session::internal::{Check, checks};
 use yew::prelude::*;
 
 use crate::store::{Handle, State, finding};
+use crate::ui::fitted::Fitted;
 use crate::workers::session::SessionClient;
 
 /// Milliseconds for which a dragged slider must rest before its run is explained.
 const REST_MS: u32 = 120;
-
-/// Characters above which a phone shows the sentence in smaller type.
-const LONG_SENTENCE: usize = 130;
 
 /// Asks the worker for the finding. In a race, the worker of one design computes it.
 #[hook]
@@ -52,7 +50,6 @@ pub(crate) fn draw(state: &State, otherwise: Html) -> Html {
         .is_some_and(|before| before.run != state.runs.newest())
         || state.edits.queued_value().is_some();
     let change = explanation(state);
-    let is_long = change.is_some_and(|(says, _)| says.len() > LONG_SENTENCE);
     let passes = || {
         state
             .runs
@@ -68,12 +65,12 @@ pub(crate) fn draw(state: &State, otherwise: Html) -> Html {
         None => "is-idle",
     };
     html! {
-        <p class={classes!("because", tone, is_long.then_some("is-long"))} role="status">
+        <Fitted class={classes!("because", tone)} role="status">
             if let Some((says, _)) = change {
-                <span title={says.to_owned()}>if state.comparison.baseline().is_some() { { "Compared with A: " } }{ says }</span>
+                if state.comparison.baseline().is_some() { { "Compared with A: " } }{ says }
             } else if !has_change {
-                <span>{ otherwise }</span>
+                { otherwise }
             }
-        </p>
+        </Fitted>
     }
 }

@@ -3,13 +3,14 @@
 use js_sys::futures::spawn_local;
 use netsplit_base::summary::Metric;
 use netsplit_model::scenario::{ControlState, Editor};
-use netsplit_session::internal::{Curve, coarse_scale};
+use netsplit_session::internal::{Curve, coarse_scale, is_immune};
 use netsplit_session::session::Design;
 use yew::prelude::*;
 
 use super::curve::{self, Samples};
 use crate::browser::{address, download};
 use crate::controls::field::Control;
+use crate::store::sliders::Sliders;
 use crate::store::target::Target;
 use crate::store::{Action, Dispatch, FieldInput, Handle};
 use crate::ui::lock;
@@ -20,7 +21,7 @@ use crate::workers::reader::{self, queries::PathControls};
 pub(super) fn draw(state: &Handle) -> Html {
     html! {
         <Controls controls={state.shown_controls()} original={state.settings.original().clone()} entries={state.edits.entries().clone()} target={state.target()}
-            curves={[state.sliders.curves().clone(), state.sliders.ghosts().clone()]} metric={state.shown_metrics().first().copied().cloned()} is_race={state.race.is_active()}
+            curves={[state.sliders.curves().clone(), state.sliders.ghosts().clone()]} metrics={state.shown_metrics().into_iter().cloned().collect::<Vec<_>>()} is_race={state.race.is_active()}
             dispatch={state.dispatcher()} />
     }
 }
@@ -33,8 +34,8 @@ struct ControlsProps {
     target: Option<Target>,
     /// The current curves, and those before the last gesture.
     curves: [Shared<Vec<Curve>>; 2],
-    /// The headline metric.
-    metric: Option<Metric>,
+    /// The shown numbers.
+    metrics: Vec<Metric>,
     /// A race has no curves, because each would describe only one design.
     is_race: bool,
     dispatch: Dispatch,
@@ -42,7 +43,7 @@ struct ControlsProps {
 
 #[component]
 fn Controls(props: &ControlsProps) -> Html {
-    let mut is_first = true;
+    let mut named = None;
     let fields = props.controls.iter().map(|control| {
         let curve = coarse_scale(&props.original, control).map(|(kind, scale)| {
             if props.is_race {
@@ -54,7 +55,7 @@ fn Controls(props: &ControlsProps) -> Html {
                 Editor::Slider { magnitude: Some(value), .. } => scale.position(value),
                 _ => scale.last(),
             };
-            let drawn = curve::draw(&now, &ghost, props.metric.as_ref(), position, std::mem::take(&mut is_first));
+            let drawn = curve::draw([&now, &ghost], &props.metrics, position, is_immune(&props.original, control), &mut named);
             (scale, drawn)
         });
         let target = props.target.as_ref().and_then(|target| target.value_of(control));
@@ -94,13 +95,11 @@ pub(crate) fn use_path_controls(state: &Handle) {
     );
 }
 
-/// Fetches the curves of a lab whenever its default run is shown. Without them, the worker computes the curves after the first action.
+/// Fetches the curves of a lab or the home page whenever its default run is shown. Without them, the worker computes the curves after the first action.
 #[hook]
 pub(crate) fn use_default_curves(state: &Handle) {
     let (lab, dispatch) = (
-        state
-            .settings
-            .unchanged_lab(&state.runs)
+        Sliders::precomputed(&state.settings, &state.runs)
             .filter(|_| state.view.is_simple() && !state.race.is_active()),
         state.dispatcher(),
     );

@@ -1,16 +1,19 @@
-//! The curve behind a slider: the headline metric at each position, and where a check fails.
+//! The curve behind a slider: a metric at each position, and where a check fails.
 
 use netsplit_base::params::Kind;
 use netsplit_base::summary::Metric;
-use netsplit_session::internal::{Curve, Point, Scale};
+use netsplit_session::internal::{Curve, Point, Scale, is_clear_change};
 use yew::prelude::*;
 
 use super::plot::{self, Range, Series};
+use crate::ui::fitted::Fitted;
 
 /// The positions of a slider that have been run, in ascending order.
 pub(super) struct Samples<'a> {
     points: Vec<(u32, &'a str, &'a Point)>,
     last: u32,
+    /// The slider's lowest and highest value.
+    ends: [String; 2],
 }
 
 /// A slider position at which a check starts or stops failing.
@@ -20,10 +23,8 @@ struct FailureBoundary<'a> {
     /// The position on the failing side of the boundary.
     position: u32,
     text: &'a str,
-    /// `from`, `up to` or `at`: the first two only if the check fails at every position beyond.
+    /// `From`, `Up to` or `At`: the first two only if the check fails at every position beyond.
     extent: &'static str,
-    /// True if another check fails on its other side, so that the track is marked there too.
-    is_one_of_several: bool,
 }
 
 impl<'a> Samples<'a> {
@@ -36,6 +37,7 @@ impl<'a> Samples<'a> {
         Self {
             points: (0..=scale.last()).filter_map(point).collect(),
             last: scale.last(),
+            ends: [0, scale.last()].map(|position| kind.print(scale.value(position))),
         }
     }
 
@@ -60,13 +62,13 @@ impl<'a> Samples<'a> {
             for check in &point.failed {
                 let fails = |other: &(u32, &str, &Point)| other.2.failed.contains(check);
                 let sides = [
-                    (below.last(), above, "from"),
-                    (above.first(), below, "up to"),
+                    (below.last(), above, "From"),
+                    (above.first(), below, "Up to"),
                 ];
                 // Next to a position that has not been run, the exact boundary is unknown.
                 let is_edge =
                     |other: &(u32, &str, &Point)| other.0.abs_diff(position) == 1 && !fails(other);
-                for (neighbour, beyond, extent) in sides
+                for (_, beyond, extent) in sides
                     .into_iter()
                     .filter(|(neighbour, ..)| neighbour.is_some_and(is_edge))
                 {
@@ -75,9 +77,7 @@ impl<'a> Samples<'a> {
                         check,
                         position,
                         text,
-                        extent: if is_lasting { extent } else { "at" },
-                        is_one_of_several: neighbour
-                            .is_some_and(|(_, _, point)| !point.failed.is_empty()),
+                        extent: if is_lasting { extent } else { "At" },
                     });
                 }
             }
@@ -133,68 +133,75 @@ impl<'a> Samples<'a> {
 }
 
 /// The label of the failure boundary nearest to `position`, and its offset on the track.
-fn note(now: &Samples<'_>, ghost: &Samples<'_>, position: u32) -> Option<(String, Option<f64>)> {
-    let Some(boundary) = now
+fn note(now: &Samples<'_>, ghost: &Samples<'_>, position: u32) -> Option<(String, f64)> {
+    let boundary = now
         .failure_boundaries()
         .into_iter()
-        .min_by_key(|boundary| boundary.position.abs_diff(position))
-    else {
-        let always_fails = now.points.len() > now.last as usize
-            && now
-                .points
-                .iter()
-                .all(|(.., point)| !point.failed.is_empty());
-        return always_fails.then(|| ("Fails at every value".to_owned(), None));
-    };
+        .min_by_key(|boundary| boundary.position.abs_diff(position))?;
     let mut before = ghost.failure_boundaries().into_iter();
     let before = before.find(|other| {
-        other.check == boundary.check && other.extent == boundary.extent && boundary.extent != "at"
+        other.check == boundary.check && other.extent == boundary.extent && boundary.extent != "At"
     });
     let was = before
         .filter(|other| other.text != boundary.text)
         .map_or_else(String::new, |other| format!(" (was {})", other.text));
-    let also = if boundary.is_one_of_several {
-        "also "
-    } else {
-        ""
-    };
     Some((
         format!(
-            "{} {also}fails {} {}{was}",
-            boundary.check, boundary.extent, boundary.text
+            "{} {}{was}: {}",
+            boundary.extent, boundary.text, boundary.check
         ),
-        Some(now.x(boundary.position.into())),
+        now.x(boundary.position.into()),
     ))
 }
 
-/// The plot, the track and the note of a slider at `position`. `is_named` labels the plot with its metric.
+/// The index of the first metric that clearly varies along the curve, or between it and the earlier curve.
+fn varying(curves: [&Samples<'_>; 2], metrics: &[Metric]) -> Option<usize> {
+    metrics.iter().position(|metric| {
+        let (mut min, mut max) = (f64::NAN, f64::NAN);
+        for (_, value) in curves.map(|curve| curve.series(metric)).concat() {
+            (min, max) = (min.min(value), max.max(value));
+        }
+        is_clear_change(metric, min, max)
+    })
+}
+
+/// The plot, the track and the note of a slider at `position`. `named` is the index of the metric that the previous slider plots,
+/// whose name is not repeated.
 pub(super) fn draw(
-    now: &Samples<'_>,
-    ghost: &Samples<'_>,
-    metric: Option<&Metric>,
+    [now, ghost]: [&Samples<'_>; 2],
+    metrics: &[Metric],
     position: u32,
-    is_named: bool,
+    is_immune: bool,
+    named: &mut Option<usize>,
 ) -> Html {
-    let plot = metric.map(|metric| {
+    let varying = varying([now, ghost], metrics);
+    let index = varying.unwrap_or(0);
+    let is_named = named.replace(index) != Some(index) || index > 0;
+    let plot = metrics.get(index).map(|metric| {
         let (current, earlier) = (now.series(metric), ghost.series(metric));
         let range = Range::over(metric.unit, metric.better, [&current, &earlier]);
+        let has_points = !current.is_empty() || !earlier.is_empty();
         html! {
             <>
                 { plot::draw(&current, &earlier, range) }
-                if is_named && !current.is_empty() { <span class="c-legend" aria-hidden="true">{ &metric.name }</span> }
+                if has_points { { range.draw(metric.unit) } }
+                if has_points && is_named { <span class={classes!("c-legend", (index == 0).then_some("is-headline"))} aria-hidden="true">{ &metric.name }</span> }
                 <span class="unseen">{ now.describe(metric) }</span>
             </>
         }
     });
-    let note = note(now, ghost, position);
+    let (note, at) = note(now, ghost, position).unzip();
+    let is_flat = is_immune && varying.is_none() && now.points.len() > now.last as usize;
+    let note = note.or_else(|| is_flat.then(|| "Has almost no effect here".to_owned()));
     html! {
         <div class="c-curve" data-points={now.points.len().to_string()}>
             { plot.unwrap_or_default() }
             <div class="c-track">
                 { now.track() }
-                if let Some((_, Some(at))) = note { <b style={format!("--at:{at:.4}")} /> }
+                if let Some(at) = at { <b style={format!("--at:{at:.4}")} /> }
             </div>
-            if let Some((text, _)) = note { <p class="c-note" title={text.clone()}>{ text }</p> }
+            if let Some(note) = note { <Fitted class="c-note">{ note }</Fitted> }
+            <p class="c-ends" aria-hidden="true"><span>{ &now.ends[0] }</span><span>{ &now.ends[1] }</span></p>
         </div>
     }
 }
@@ -207,7 +214,7 @@ mod tests {
     fn curve(pattern: &str) -> Curve {
         let point = |(index, letter): (usize, char)| {
             let failed = (letter == 'x')
-                .then(|| "SLO".to_owned())
+                .then(|| "Stale reads".to_owned())
                 .into_iter()
                 .collect();
             (letter != '?').then(|| {
@@ -239,13 +246,13 @@ mod tests {
     fn a_failure_note_covers_only_simulated_positions() {
         assert_eq!(
             note_text("..xxx", "...xx", 0).unwrap(),
-            "SLO fails from 3 (was 4)"
+            "From 3 (was 4): Stale reads"
         );
-        assert_eq!(note_text("xx...", "", 4).unwrap(), "SLO fails up to 2");
-        assert_eq!(note_text(".x.xx", "", 0).unwrap(), "SLO fails at 2");
-        assert_eq!(note_text(".x.xx", "", 4).unwrap(), "SLO fails from 4");
+        assert_eq!(note_text("xx...", "", 4).unwrap(), "Up to 2: Stale reads");
+        assert_eq!(note_text(".x.xx", "", 0).unwrap(), "At 2: Stale reads");
+        assert_eq!(note_text(".x.xx", "", 4).unwrap(), "From 4: Stale reads");
         assert_eq!(note_text(".??xx", "", 0), None);
-        assert_eq!(note_text("xxxxx", "", 0).unwrap(), "Fails at every value");
+        assert_eq!(note_text("xxxxx", "", 0), None);
         assert_eq!(
             [note_text("x?x?x", "", 0), note_text(".....", "..xxx", 0)],
             [None, None]

@@ -1,32 +1,73 @@
-//! Line plots without axes. They stretch to their box, so they need no measuring, and their labels are HTML.
+//! Line plots. They stretch to their box, so they need no measuring, and their labels are HTML.
 
 use std::fmt::Write;
 
 use netsplit_base::summary::Better;
 use netsplit_base::unit::Unit;
+use netsplit_picture::number::trimmed;
 use yew::prelude::*;
 
 /// Points as `(x from 0 to 1, value)`. NaN leaves a gap.
 pub(super) type Series = Vec<(f64, f64)>;
+
+/// The leading digits that the end of a range may have.
+const LIMITS: [f64; 7] = [1.0, 2.0, 3.0, 4.0, 5.0, 6.0, 8.0];
 
 /// The values at the bottom and at the top of a plot.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub(super) struct Range(pub(super) f64, pub(super) f64);
 
 impl Range {
-    /// A range that starts at zero. For availability it ends at 100 % instead, so that small drops are visible.
+    /// A range that starts at zero. For availability it ends at 100 % instead, so that small drops are visible. Both ends are round.
     pub(super) fn over(unit: Unit, better: Better, series: [&Series; 2]) -> Self {
         let values = || series.into_iter().flatten().map(|(_, value)| *value);
         if unit == Unit::Share && better == Better::Higher {
-            let drop = 1.0 - values().fold(0.999, f64::min);
-            return Self((1.0 - 1.2 * drop).max(0.0), 1.0);
+            let drop = 1.0 - values().fold(0.99, f64::min);
+            return Self((1.0 - round_up(drop, &LIMITS)).max(0.0), 1.0);
         }
-        Self(values().fold(0.0, f64::min), values().fold(1e-9, f64::max))
+        let top = values().fold(0.0, f64::max);
+        Self(values().fold(0.0, f64::min), round_up(top, &LIMITS))
+    }
+
+    /// The labels of the top and the bottom.
+    pub(super) fn draw(self, unit: Unit) -> Html {
+        html! { <div class="c-scale" aria-hidden="true"><span>{ label(unit, self.1) }</span><span>{ label(unit, self.0) }</span></div> }
     }
 
     /// The distance of a value from the top, from 0 to 1.
     pub(super) fn depth(self, value: f64) -> f64 {
         ((self.1 - value) / (self.1 - self.0)).clamp(0.0, 1.0)
+    }
+}
+
+/// The smallest product of one of `digits` and a power of ten that reaches `value`; 1 for zero.
+pub(super) fn round_up(value: f64, digits: &[f64]) -> f64 {
+    let mut power = if value > 0.0 { 1e-6 } else { 1.0 };
+    loop {
+        for digit in digits {
+            if digit * power >= value * (1.0 - 1e-9) || value.is_nan() {
+                // Rounding removes the error of the repeated multiplication.
+                return (digit * power * 1e6).round() / 1e6;
+            }
+        }
+        power *= 10.0;
+    }
+}
+
+/// A round value in few characters.
+pub(super) fn label(unit: Unit, value: f64) -> String {
+    if value == 0.0 {
+        return "0".to_owned();
+    }
+    let (number, symbol) = unit.parts(value);
+    let number = if number.contains('.') {
+        trimmed(&number)
+    } else {
+        &number
+    };
+    match number.strip_suffix(",000") {
+        Some(thousands) => format!("{thousands}k {symbol}"),
+        None => format!("{number} {symbol}"),
     }
 }
 
@@ -75,6 +116,21 @@ pub(super) fn between(from: f64, to: f64) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_scale_has_round_ends_that_include_every_value() {
+        for (unit, better, value, ends) in [
+            (Unit::Share, Better::Higher, 0.929, ["92 %", "100 %"]),
+            (Unit::Share, Better::Higher, 1.0, ["99 %", "100 %"]),
+            (Unit::Share, Better::Higher, 0.1, ["0", "100 %"]),
+            (Unit::Seconds, Better::Lower, 0.282, ["0", "300 ms"]),
+            (Unit::Seconds, Better::Lower, 0.9, ["0", "1 s"]),
+            (Unit::PerSecond, Better::Lower, 50_350.0, ["0", "60k /s"]),
+        ] {
+            let range = Range::over(unit, better, [&vec![(0.0, value)], &Series::new()]);
+            assert_eq!([range.0, range.1].map(|end| label(unit, end)), ends);
+        }
+    }
 
     #[test]
     fn a_missing_value_leaves_a_gap() {

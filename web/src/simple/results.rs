@@ -75,7 +75,7 @@ fn numbers(state: &State, summary: &Summary) -> Html {
             .map_or(metric.value, |value| *value);
         let fails = |check: &Check<'_>| {
             ahead.map_or(check.holds == Holds::No, |point| {
-                point.failed.contains(&check.name)
+                point.failed.contains(&check.failure)
             })
         };
         let is_failing = checks.iter().any(|check| {
@@ -190,32 +190,32 @@ pub(super) fn outcome(
         None if notices.is_empty() => return Html::default(),
         _ => ("c-inconclusive", Icon::Unknown),
     };
-    let (name, mut status) = match worst {
-        Some(worst) => {
-            let alike = due
-                .iter()
-                .filter(|check| check.outcome() == worst.outcome());
-            let status = match (alike.count() - 1, worst.outcome()) {
-                (0, word) => format!(": {word}"),
-                (more, word) => format!(" and {more} more: {word}"),
-            };
-            (worst.name.as_str(), status)
+    let count = worst.map(|worst| {
+        let outcome = worst.outcome();
+        match due
+            .iter()
+            .filter(|check| check.outcome() == outcome)
+            .count()
+        {
+            1 => format!("1 check {outcome}"),
+            count => format!("{count} checks {outcome}"),
         }
-        None if is_early => ("Checks are decided later", String::new()),
-        None if current_checks.is_empty() => ("No checks", String::new()),
-        None => ("All checks", " passed".to_owned()),
+    });
+    let text = match worst {
+        Some(worst) if worst.holds == Holds::No => worst.failure.as_str(),
+        Some(worst) => &worst.name,
+        None if is_early => "Checks are decided later",
+        None if current_checks.is_empty() => "No checks",
+        None => "All checks passed",
     };
-    if !notices.is_empty() {
-        status.push_str(", see notes");
-    }
     let line = |check: &Check<'_>| {
-        let before = before.iter().find(|other_cue| other_cue.name == check.name);
-        let before = before.map(|other_cue| format!(" (A: {})", other_cue.outcome()));
+        let before = before.iter().find(|pinned| pinned.name == check.name);
+        let before = before.map(|pinned| format!(" (A: {})", pinned.outcome()));
         html! { <li><b>{ format!("{}: {}", check.name, check.outcome()) }{ before }</b>{ check.says }{ warnings(&check.warnings) }</li> }
     };
     html! {
         <details class="c-checks" open={is_open}>
-            <summary {class}>{ icon.draw() }<span>{ name }<b>{ status }</b></span></summary>
+            <summary {class}>{ icon.draw() }<span><b>{ count }</b>{ " " }<span>{ text }</span>{ (!notices.is_empty()).then_some(", see notes") }</span></summary>
             <ul tabindex="0" aria-label="Checks and notes">
                 { for current_checks.iter().map(line) }
                 { for notices.iter().map(|notice| html! { <li><b>{ "Note" }</b>{ crate::ui::notice(notice) }</li> }) }

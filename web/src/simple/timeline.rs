@@ -13,6 +13,9 @@ use crate::ui::shared::Shared;
 /// The most faults that are shaded.
 const MAX_FAULTS: usize = 60;
 
+/// The most labels on the time axis.
+const MAX_TICKS: u32 = 8;
+
 /// The first of the metrics that has a line over time, or else the availability.
 fn charted<'a>(
     summary: &'a Summary,
@@ -110,7 +113,8 @@ struct TimelinePlotProps {
 #[component]
 fn TimelinePlot(props: &TimelinePlotProps) -> Html {
     let duration = props.duration;
-    let lines = props.metric.as_ref().map(|metric| {
+    let lines = props.metric.as_ref().and_then(|metric| {
+        let unit = props.runs.first()?.line_of(metric)?.0.unit;
         let series = |summary: &Summary| {
             let (chart, line) = summary.line_of(metric)?;
             let points = (0u32..)
@@ -121,17 +125,21 @@ fn TimelinePlot(props: &TimelinePlotProps) -> Html {
         let series = |run: &Shared<Summary>| series(run).unwrap_or_default();
         let run_series: Vec<_> = props.runs.iter().map(series).collect();
         let ghost = props.earlier.as_ref().map(series).unwrap_or_default();
-        let range = Range::over(metric.unit, metric.better, [&run_series.concat(), &ghost]);
-        run_series
-            .iter()
-            .map(|now| plot::draw(now, &ghost, range))
-            .collect::<Html>()
+        let range = Range::over(unit, metric.better, [&run_series.concat(), &ghost]);
+        let plots = run_series.iter().map(|now| plot::draw(now, &ghost, range));
+        Some(plots.chain([range.draw(unit)]).collect::<Html>())
     });
+    let step = plot::round_up(duration / f64::from(MAX_TICKS), &[1.0, 2.0, 5.0]);
+    let ticks = (0..MAX_TICKS)
+        .map(|index| f64::from(index) * step)
+        .filter(|at| *at < 0.98 * duration);
+    let tick = |at: f64| html! { <span class="c-tick" aria-hidden="true" style={format!("--at:{:.4}", at / duration)}>{ plot::label(Unit::Seconds, at) }</span> };
     let faults = active_faults(&props.runs).into_iter();
     html! {
         <>
             <>{ for faults.map(|fault| html! { <i class="c-span" title={fault.label.clone()} style={plot::between(fault.from / duration, fault.to / duration)} /> }) }</>
             { lines.unwrap_or_default() }
+            { ticks.map(tick).collect::<Html>() }
         </>
     }
 }

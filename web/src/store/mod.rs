@@ -29,7 +29,7 @@ pub mod race;
 mod router;
 mod runs;
 mod settings;
-mod sliders;
+pub(crate) mod sliders;
 pub mod source;
 mod stage;
 pub mod study;

@@ -1,8 +1,9 @@
 //! The slider in use, and the curves behind the sliders of the simple view.
 
 use netsplit_base::params::Kind;
+use netsplit_model::link::{DEFAULT_LAB, DEFAULT_SEED};
 use netsplit_model::scenario::{ControlState, Editor};
-use netsplit_session::internal::{Curve, DefaultCurves, Point, Scale};
+use netsplit_session::internal::{Curve, DefaultCurves, HOME_CURVES, Point, Scale};
 use netsplit_session::session::Design;
 
 use super::runs::Runs;
@@ -75,13 +76,25 @@ impl Sliders {
             SlidersMessage::Points(run, curve) => self.add(run, curve),
             SlidersMessage::LabCurves(lab, curves) => {
                 let events = runs.summary().map(|summary| summary.events);
-                if settings.unchanged_lab(runs) == Some(&lab) && events == Some(curves.events) {
+                if Self::precomputed(settings, runs) == Some(&lab) && events == Some(curves.events)
+                {
                     for curve in curves.curves {
                         self.add(runs.newest(), curve);
                     }
                 }
             }
         }
+    }
+
+    /// The name of the site's file of curves for the shown run, if it has one.
+    pub(crate) fn precomputed<'a>(settings: &'a Settings, runs: &Runs) -> Option<&'a str> {
+        let is_home = settings.lab() == Some(DEFAULT_LAB)
+            && settings.try_index().is_none()
+            && settings.position().prepared.as_ref() == Some(settings.design());
+        if is_home && runs.is_current() && settings.seed() == DEFAULT_SEED {
+            return Some(HOME_CURVES);
+        }
+        settings.unchanged_lab(runs)
     }
 
     pub(crate) fn active(&self) -> Option<&Shared<ActiveSlider>> {

@@ -2,6 +2,7 @@
 
 pub(crate) mod copy;
 pub(crate) mod first_paint;
+pub(crate) mod fitted;
 pub(crate) mod focus;
 pub(crate) mod icon;
 pub(crate) mod listener;
