@@ -1,8 +1,9 @@
 //! The simulation worker. It reads messages between time slices, so that a newer request can preempt a run.
 
 use std::cell::RefCell;
-use std::rc::Rc;
+use std::rc::{Rc, Weak};
 
+use gloo_timers::callback::Interval;
 use js_sys::Reflect;
 use netsplit_session::internal::PageSession;
 use netsplit_session::session::{Reply, Response, Session};
@@ -19,6 +20,10 @@ const SLICE_MS: f64 = 8.0;
 /// The time slice for speculative work, which must not delay a request.
 const BACKGROUND_SLICE_MS: f64 = 2.0;
 
+/// Milliseconds after which a timer stands in for the message that schedules a slice. Safari delivers that message through the page's
+/// thread, which may be busy drawing. A timer alone would be slower elsewhere, because browsers delay repeated timers by 4 ms or more.
+const OVERDUE_MS: u32 = 1;
+
 /// Milliseconds of work after which a run is truncated. This is well below the client's watchdog timeout.
 const RUN_TIME_LIMIT: f64 = 5000.0;
 
@@ -29,7 +34,11 @@ struct Server {
     session: Session,
     /// Posting to this port schedules the next slice after any pending messages from the page.
     next: MessagePort,
-    awake: bool,
+    /// The time at which the message in flight was posted to `next`.
+    posted_at: Option<f64>,
+    /// Runs while work remains.
+    timer: Option<Interval>,
+    this: Weak<RefCell<Self>>,
     spent: RunTime,
 }
 
@@ -46,14 +55,22 @@ pub fn start_worker() {
     let Ok(channel) = MessageChannel::new() else {
         return;
     };
-    let worker = Rc::new(RefCell::new(Server {
-        session: Session::new(),
-        next: channel.port2(),
-        awake: false,
-        spent: RunTime::default(),
-    }));
+    let worker = Rc::new_cyclic(|this| {
+        RefCell::new(Server {
+            session: Session::new(),
+            next: channel.port2(),
+            posted_at: None,
+            timer: None,
+            this: Weak::clone(this),
+            spent: RunTime::default(),
+        })
+    });
     let slice_worker = Rc::clone(&worker);
-    let slice = Closure::<dyn FnMut()>::new(move || slice_worker.borrow_mut().slice());
+    let slice = Closure::<dyn FnMut()>::new(move || {
+        let mut server = slice_worker.borrow_mut();
+        server.posted_at = None;
+        server.slice(BACKGROUND_SLICE_MS);
+    });
     channel
         .port1()
         .set_onmessage(Some(slice.into_js_value().unchecked_ref()));
@@ -76,19 +93,19 @@ impl Server {
         }
         // Send a cached result immediately.
         self.send(None);
-        if !self.awake {
-            self.schedule_slice();
-        }
+        self.schedule_slice();
     }
 
     /// Schedules another slice if work remains. An idle worker exposes its counters to tests and debuggers.
     fn schedule_slice(&mut self) {
-        let was_awake = std::mem::replace(&mut self.awake, !self.session.is_idle());
-        if self.awake {
+        let has_work = !self.session.is_idle();
+        if has_work && self.posted_at.is_none() {
+            self.posted_at = Some(now());
             let _ = self.next.post_message(&JsValue::NULL);
         }
-        if self.awake != was_awake {
-            let counters = (!self.awake).then(|| self.session.counters());
+        if has_work != self.timer.is_some() {
+            self.timer = has_work.then(|| self.start_timer());
+            let counters = (!has_work).then(|| self.session.counters());
             protocol::set(
                 &js_sys::global(),
                 "idleCounters",
@@ -97,11 +114,27 @@ impl Server {
         }
     }
 
-    fn slice(&mut self) {
+    fn start_timer(&self) -> Interval {
+        let server = Weak::clone(&self.this);
+        Interval::new(OVERDUE_MS, move || {
+            let is_overdue = |posted_at| now() - posted_at >= f64::from(OVERDUE_MS);
+            if let Some(server) = server.upgrade()
+                && server.borrow().posted_at.is_some_and(is_overdue)
+            {
+                // A slice that is shorter than the timer's delay would leave the worker idle.
+                server.borrow_mut().slice(SLICE_MS);
+            }
+        })
+    }
+
+    fn slice(&mut self, background_ms: f64) {
         let began = now();
         let mut reply = None;
         // The page often reacts to a reply with a newer request.
-        while reply.is_none() && !self.session.is_idle() && now() - began < self.slice_length() {
+        while reply.is_none()
+            && !self.session.is_idle()
+            && now() - began < self.slice_length(background_ms)
+        {
             reply = self.session.work(EVENTS_PER_CLOCK_CHECK);
         }
         self.enforce_time_limit(now() - began);
@@ -109,11 +142,11 @@ impl Server {
         self.schedule_slice();
     }
 
-    fn slice_length(&self) -> f64 {
+    fn slice_length(&self, background_ms: f64) -> f64 {
         if self.session.is_awaited() {
             SLICE_MS
         } else {
-            BACKGROUND_SLICE_MS
+            background_ms
         }
     }
 
