@@ -158,6 +158,34 @@ export const tests = {
     assert.deepEqual(await metrics(page), before);
   },
 
+  "a simulator that cannot restart tells a redeployment from a network failure": async (world) => {
+    const page = await world.fresh();
+    world.absent = /netsplit-web-gone/;
+    await page.addInitScript(() => {
+      const { postMessage } = Worker.prototype;
+      Worker.prototype.postMessage = function (message) {
+        if (message.start === "startWorker") self.simulator = this;
+        postMessage.call(this, self.gone && message.start ? { ...message, address: self.gone } : message);
+      };
+    });
+    await page.goto(world.address(`?lab=${LAB}&seed=7`));
+    await settled(page);
+    await afterRun(page, () => slider(page, CONTROL.name).press("Home"));
+    await page.waitForFunction((name) => location.href.includes(name), CONTROL.name);
+    const before = await metrics(page);
+    await page.evaluate(() => {
+      self.gone = "./netsplit-web-gone.js";
+      self.simulator.dispatchEvent(new Event("error"));
+    });
+    await page.getByText("The simulator could not be downloaded. Check your network").waitFor();
+    await page.$eval("script[data-page-js]", (script) => (script.dataset.pageJs = self.gone));
+    await page.getByRole("button", { name: "Run again" }).click();
+    await page.getByText("Netsplit was updated after this tab was opened").waitFor();
+    await page.reload();
+    await settled(page);
+    assert.deepEqual(await metrics(page), before);
+  },
+
   "the address of the page is a link": async (world) => {
     const page = await world.open(`?lab=${LAB}&seed=7`);
     await afterRun(page, () => slider(page, CONTROL.name).press("Home"));

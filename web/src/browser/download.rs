@@ -44,29 +44,30 @@ async fn fetch(address: &str) -> Result<Response, JsValue> {
     promise.await?.dyn_into()
 }
 
-/// Says why the script or the binary of a feature is unavailable, without a full stop.
+/// Says why a feature that needs the tools binary is unavailable, without a full stop.
 pub(crate) async fn explain_failure(feature: &str) -> String {
     // `cargo xtask serve` builds the tools binary after the page.
+    if super::root().has_attribute("data-building") {
+        return format!(
+            "{feature} cannot load yet, because the tools are still building. Reload the page when the terminal says that they are ready"
+        );
+    }
+    explain_missing(feature).await
+}
+
+/// Says why a file that was built with the page is unavailable, without a full stop.
+pub(crate) async fn explain_missing(feature: &str) -> String {
     let reason = if is_redeployed().await == Some(true) {
         "cannot load, because Netsplit was updated after this tab was opened. Reload the page, which keeps your design and settings"
-    } else if super::root().has_attribute("data-building") {
-        "cannot load yet, because the tools are still building. Reload the page when the terminal says that they are ready"
     } else {
-        return network_failure(feature);
+        "could not be downloaded. Check your network connection, then try again or reload the page"
     };
     format!("{feature} {reason}")
 }
 
-/// Says that a download has failed, without a full stop.
-pub(crate) fn network_failure(feature: &str) -> String {
-    format!(
-        "{feature} could not be downloaded. Check your network connection, then try again or reload the page"
-    )
-}
-
-/// True if the site's first page names another tools binary than this page does. `None` if that is unknown.
+/// True if the site's first page names another binary than this page does. `None` if that is unknown.
 async fn is_redeployed() -> Option<bool> {
-    let tools = super::find("script[data-tools]")?.get_attribute("data-tools")?;
+    let script = super::find("script[data-page-js]")?;
     // The query string bypasses HTTP caches.
     let page = read(&format!(
         "{}index.html?{}",
@@ -75,5 +76,11 @@ async fn is_redeployed() -> Option<bool> {
     ))
     .await
     .ok()??;
-    Some(page.contains("data-tools=") && !page.contains(&tools))
+    let is_replaced = |attribute: &str| {
+        page.contains(attribute)
+            && script
+                .get_attribute(attribute)
+                .is_some_and(|name| !page.contains(&name))
+    };
+    Some(is_replaced("data-page-js") || is_replaced("data-tools"))
 }

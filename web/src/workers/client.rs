@@ -46,11 +46,11 @@ pub(crate) enum Failure {
 }
 
 impl Failure {
-    /// A clause for an error message. `not_loaded` is the clause for missing code.
-    pub(crate) fn describe(&self, not_loaded: String) -> String {
+    /// A clause for an error message.
+    pub(crate) fn describe(&self) -> String {
         match self {
             Self::Blocked => "the browser blocked its Web Worker".to_owned(),
-            Self::NotLoaded => not_loaded,
+            Self::NotLoaded => "its code could not be loaded".to_owned(),
             Self::Crashed => "its worker crashed".to_owned(),
             Self::TimedOut => format!("its worker did not respond for {TIMEOUT_SECONDS} seconds"),
             Self::Reported(message) => message.clone(),
@@ -61,7 +61,7 @@ impl Failure {
     pub(crate) async fn explain(&self, feature: &str) -> String {
         match self {
             Self::NotLoaded => crate::browser::download::explain_failure(feature).await,
-            other => other.describe(String::new()),
+            other => other.describe(),
         }
     }
 }

@@ -8,6 +8,7 @@ pub mod server;
 use std::cell::RefCell;
 use std::rc::Rc;
 
+use js_sys::futures::spawn_local;
 use netsplit_session::internal::{FindingRequest, Move, Update};
 use netsplit_session::session::{Documents, Hint, Request, Response};
 use web_sys::Worker;
@@ -103,10 +104,22 @@ impl SessionClient {
         if had_started {
             self.connect(None);
         }
-        let failure = failure.describe(download::network_failure("its code"));
-        on_report.emit(Report::Failed(format!(
-            "The simulation was stopped: {failure}. Change a setting or run it again."
-        )));
+        if matches!(failure, Failure::NotLoaded) {
+            let state = Rc::clone(&self.0);
+            spawn_local(async move {
+                let reason = download::explain_missing("The simulator").await;
+                // A worker that was started meanwhile reports its own outcome.
+                if state.borrow().client.is_none() {
+                    let on_report = state.borrow().on_report.clone();
+                    on_report.emit(Report::Failed(reason + "."));
+                }
+            });
+        } else {
+            on_report.emit(Report::Failed(format!(
+                "The simulation was stopped: {}. Change a setting or run it again.",
+                failure.describe()
+            )));
+        }
         for request in unanswered
             .into_iter()
             .filter_map(|lane| lane.next.or(lane.in_flight))
