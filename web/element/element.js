@@ -13,6 +13,9 @@ import { themeAround, watchTheme } from "./theme.js";
 /** Milliseconds after which a loaded frame that says nothing is uncovered. It has its own error message, or belongs to an older site. */
 const SILENCE = 5000;
 
+/** A frame that is more than this far from the viewport releases its workers. */
+const NEAR = "100%";
+
 const STYLE = `:host{display:block;position:relative}:host([hidden]),[hidden]{display:none!important}iframe{display:block;width:100%;border:0;break-inside:avoid}
 ${COVER_STYLE}
 [role=alert]{padding:4px 14px;border:1px solid #d5453c;border-left-width:4px;border-radius:6px;font:14px/1.45 system-ui,sans-serif;overflow-wrap:anywhere}
@@ -52,6 +55,7 @@ class NetsplitLab extends HTMLElement {
   #connection = new AbortController();
   #frameLifetime = new AbortController();
   #isSeen = false;
+  #isFar = false;
   /** True once the frame has reported its height. */
   #hasOwnHeight = false;
   /** The frame's address without parameters; empty until the frame is loaded. */
@@ -82,10 +86,12 @@ class NetsplitLab extends HTMLElement {
       if (!this.#page) this.#update();
     });
     visibility.observe(this);
+    const distance = new IntersectionObserver((entries) => this.#setFar(!entries[entries.length - 1].isIntersecting), { rootMargin: NEAR });
+    distance.observe(this);
     const size = new ResizeObserver(() => requestAnimationFrame(() => this.#reserveHeight()));
     size.observe(this);
     this.#cover.toggle(true);
-    signal.addEventListener("abort", () => [mutations, visibility, size].forEach((observer) => observer.disconnect()));
+    signal.addEventListener("abort", () => [mutations, visibility, distance, size].forEach((observer) => observer.disconnect()));
     watchTheme(this.#probe, () => themeAround(this.#probe) !== this.#theme && this.#update(), signal);
     addEventListener("message", (event) => event.source === this.#frame.contentWindow && this.#receive(event), { signal });
     this.#update();
@@ -96,6 +102,12 @@ class NetsplitLab extends HTMLElement {
     this.#isSeen = false;
     this.#replaceFrame("", {});
     this.#cover.toggle(false);
+  }
+
+  /** @param {boolean} isFar */
+  #setFar(isFar) {
+    this.#isFar = isFar;
+    if (this.#isListening) this.#post(this.#frame, { netsplit: "distance", isFar });
   }
 
   /** @param {string[]} assigned */
@@ -224,6 +236,7 @@ class NetsplitLab extends HTMLElement {
     switch (data?.netsplit) {
       case "listening":
         this.#isListening = true;
+        this.#setFar(this.#isFar);
         return this.#update();
       case "restart":
         return this.#load();

@@ -11,7 +11,7 @@ pub use crate::session::curves::{
     Curve, DefaultCurves, HOME_CURVES, Point, coarse_scale, is_clear_change,
 };
 pub use crate::session::explainer::{FindingKey, FindingRequest};
-pub use crate::session::moves::{Move, PageSession, Update};
+pub use crate::session::moves::{Checkpoint, Move, PageSession, Update};
 pub use crate::session::race::differing_metric;
 pub use crate::session::scale::Scale;
 pub use crate::session::simple_view::{

@@ -131,6 +131,7 @@ export function start(build) {
   const frame = new Frame(build);
   let updates = Promise.resolve();
   listen("config", ({ config }) => (updates = updates.then(() => frame.update(config))));
+  listen("distance", ({ isFar }) => root.toggleAttribute("data-far", isFar));
   addEventListener("keydown", forwardKey);
   const loading = new MutationObserver(() => {
     if (root.dataset.state === "loading") return;

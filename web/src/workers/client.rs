@@ -32,6 +32,8 @@ pub(crate) enum Event<R> {
     Ready,
     Progress(R),
     Response(R),
+    /// No response is due, and the embed is far out of sight. The owner may drop the client to free its memory.
+    Unneeded,
     /// The worker is unusable, so the owner drops the client.
     Failed(Failure),
 }
@@ -85,6 +87,7 @@ impl<S: Service> Client<S> {
         let notify = Box::new(move |event| {
             notify(match event {
                 Event::Ready => Event::Ready,
+                Event::Unneeded => Event::Unneeded,
                 Event::Progress(value) => decoded(value, Event::Progress),
                 Event::Response(value) => decoded(value, Event::Response),
                 Event::Failed(failure) => Event::Failed(failure),
@@ -193,6 +196,10 @@ impl Connection {
     }
 
     fn check(self: &Rc<Self>) {
+        // `web/element/frame/index.js` sets the attribute.
+        if self.silent_ticks.get().is_none() && crate::browser::root().has_attribute("data-far") {
+            return (self.notify)(Event::Unneeded);
+        }
         self.silent_ticks
             .set(self.silent_ticks.get().map(|ticks| ticks + 1));
         if self.silent_ticks.get() <= Some(TIMEOUT_SECONDS) {

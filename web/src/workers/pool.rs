@@ -113,6 +113,7 @@ impl Workers {
         let mut task = self.task.borrow_mut();
         match event {
             Event::Ready => {}
+            Event::Unneeded => return,
             Event::Progress(result) => return task.take(result),
             Event::Response(result) => task.take(result),
             Event::Failed(failure) => {

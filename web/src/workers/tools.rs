@@ -88,7 +88,7 @@ impl ToolsClient {
 fn receive(requests: &RefCell<Requests>, name: &str, event: Event<JsValue>) {
     let call = |function: &Function, value: &JsValue| drop(function.call1(&JsValue::NULL, value));
     match event {
-        Event::Ready => {}
+        Event::Ready | Event::Unneeded => {}
         Event::Progress(value) => {
             let progress = requests
                 .borrow()

@@ -8,7 +8,8 @@ use super::cache::Match;
 use super::curves::Point;
 use super::explainer::{FindingKey, FindingRequest};
 use super::job::RunKey;
-use super::{Amended, Design, Hint, Intention, Reading, Response, Session};
+use super::recordings::is_reproducible;
+use super::{Amended, Design, Hint, Intention, Reading, Response, Restoring, Session};
 use crate::finding::Finding;
 
 /// Milliseconds that a slider's run may block the next move: with an early frame, and without.
@@ -66,6 +67,15 @@ pub enum Update {
     Found(Box<(FindingKey, Finding)>),
 }
 
+/// All that a new session needs to answer requests about the last run of another.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Checkpoint {
+    run: u32,
+    seed: u32,
+    scenario: String,
+    figure: String,
+}
+
 /// The session methods that are not part of the public API.
 pub trait PageSession {
     /// Applies an edit and starts its run.
@@ -78,6 +88,10 @@ pub trait PageSession {
     fn find(&mut self, request: FindingRequest);
     /// The next update that is ready.
     fn next_update(&mut self) -> Option<Update>;
+    /// `None` while work remains, or if the last run cannot be repeated.
+    fn checkpoint(&self) -> Option<Checkpoint>;
+    /// Continues from a checkpoint. Its run is simulated again, but its result is not sent.
+    fn resume(&mut self, checkpoint: Checkpoint);
 }
 
 impl PageSession for Session {
@@ -148,6 +162,30 @@ impl PageSession for Session {
 
     fn next_update(&mut self) -> Option<Update> {
         self.updates.pop_front()
+    }
+
+    fn checkpoint(&self) -> Option<Checkpoint> {
+        let (run, key) = match (&self.restoring, self.recordings.0.back()) {
+            (Some(restoring), _) => (restoring.run, &restoring.key),
+            (None, Some(last)) if is_reproducible(&last.recording) => (last.run, &last.key),
+            _ => return None,
+        };
+        self.is_idle().then(|| Checkpoint {
+            run,
+            seed: key.seed,
+            scenario: key.scenario.clone(),
+            figure: self.view.figure.clone(),
+        })
+    }
+
+    fn resume(&mut self, checkpoint: Checkpoint) {
+        self.view.figure = checkpoint.figure;
+        self.restoring = Some(Restoring {
+            run: checkpoint.run,
+            key: RunKey::new(checkpoint.seed, checkpoint.scenario, &self.documents),
+            job: None,
+            requests: Vec::new(),
+        });
     }
 }
 

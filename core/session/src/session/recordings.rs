@@ -23,7 +23,7 @@ pub(super) const MAX_RECORDING_BYTES: u64 = 96_000_000;
 
 /// A run that has ended, with its replay and its viewer.
 pub(super) struct FinishedRun {
-    run: u32,
+    pub(super) run: u32,
     pub(super) key: RunKey,
     pub(super) plan: Arc<Plan>,
     pub(super) recording: Arc<Recording>,

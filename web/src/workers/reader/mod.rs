@@ -95,8 +95,8 @@ fn receive(event: Event<Packed>) {
                 (oldest.resolve)(result);
             }
         }
-        // The page answers these queries itself. The next one starts another worker.
-        Event::Failed(_) => {
+        // The page answers any open queries itself. The next one starts another worker.
+        Event::Failed(_) | Event::Unneeded => {
             let documents = Documents::default();
             for Pending { query, resolve } in READER.take().open {
                 resolve(query.answer(&documents));

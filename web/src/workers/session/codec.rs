@@ -17,6 +17,16 @@ pub(super) enum Input<'a> {
     Move(&'a Move),
     Hint(&'a Hint, Option<u32>),
     Find(&'a FindingRequest),
+    /// Asks for a checkpoint. A worker that has none does not respond.
+    Checkpoint,
+    Resume(&'a JsValue),
+}
+
+/// A message from the worker.
+pub(super) enum Output {
+    Reports(Vec<Report>),
+    /// A packed checkpoint, which only workers read.
+    Checkpoint(JsValue),
 }
 
 impl Input<'_> {
@@ -28,13 +38,15 @@ impl Input<'_> {
                 protocol::message("hint", &protocol::pack(&(hint, curves_of)))
             }
             Self::Find(request) => protocol::message("find", &protocol::pack(request)),
+            Self::Checkpoint => protocol::message("checkpoint", &JsValue::TRUE),
+            Self::Resume(checkpoint) => protocol::message("resume", checkpoint),
         }
     }
 }
 
 impl Service for Simulator {
     type Request = JsValue;
-    type Response = Vec<Report>;
+    type Response = Output;
 
     fn program() -> JsValue {
         program::program("startWorker")
@@ -44,7 +56,10 @@ impl Service for Simulator {
         input.clone()
     }
 
-    fn decode(batch: &JsValue) -> Option<Vec<Report>> {
+    fn decode(message: &JsValue) -> Option<Output> {
+        let Some(batch) = message.dyn_ref::<Array>() else {
+            return Some(Output::Checkpoint(message.clone()));
+        };
         let report = |pair: &[JsValue]| {
             let Some(bulk) = pair[1].dyn_ref::<Float64Array>() else {
                 return protocol::unpack(&pair[0]).map(Report::Update);
@@ -55,8 +70,8 @@ impl Service for Simulator {
             }
             Some(Report::Response(Box::new(response)))
         };
-        let parts = batch.dyn_ref::<Array>()?.to_vec();
-        parts.chunks_exact(2).map(report).collect()
+        let reports: Option<_> = batch.to_vec().chunks_exact(2).map(report).collect();
+        reports.map(Output::Reports)
     }
 }
 

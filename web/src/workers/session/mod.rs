@@ -1,22 +1,25 @@
 //! The client of the simulation worker, which it restarts after a failure. A run cancels the one before it; all other requests take
 //! turns in their lane. Without a worker, scenario changes are applied on the main thread so that none is lost.
+//!
+//! A block that is far out of sight exchanges its worker for a checkpoint. The next request resumes from it.
 
 mod codec;
 mod lane;
 pub mod server;
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 use js_sys::futures::spawn_local;
 use netsplit_session::internal::{FindingRequest, Move, Update};
 use netsplit_session::session::{Documents, Hint, Request, Response};
+use wasm_bindgen::JsValue;
 use web_sys::Worker;
 use yew::Callback;
 
 use super::client::{Client, Event, Failure};
 use crate::browser::download;
-use codec::{Input, Simulator};
+use codec::{Input, Output, Simulator};
 use lane::{Lane, Traffic};
 
 /// An event that the client reports to the page.
@@ -43,6 +46,10 @@ struct SessionState {
     started: Option<u32>,
     /// The last run that this worker has completed. It may have dropped the recordings of all others.
     completed: Option<u32>,
+    /// True if the last message to the worker has asked for a checkpoint. Any later message outdates that checkpoint.
+    awaits_checkpoint: Cell<bool>,
+    /// The checkpoint of the worker that was released.
+    checkpoint: Option<JsValue>,
     on_report: Callback<Report>,
 }
 
@@ -61,6 +68,8 @@ impl SessionClient {
             moving: None,
             started: None,
             completed: None,
+            awaits_checkpoint: Cell::default(),
+            checkpoint: None,
             on_report,
         })));
         client.connect(worker);
@@ -76,13 +85,31 @@ impl SessionClient {
         });
         let mut state = self.0.borrow_mut();
         state.client = Some(client);
-        (state.moving, state.started, state.completed) = (None, None, None);
+        match state.checkpoint.take() {
+            Some(checkpoint) => state.send(&Input::Resume(&checkpoint)),
+            None => (state.moving, state.started, state.completed) = (None, None, None),
+        }
     }
 
-    fn receive(&self, event: Event<Vec<Report>>) {
+    /// Replaces the worker if it was released.
+    fn resume(&self) {
+        if self.0.borrow().checkpoint.is_some() {
+            self.connect(None);
+        }
+    }
+
+    fn receive(&self, event: Event<Output>) {
         match event {
-            Event::Ready => {}
-            Event::Progress(reports) | Event::Response(reports) => {
+            Event::Ready | Event::Progress(Output::Checkpoint(_)) => {}
+            Event::Unneeded => self.0.borrow().send(&Input::Checkpoint),
+            Event::Response(Output::Checkpoint(checkpoint)) => {
+                let mut state = self.0.borrow_mut();
+                if state.awaits_checkpoint.get() {
+                    (state.client, state.checkpoint) = (None, Some(checkpoint));
+                }
+            }
+            Event::Progress(Output::Reports(reports))
+            | Event::Response(Output::Reports(reports)) => {
                 for report in reports {
                     if let Report::Response(response) = &report {
                         self.0.borrow_mut().record_response(response);
@@ -130,6 +157,7 @@ impl SessionClient {
 
     /// Sends or queues a request, replacing any waiting request of the same kind.
     pub fn request(&self, request: Request) {
+        self.resume();
         let is_gone = || self.0.borrow().client.is_none();
         if is_gone() && !matches!(request, Request::Read(_)) {
             self.connect(None);
@@ -143,6 +171,7 @@ impl SessionClient {
 
     /// Sends an edit and its run. The page may then request that run, which has no effect.
     pub fn make_move(&self, request: Move) {
+        self.resume();
         let (mut state, edit) = (self.0.borrow_mut(), Request::Read(request.edit.clone()));
         if state.client.is_none() {
             drop(state);
@@ -156,11 +185,13 @@ impl SessionClient {
 
     /// Sends the worker a prefetch hint. With the number of a run, each change in the hint yields a point of a curve.
     pub fn hint(&self, hint: &Hint, curves_of: Option<u32>) {
+        self.resume();
         self.0.borrow().send(&Input::Hint(hint, curves_of));
     }
 
     /// Asks for the finding of a run.
     pub fn find(&self, request: &FindingRequest) {
+        self.resume();
         self.0.borrow().send(&Input::Find(request));
     }
 
@@ -182,6 +213,8 @@ impl SessionClient {
 
 impl SessionState {
     fn send(&self, input: &Input<'_>) {
+        self.awaits_checkpoint
+            .set(matches!(input, Input::Checkpoint));
         if let Some(client) = &self.client {
             client.request(&input.encode());
         }

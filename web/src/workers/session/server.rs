@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::rc::{Rc, Weak};
 
 use gloo_timers::callback::Interval;
-use js_sys::Reflect;
+use js_sys::{Array, Reflect};
 use netsplit_session::internal::PageSession;
 use netsplit_session::session::{Reply, Response, Session};
 use wasm_bindgen::prelude::Closure;
@@ -90,6 +90,12 @@ impl Server {
                 Some(run) => self.session.hint_curves(hint, run),
                 None => self.session.hint(hint),
             }
+        } else if let Some(checkpoint) = protocol::read(message, "resume") {
+            self.session.resume(checkpoint);
+        } else if protocol::field(message, "checkpoint").is_some()
+            && let Some(checkpoint) = self.session.checkpoint()
+        {
+            server::post("response", &protocol::pack(&checkpoint), &Array::new());
         }
         // Send a cached result immediately.
         self.send(None);

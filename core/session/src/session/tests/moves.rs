@@ -53,6 +53,25 @@ fn a_move_answers_with_its_design_and_its_result_together() {
 }
 
 #[test]
+fn a_resumed_session_has_the_frames_of_the_last_move() {
+    let (mut session, mut resumed) = (Session::new(), Session::new());
+    ask(&mut session, 1, "10/s");
+    slide(&mut session, "20/s", "30/s");
+    assert_eq!(session.checkpoint(), None);
+    while !matches!(answer(&mut session), Response::Ran { .. }) {}
+    resumed.resume(session.checkpoint().unwrap());
+    let [expected, found] = [session, resumed].map(|mut session| {
+        session.ask(Request::Frames {
+            run: 2,
+            at: vec![1.0, 12.5],
+        });
+        answer(&mut session)
+    });
+    assert!(matches!(found, Response::Frames { run: 2, .. }));
+    assert_eq!(found, expected);
+}
+
+#[test]
 fn a_move_to_the_same_value_starts_no_run() {
     let mut session = Session::new();
     slide(&mut session, "20/s", "20/s");
