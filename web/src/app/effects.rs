@@ -51,15 +51,15 @@ pub(crate) fn use_session(state: &Handle, client: &SessionClient, is_in_sight: b
     use_playing(state, client, player, is_in_sight);
 }
 
-/// Routes frames to the active player, exports to a download, and all other reports to the reducer.
+/// Routes exports to a download, and all other reports to the reducer. During playback, responses pass through the player.
 fn route_report(report: Report, player: &RefCell<Option<Player>>, dispatch: &Dispatch) {
     match report {
         Report::Failed(why) => dispatch.dispatch(Action::WorkerFailed(why)),
         Report::Update(update) => dispatch.dispatch(Action::Updated(update)),
         Report::Response(response) => match (*response, &*player.borrow()) {
-            (Response::Frames { run, frames }, Some(player)) => player.load(run, frames),
             (Response::Written { format, text, .. }, _) => files::written(format, text, dispatch),
-            (response, _) => dispatch.dispatch(Action::Received(Box::new(response))),
+            (response, Some(player)) => player.receive(response),
+            (response, None) => dispatch.dispatch(Action::Received(Box::new(response))),
         },
     }
 }

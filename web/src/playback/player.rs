@@ -4,28 +4,27 @@ use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
 use std::rc::Rc;
 
+use gloo_timers::callback::Interval;
 use netsplit_base::frame::Frame;
-use netsplit_session::session::{Request, SpeedProfile};
-use wasm_bindgen::JsCast;
-use wasm_bindgen::prelude::Closure;
+use netsplit_session::session::{Request, Response, SpeedProfile};
 use yew::UseReducerDispatcher;
 
-use crate::browser::{matches_media, now, window};
+use crate::browser::{matches_media, now};
 use crate::store::{Action, State};
 use crate::ui::shared::Shared;
 use crate::workers::session::SessionClient;
 
-/// Seconds between frames.
-const FRAME_INTERVAL: f64 = 1.0 / 60.0;
+/// Seconds between frames. Drawing dominates the CPU time of playback, and a timer lets the browser sleep between frames.
+const FRAME_INTERVAL: f64 = 1.0 / 30.0;
 
 /// Seconds between frames under `prefers-reduced-motion`.
 const REDUCED_MOTION_INTERVAL: f64 = 0.5;
 
 /// Frames per request.
-const FRAMES_PER_REQUEST: usize = 20;
+const FRAMES_PER_REQUEST: usize = 10;
 
 /// More frames are requested when the buffer holds at most this many.
-const LOW_WATERMARK: usize = 12;
+const LOW_WATERMARK: usize = 6;
 
 /// Maximum elapsed seconds per tick, so that playback does not jump after a suspension.
 const MAX_CATCH_UP: f64 = 0.1;
@@ -48,7 +47,22 @@ pub(crate) struct Playback {
 /// Plays until it is dropped.
 pub(crate) struct Player {
     buffer: Rc<RefCell<FrameBuffer>>,
-    _animation: AnimationLoop,
+    figure: Rc<HeldFigure>,
+    _timer: Interval,
+}
+
+/// A figure that waits for the next tick, so that the page draws once for both.
+struct HeldFigure {
+    response: Cell<Option<Box<Response>>>,
+    dispatch: UseReducerDispatcher<State>,
+}
+
+impl HeldFigure {
+    fn flush(&self) {
+        if let Some(response) = self.response.take() {
+            self.dispatch.dispatch(Action::Received(response));
+        }
+    }
 }
 
 /// Frames ahead of the cursor.
@@ -86,7 +100,13 @@ impl Player {
             playback,
         }));
         let loop_buffer = Rc::clone(&buffer);
-        let animation = AnimationLoop::start(move || {
+        let figure = Rc::new(HeldFigure {
+            response: Cell::default(),
+            dispatch: dispatch.clone(),
+        });
+        let loop_figure = Rc::clone(&figure);
+        let timer = Interval::new((FRAME_INTERVAL * 1000.0) as u32, move || {
+            loop_figure.flush();
             let (frame, request) = loop_buffer.borrow_mut().tick(now());
             if let Some(request) = request {
                 client.request(request);
@@ -97,13 +117,30 @@ impl Player {
         });
         Self {
             buffer,
-            _animation: animation,
+            figure,
+            _timer: timer,
         }
     }
 
-    /// Buffers frames from the worker.
-    pub(crate) fn load(&self, run: u32, frames: Vec<Frame>) {
-        self.buffer.borrow_mut().load(run, frames);
+    /// Buffers frames and figures, and dispatches any other response.
+    pub(crate) fn receive(&self, response: Response) {
+        if let Response::Frames { run, frames } = response {
+            return self.buffer.borrow_mut().load(run, frames);
+        }
+        // Responses keep their order.
+        self.figure.flush();
+        let playing = self.buffer.borrow().playback.run;
+        let waits = matches!(response, Response::Figure { run, .. } if run == playing);
+        self.figure.response.set(Some(Box::new(response)));
+        if !waits {
+            self.figure.flush();
+        }
+    }
+}
+
+impl Drop for Player {
+    fn drop(&mut self) {
+        self.figure.flush();
     }
 }
 
@@ -161,50 +198,6 @@ impl FrameBuffer {
     }
 }
 
-/// Calls a function on every animation frame until dropped.
-struct AnimationLoop {
-    id: Rc<Cell<i32>>,
-    tick: Rc<FrameCallback>,
-}
-
-type FrameCallback = RefCell<Option<Closure<dyn FnMut()>>>;
-
-impl AnimationLoop {
-    fn start(mut on_frame: impl FnMut() + 'static) -> Self {
-        let tick: Rc<FrameCallback> = Rc::default();
-        let id = Rc::new(Cell::new(0));
-        // A strong reference would form a cycle.
-        let (weak, frame_id) = (Rc::downgrade(&tick), Rc::clone(&id));
-        let again = Closure::new(move || {
-            on_frame();
-            if let Some(tick) = weak.upgrade() {
-                request(&frame_id, &tick);
-            }
-        });
-        tick.replace(Some(again));
-        request(&id, &tick);
-        Self { id, tick }
-    }
-}
-
-impl Drop for AnimationLoop {
-    fn drop(&mut self) {
-        // Cancelling is harmless even if the frame has already run.
-        let _ = window().cancel_animation_frame(self.id.get());
-        self.tick.replace(None);
-    }
-}
-
-fn request(id: &Cell<i32>, tick: &FrameCallback) {
-    let requested_until = tick
-        .borrow()
-        .as_ref()
-        .map(|tick| window().request_animation_frame(tick.as_ref().unchecked_ref()));
-    if let Some(Ok(next)) = requested_until {
-        id.set(next);
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -240,7 +233,7 @@ mod tests {
         let Some(Request::Frames { at, .. }) = buffer.next_request() else {
             panic!("nothing is asked");
         };
-        assert_eq!(at.len(), 9);
+        assert_eq!(at.len(), 5);
         assert_eq!(at.last(), Some(&1.0));
         buffer.waiting = false;
         assert_eq!(buffer.next_request(), None);
@@ -248,7 +241,7 @@ mod tests {
 
     #[test]
     fn a_short_event_gets_frames_with_and_without_reduced_motion() {
-        for (interval, expected) in [(FRAME_INTERVAL, 240), (REDUCED_MOTION_INTERVAL, 8)] {
+        for (interval, expected) in [(FRAME_INTERVAL, 120), (REDUCED_MOTION_INTERVAL, 8)] {
             let mut buffer = buffer(0.05);
             buffer.interval = interval;
             buffer.playback.profile =
