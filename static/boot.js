@@ -63,8 +63,10 @@
     if (![...asked.keys()].every((name) => /^(lab|e|embed|theme|controls|tiles)$/.test(name))) return;
     if (root.dataset.noPoster?.split(" ").includes(lab)) return;
     const isHome = !location.search && !/\/labs\/[^/]+\/(index\.html)?$/.test(location.pathname);
-    const still = matchMedia("(prefers-reduced-motion: reduce)").matches ? "#still" : "";
-    const src = address(`./posters/${lab}${isHome ? ".home" : ""}${innerWidth <= 540 ? ".narrow" : ""}.svg${still}`);
+    const isDark = root.dataset.theme ? root.dataset.theme === "dark" : matchMedia("(prefers-color-scheme: dark)").matches;
+    const fragment = [isDark && "dark", matchMedia("(prefers-reduced-motion: reduce)").matches && "still"].filter(Boolean).join("-");
+    const src = address(`./posters/${lab}${isHome ? ".home" : ""}${innerWidth <= 540 ? ".narrow" : ""}.svg`);
+    src.hash = fragment;
     const poster = Object.assign(document.createElement("img"), { src, className: "c-poster", alt: "A preview of the simulation" });
     poster.style.colorScheme = root.dataset.theme ?? "light dark";
     poster.onload = () => document.querySelector(framed ? "#shell" : "#shell .c-pane")?.append(poster);

@@ -92,7 +92,8 @@ async function load() {
 /** @param {Result} found */
 function result({ id, title, text, picture, terms }) {
   const link = make("a", { href: new URL(id, indexUrl) }, ...highlighted(title, terms));
-  if (picture) link.prepend(make("img", { loading: "lazy", alt: "", src: new URL(picture, indexUrl) }));
+  const fragment = matchMedia("(prefers-color-scheme: dark)").matches ? "#dark" : "";
+  if (picture) link.prepend(make("img", { loading: "lazy", alt: "", src: new URL(picture + fragment, indexUrl) }));
   return make("li", {}, link, make("p", {}, ...highlighted(excerpt(text, terms), terms)));
 }
 

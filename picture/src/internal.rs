@@ -18,6 +18,11 @@ pub fn colored_names(figure: &Figure) -> Vec<(String, &'static str)> {
     crate::figure::colored_names(figure)
 }
 
+/// Makes an SVG file obey the same fragments as a [`Poster`].
+pub fn with_fragments(file: &str) -> String {
+    crate::svg::with_fragments(file)
+}
+
 /// The architecture diagram, laid out for a box. Keep it while the topology, the positions and the box stay the same.
 #[derive(Clone, PartialEq, Debug)]
 pub struct FittedDiagram {

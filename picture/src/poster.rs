@@ -122,7 +122,7 @@ impl Poster {
     }
 
     /// The poster for a text column and for a phone, each with the end of its file name. With `#still` in its address, it
-    /// does not move.
+    /// does not move. `#dark` and `#dark-still` select the dark theme.
     ///
     /// # Errors
     /// If a run was truncated, or lacks the block's chart.
@@ -144,8 +144,7 @@ impl Poster {
         let rows = self.panels.len().div_ceil(columns);
         let (width, height) = (size.0 * columns as f64, (top + size.1) * rows as f64);
         let mut out = format!(
-            "<svg xmlns=\"http://www.w3.org/2000/svg\" id=\"still\" width=\"{width}\" height=\"{height}\" viewBox=\"0 0 {width} {height}\">\
-             <style>#still:target * {{ animation: none }}</style>\
+            "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\" viewBox=\"0 0 {width} {height}\">\
              <rect class=\"p-ground\" width=\"{width}\" height=\"{height}\"/>\n"
         );
         let mut place = |(x, y): (f64, f64), svg: &str| {
@@ -168,7 +167,7 @@ impl Poster {
             );
             place(corner, &svg::file(&frames, self.still, None, scale));
         }
-        Ok(out + "</svg>\n")
+        Ok(svg::with_fragments(&(out + "</svg>")))
     }
 }
 

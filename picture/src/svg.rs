@@ -40,6 +40,18 @@ pub fn file(frames: &[Scene], still: usize, theme: Option<Theme>, scale: f64) ->
     })
 }
 
+/// Makes an SVG file obey the fragments `#still`, `#dark` and `#dark-still` in its address. Not every browser tells an image about the
+/// colour scheme of its page, or about reduced motion.
+pub(crate) fn with_fragments(file: &str) -> String {
+    let open = file.trim_end().strip_suffix("</svg>").unwrap_or(file);
+    let dark = theme::resolved(Theme::Dark);
+    format!(
+        "{open}<g id=\"still\"/><g id=\"dark\"/><g id=\"dark-still\"/><style>@media screen {{\n\
+         :root:has([id$=still]:target) .p-film {{ animation: none }}\n\
+         :where(:root:has([id^=dark]:target)) {{\n{dark}\n}}\n}}</style></svg>\n"
+    )
+}
+
 fn both_themes() -> String {
     let [light, dark] = [Theme::Light, Theme::Dark].map(theme::resolved);
     format!("{light}\n@media (prefers-color-scheme: dark) {{\n{dark}\n}}")

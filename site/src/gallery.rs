@@ -34,13 +34,14 @@ pub(crate) fn page(labs: &[Lab]) -> String {
     let featured: String = featured.map(feature).collect();
     let body = format!(
         r#"{search}    <div id="content">
-    <ul class="featured">
-{featured}    </ul>
+    <netsplit-posters><ul class="featured">
+{featured}    </ul></netsplit-posters>
     <h2>Learning paths</h2>
     <div class="paths">
 {paths}    </div>
 {sections}    </div>
     <script type="module" src="../progress.js"></script>
+    <script type="module" src="../posters.js"></script>
 "#
     );
     plain(&PAGE_INFO, &body)
@@ -61,12 +62,11 @@ pub(crate) fn index(labs: &[Lab]) -> Vec<Entry> {
     labs.iter().map(entry).collect()
 }
 
-/// A lab's moving poster below its question. Readers who prefer reduced motion get its still.
+/// A lab's poster below its question. `static/posters.js` plays it.
 fn feature(lab: &Lab) -> String {
     let (id, question) = (&lab.listed.id, escaped(&lab.question));
     format!(
-        "      <li><a href=\"{id}/\">{question}<picture><source media=\"(prefers-reduced-motion: reduce)\" srcset=\"{id}.svg\">\
-         <img src=\"../posters/{id}.svg\" alt=\"\"></picture></a></li>\n"
+        "      <li><a href=\"{id}/\">{question}<img src=\"../posters/{id}.svg#still\" alt=\"\"></a></li>\n"
     )
 }
 
@@ -99,7 +99,8 @@ fn section(labs: &[Lab]) -> String {
 fn card(lab: &Lab) -> String {
     let (id, (width, height)) = (&lab.listed.id, WIDE);
     format!(
-        "      <li><a href=\"{id}/\"><img src=\"{id}.svg\" alt=\"\" width=\"{width}\" height=\"{height}\" loading=\"lazy\">{}</a><p>{}</p></li>\n",
+        "      <li><a href=\"{id}/\"><picture><source media=\"(prefers-color-scheme: dark)\" srcset=\"{id}.svg#dark\">\
+         <img src=\"{id}.svg\" alt=\"\" width=\"{width}\" height=\"{height}\" loading=\"lazy\"></picture>{}</a><p>{}</p></li>\n",
         escaped(&lab.listed.title),
         escaped(first_sentence(&lab.listed.claim))
     )
@@ -121,7 +122,8 @@ mod tests {
         let (paths, cards) = page.split_once("class=\"cards labs\"").unwrap();
         for lab in &labs {
             let id = &lab.listed.id;
-            assert!(cards.contains(&format!("<a href=\"{id}/\"><img src=\"{id}.svg\"")));
+            assert!(cards.contains(&format!("<a href=\"{id}/\"><picture>")));
+            assert!(cards.contains(&format!("<img src=\"{id}.svg\"")));
             assert!(page.contains(&format!("<h2>{}</h2>", family_title(&lab.listed.family))));
         }
         let featured = paths.split_once("Learning paths").unwrap().0;

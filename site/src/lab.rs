@@ -13,7 +13,7 @@ use netsplit_core::scenario::{Scenario, controls};
 use netsplit_core::time::Instant;
 use netsplit_core::topology::Topology;
 use netsplit_picture::diagram::{self, Marks};
-use netsplit_picture::internal::FittedDiagram;
+use netsplit_picture::internal::{FittedDiagram, with_fragments};
 use netsplit_picture::layout::{Direction, Layout};
 use netsplit_picture::scene::Scene;
 use netsplit_picture::{figure, svg};
@@ -125,7 +125,7 @@ impl Lab {
 
     /// Its figure or diagram as an SVG file for both themes.
     pub(crate) fn picture(&self, size: (f64, f64)) -> String {
-        self.fitted(size, svg::in_both_themes)
+        with_fragments(&self.fitted(size, svg::in_both_themes))
     }
 
     /// An SVG of exactly this size: the figure, or the diagram centred.

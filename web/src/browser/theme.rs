@@ -66,3 +66,12 @@ impl Theme {
         };
     }
 }
+
+/// The fragment that gives a lab's picture the theme of the page.
+pub(crate) fn image_fragment() -> &'static str {
+    let is_dark = match browser::root().get_attribute("data-theme") {
+        Some(name) => name == Theme::Dark.name(),
+        None => browser::matches_media("(prefers-color-scheme: dark)"),
+    };
+    if is_dark { "#dark" } else { "" }
+}

@@ -8,7 +8,7 @@ use yew::prelude::*;
 
 use super::path::opens;
 use super::{loading, progress};
-use crate::browser::address;
+use crate::browser::{address, theme};
 use crate::store::{Action, Dialog, Dispatch};
 use crate::ui::modal::Modal;
 
@@ -50,6 +50,7 @@ pub(crate) fn Gallery(props: &GalleryProps) -> Html {
     html! {
         <Modal title="Labs" on_close={close}>
             <link rel="stylesheet" href={format!("{}paths.css", address::base())} />
+            <script type="module" src="./posters.js" />
             <label class="search">
                 <span>{ "Search" }</span>
                 <input type="search" value={(*query).clone()} oninput={search} />
@@ -116,7 +117,7 @@ fn families(index: &loading::Index, query: &str, props: &GalleryProps) -> Html {
     };
     html! {
         <>
-            <ul class="g-featured">{ for index.featured.iter().map(|lab| feature(lab, &props.dispatch)) }</ul>
+            <netsplit-posters><ul class="g-featured">{ for index.featured.iter().map(|lab| feature(lab, &props.dispatch)) }</ul></netsplit-posters>
             <section class="family">
                 <h3>{ "Learning paths" }</h3>
                 <div class="g-paths">{ for LEARNING_PATHS.iter().map(|path| learning_path(path, all_labs, props)) }</div>
@@ -132,16 +133,13 @@ fn families(index: &loading::Index, query: &str, props: &GalleryProps) -> Html {
     }
 }
 
-/// A lab's moving poster below its question. Readers who prefer reduced motion get its still.
+/// A lab's poster below its question. `static/posters.js` plays it.
 fn feature((id, question): &(String, String), dispatch: &Dispatch) -> Html {
     html! {
         <li>
             <a href={format!("?lab={id}")} onclick={opens(id, dispatch)}>
                 { question }
-                <picture>
-                    <source media="(prefers-reduced-motion: reduce)" srcset={format!("./labs/{id}.svg")} />
-                    <img src={format!("./posters/{id}.svg")} alt="" />
-                </picture>
+                <img src={format!("./posters/{id}.svg#still")} alt="" />
             </a>
         </li>
     }
@@ -208,7 +206,7 @@ fn card(lab: &Listed, props: &GalleryProps) -> Html {
     html! {
         <li key={lab.id.clone()}>
             <a class="card" href={format!("?lab={}", lab.id)} aria-current={current} onclick={opens(&lab.id, &props.dispatch)}>
-                <img src={format!("./labs/{}.svg", lab.id)} alt="" loading="lazy" />
+                <img src={format!("./labs/{}.svg{}", lab.id, theme::image_fragment())} alt="" loading="lazy" />
                 <b>{ &lab.title }{ progress::mark(&lab.id) }</b>
                 <span>{ &lab.claim }</span>
             </a>
