@@ -5,7 +5,7 @@ import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { gzipSync } from "node:zlib";
 import { PREFIX, SITE, World, launch, serve } from "./harness.mjs";
-import { BUTTON, button, drag, edit, editing, labs, slider } from "./page.mjs";
+import { BUTTON, button, drag, edit, editing, labs, sentenceDelays, slider } from "./page.mjs";
 
 /** How often a slider is moved, how often the page is opened, and how many pictures of a run that plays are timed. */
 const MOVES = 30;
@@ -100,28 +100,6 @@ async function fastDrag(slider, moves) {
     [numbers, shown] = [numbers + Number(now !== shown), now];
   }
   return [pictures.size, numbers, results.size].map((drawn) => ((1000 * (drawn - 1)) / (performance.now() - start)).toFixed(0)).join(", ");
-}
-
-/**
- * Jumps to five positions of a slider, and times each sentence that reports a clear effect.
- * @param {HTMLInputElement} slider
- * @returns {Promise<number[]>} Milliseconds from the move to the sentence.
- */
-async function sentenceDelays(slider) {
-  const write = Object.getOwnPropertyDescriptor(HTMLInputElement.prototype, "value").set;
-  const { dataset } = document.documentElement;
-  const times = [];
-  for (const ratio of [0.5, 0.1, 0.7, 0.3, 0.9]) {
-    const position = Math.round(ratio * Number(slider.max));
-    if (position === Number(slider.value)) continue;
-    const [start, run] = [performance.now(), dataset.run];
-    write.call(slider, position);
-    for (const type of ["input", "change"]) slider.dispatchEvent(new Event(type, { bubbles: true }));
-    const isPending = () => dataset.run === run || document.querySelector(".because.is-pending");
-    while (isPending() && performance.now() - start < 60_000) await new Promise(requestAnimationFrame);
-    if (isPending() || document.querySelector(".because:is(.is-better, .is-worse)")) times.push(performance.now() - start);
-  }
-  return times;
 }
 
 const percentiles = (times) => [0.5, 0.95].map((share) => milliseconds(quantile(times, share))).join(", ");

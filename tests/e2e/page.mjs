@@ -331,3 +331,25 @@ export async function shared(page) {
   await dialog(page).waitFor({ state: "hidden" });
   return link;
 }
+
+/**
+ * Jumps to five positions of a slider, and times each sentence that reports a clear effect.
+ * @param {HTMLInputElement} slider
+ * @returns {Promise<number[]>} Milliseconds from the move to the sentence.
+ */
+export async function sentenceDelays(slider) {
+  const write = Object.getOwnPropertyDescriptor(HTMLInputElement.prototype, "value").set;
+  const { dataset } = document.documentElement;
+  const times = [];
+  for (const ratio of [0.5, 0.1, 0.7, 0.3, 0.9]) {
+    const position = Math.round(ratio * Number(slider.max));
+    if (position === Number(slider.value)) continue;
+    const [start, run] = [performance.now(), dataset.run];
+    write.call(slider, position);
+    for (const type of ["input", "change"]) slider.dispatchEvent(new Event(type, { bubbles: true }));
+    const isPending = () => dataset.run === run || document.querySelector(".because.is-pending");
+    while (isPending() && performance.now() - start < 60_000) await new Promise(requestAnimationFrame);
+    if (isPending() || document.querySelector(".because:is(.is-better, .is-worse)")) times.push(performance.now() - start);
+  }
+  return times;
+}

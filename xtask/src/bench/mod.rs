@@ -28,7 +28,7 @@ enum Part {
     Peers,
     /// The engine as WebAssembly in a browser worker.
     Worker,
-    /// Slider-to-picture time.
+    /// Slider-to-picture time; on Linux also CPU use, memory, and the speed of Safari's engine.
     Page,
 }
 
@@ -141,9 +141,16 @@ fn worker() -> Outcome {
 
 fn page() -> Outcome {
     let browser = setup::for_end_to_end()?;
+    let mut scripts = vec!["tests/e2e/bench.mjs"];
+    if cfg!(target_os = "linux") {
+        setup::for_webkit()?;
+        scripts.push("tests/e2e/bench-resources.mjs");
+    }
     build::build()?;
-    let mut node = command("node", ["tests/e2e/bench.mjs"]);
-    node.env("CHROME", &browser)
-        .env("NETSPLIT_DIST", paths::dist());
-    step(&mut node, "Does `cargo xtask test e2e` pass?")
+    scripts.into_iter().try_for_each(|script| {
+        let mut node = command("node", [script]);
+        node.env("CHROME", &browser)
+            .env("NETSPLIT_DIST", paths::dist());
+        step(&mut node, "Does `cargo xtask test e2e` pass?")
+    })
 }

@@ -82,6 +82,18 @@ pub(crate) fn install_firefox() -> Outcome<PathBuf> {
     firefox().ok_or_else(|| "Firefox was installed and cannot be found: set FIREFOX".into())
 }
 
+/// Installs the driver of `WebKitGTK`, and the display and the message bus that its browser needs.
+pub(crate) fn install_webkit() -> Outcome {
+    let programs = ["WebKitWebDriver", "xvfb-run", "xauth", "dbus-run-session"];
+    if programs.into_iter().all(super::has) {
+        return Ok(());
+    }
+    apt::install(
+        &["webkit2gtk-driver", "xvfb", "xauth", "dbus"],
+        "WebKitGTK's driver, Xvfb or D-Bus",
+    )
+}
+
 fn firefox() -> Option<PathBuf> {
     let known = ["firefox", "firefox-esr"];
     path_from_env("FIREFOX").or_else(|| known.into_iter().find_map(paths::on_path))

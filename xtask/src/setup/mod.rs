@@ -66,6 +66,12 @@ pub(crate) fn for_firefox() -> Outcome<PathBuf> {
     browser::install_firefox()
 }
 
+/// Requirements of the tests in Safari's engine.
+pub(crate) fn for_webkit() -> Outcome {
+    npm::install_end_to_end()?;
+    browser::install_webkit()
+}
+
 /// Requirements of the lints: scripts are checked by tools from npm.
 pub(crate) fn for_lint() -> Outcome {
     npm::install_page()?;

@@ -58,6 +58,8 @@ enum Stage {
     Wasm,
     /// The stage `release` in Firefox.
     Firefox,
+    /// Open, drag, share, embed and digests on the release site in Safari's engine. Needs Linux.
+    Webkit,
     /// Ten minutes of fuzzing.
     Fuzz,
     /// The crates and the Python wheel, packaged and installed.
@@ -135,6 +137,7 @@ impl Options {
                 .iter()
                 .copied()
                 .filter(|stage| *stage != Stage::Slow)
+                .filter(|stage| *stage != Stage::Webkit || cfg!(target_os = "linux"))
                 .collect(),
         }
     }
@@ -166,9 +169,25 @@ impl Run<'_> {
             Stage::Growth => growth(),
             Stage::Wasm => wasm(),
             Stage::Firefox => self.end_to_end(Optimised::Everything, "all", BrowserKind::Firefox),
+            Stage::Webkit => self.webkit(),
             Stage::Fuzz => fuzz::fuzz(None, FUZZ_SECONDS),
             Stage::Package => package::package(),
         }
+    }
+
+    fn webkit(&self) -> Outcome {
+        setup::for_webkit()?;
+        let mut node = command("node", ["--test-reporter=spec"]);
+        node.args(
+            self.options
+                .only
+                .iter()
+                .map(|name| format!("--test-name-pattern={name}")),
+        )
+        .arg("tests/e2e/webkit/tests.mjs")
+        .envs(campaigns(self.options.full))
+        .env("NETSPLIT_DIST", self.site(Optimised::Everything)?);
+        step(&mut node, "Run one test with `--only <name>`.")
     }
 
     fn site(&self, optimised: Optimised) -> Outcome<PathBuf> {
