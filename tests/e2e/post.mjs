@@ -27,10 +27,11 @@ async function listen(handler) {
 /**
  * A test on a post whose script comes from another origin. Nothing may be cached, so `served` lists every download.
  * `assets` are further files beside the script. The engine's download waits for the promise `held`.
- * @param {{ body: string, host?: object, files?: Record<string, string | Buffer>, assets?: Record<string, string>, held?: Promise<void>, absent?: RegExp, options?: object }} post
+ * `policy` returns the Content Security Policy of the post, given the origin of the script.
+ * @param {{ body: string, host?: object, files?: Record<string, string | Buffer>, assets?: Record<string, string>, held?: Promise<void>, absent?: RegExp, policy?: (host: string) => string, options?: object }} post
  * @param {(page: Page, served: { name: string, bytes: number }[], world: World) => Promise<void>} check
  */
-export const onPost = ({ body, host = CDN, files = {}, options, assets: extra = {}, held, absent = /^$/ }, check) => async (world) => {
+export const onPost = ({ body, host = CDN, files = {}, options, assets: extra = {}, held, policy, absent = /^$/ }, check) => async (world) => {
   const served = [];
   const assets = await listen(async ({ url }, response) => {
     const name = new URL(url, "http://localhost").pathname.slice(PREFIX.length) || "index.html";
@@ -42,7 +43,8 @@ export const onPost = ({ body, host = CDN, files = {}, options, assets: extra = 
   });
   const head = `<!doctype html><html lang="en"><title>A post</title><link rel="icon" href="data:,"><script async src="${assets.origin}${PREFIX}embed.js"></script>`;
   const pages = { "/post/": `${head}<body style="margin:16px">${body}`, ...files };
-  const blog = await listen(({ url }, response) => response.writeHead(url in pages ? 200 : 404, { "content-type": "text/html; charset=utf-8" }).end(pages[url]));
+  const pageHeaders = () => ({ "content-type": "text/html; charset=utf-8", ...(policy && { "content-security-policy": policy(assets.origin) }) });
+  const blog = await listen(({ url }, response) => response.writeHead(url in pages ? 200 : 404, pageHeaders()).end(pages[url]));
   try {
     Object.assign(world, { origin: assets.origin, blog: blog.origin, absent });
     const page = await world.fresh(options);

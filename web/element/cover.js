@@ -5,6 +5,7 @@ border:1px solid light-dark(#dcd8cf,#333b46);background:light-dark(#fffffe,#161a
 .cover>b{font-size:15px;font-weight:620}.cover>div{flex:1;min-height:0;margin-inline:-10px}
 .cover img{display:block;width:100%;height:100%;object-fit:contain}.cover>span{text-align:center;color:light-dark(#4b535f,#b1b9c4)}
 .cover:not(:has(img))>div{flex:.8}.cover:not(:has(img))>span{flex:1;font-size:15px}.cover>i{display:none}
+.cover.final{position:static;margin-bottom:6px}.cover.final>span{display:none}.cover.final img{height:auto;max-height:580px}
 @media print{.cover:not([hidden]){position:static;color-scheme:light!important;break-inside:avoid}.cover:not([hidden])~iframe,.cover>span{display:none}
 .cover img{height:auto;max-height:200mm;object-fit:contain}.cover>div{flex:none}.cover>i{display:block}}`;
 

@@ -52,14 +52,21 @@ function decode(bytes) {
  * @returns {Promise<{ text?: string, url?: string, failure?: string }>}
  */
 export async function readFile(src, base = document.baseURI) {
+  /** @type {URL[]} */
+  const tried = [];
+  /** @param {URL} url */
+  const get = (url) => {
+    tried.push(url);
+    return fetch(url);
+  };
   try {
-    let response = await fetch(new URL(src, base));
+    let response = await get(new URL(src, base));
     // MkDocs and Hugo serve post.md as post/, so the files beside it are one folder up.
     const above = new URL(src, new URL("..", base));
-    if (response.status === 404 && /\/(index\.html)?$/.test(new URL(base).pathname) && above.href !== response.url) response = await fetch(above);
-    if (!response.ok) return { failure: `expected status 200, found ${response.status}` };
+    if (response.status === 404 && /\/(index\.html)?$/.test(new URL(base).pathname) && above.href !== response.url) response = await get(above);
+    if (!response.ok) return { failure: `expected status 200, found ${response.status}. Tried ${tried.join(" and ")}` };
     return { text: decode(new Uint8Array(await response.arrayBuffer())), url: response.url };
   } catch {
-    return { failure: "the request failed. A file on another origin needs CORS headers" };
+    return { failure: `the request for ${tried.at(-1) ?? src} failed. A file on another origin needs CORS headers, and a Content Security Policy must allow it in connect-src` };
   }
 }

@@ -5,6 +5,7 @@ import { COVER_STYLE, Cover, showProgress } from "./cover.js";
 import { acquire, publish, readFile } from "./downloads.js";
 import { reservedHeight } from "./layout.js";
 import { peek } from "./peek.js";
+import { policyAdvice } from "./policy.js";
 import { authorsPicture, preview } from "./poster.js";
 import { themeAround, watchTheme } from "./theme.js";
 
@@ -62,6 +63,7 @@ class NetsplitLab extends HTMLElement {
   #page = "";
   /** False until the frame's script has started. A `link` to an older site never starts it. */
   #isListening = false;
+  #hasEngineFailed = false;
   #theme = "";
   #title = "";
   #result = null;
@@ -76,7 +78,7 @@ class NetsplitLab extends HTMLElement {
       const [root, sheet] = [this.attachShadow({ mode: "open" }), new CSSStyleSheet()];
       sheet.replaceSync(STYLE);
       root.adoptedStyleSheets = [sheet];
-      root.append(this.#alert, this.#cover.element, this.#frame, this.#probe);
+      root.append(this.#cover.element, this.#alert, this.#frame, this.#probe);
     }
     const { signal } = (this.#connection = new AbortController());
     const mutations = new MutationObserver((records) => this.#update(records.flatMap((record) => record.attributeName ?? [])));
@@ -93,6 +95,7 @@ class NetsplitLab extends HTMLElement {
     this.#cover.toggle(true);
     signal.addEventListener("abort", () => [mutations, visibility, distance, size].forEach((observer) => observer.disconnect()));
     watchTheme(this.#probe, () => themeAround(this.#probe) !== this.#theme && this.#update(), signal);
+    addEventListener("securitypolicyviolation", (event) => this.#checkViolation(event), { signal });
     addEventListener("message", (event) => event.source === this.#frame.contentWindow && this.#receive(event), { signal });
     this.#update();
   }
@@ -171,6 +174,7 @@ class NetsplitLab extends HTMLElement {
   }
 
   #uncover() {
+    if (this.#hasEngineFailed) return;
     this.#cover.toggle(false);
     this.#cover.fill("");
     this.#covered = "";
@@ -206,7 +210,13 @@ class NetsplitLab extends HTMLElement {
 
   #checkScript() {
     if (this.#frame.contentDocument?.documentElement.hasAttribute("data-hosted") !== false) return;
-    this.#showProblems([{ message: `Could not load ${setup.home}embed-frame.js. Serve the whole runtime folder.` }]);
+    this.#showEngineFailure([{ message: `Could not load ${setup.home}embed-frame.js. Serve the whole runtime folder.` }]);
+  }
+
+  /** @param {SecurityPolicyViolationEvent} event */
+  #checkViolation({ disposition, effectiveDirective, blockedURI }) {
+    const isFrame = disposition === "enforce" && effectiveDirective === "frame-src" && blockedURI && this.#frame.src.startsWith(blockedURI);
+    if (isFrame && !this.#origin) this.#showEngineFailure([{ message: `The browser refused to load ${this.#page} in a frame.` }]);
   }
 
   /**
@@ -248,6 +258,7 @@ class NetsplitLab extends HTMLElement {
         // A `link` may point to any site, which must not read this page's files.
         return reply(this.hasAttribute("link") ? {} : await readFile(data.src, data.base));
       case "parsed":
+        if (data.hasEngineFailed) return this.#showEngineFailure(data.errors);
         this.#title = data.title;
         this.#label();
         return this.#showProblems(data.errors ?? []);
@@ -273,10 +284,25 @@ class NetsplitLab extends HTMLElement {
   }
 
   /**
+   * The block itself is not at fault, so its poster stays.
+   * @param {Problem[]} problems
+   */
+  #showEngineFailure(problems) {
+    // The page's policy does not apply inside a frame of the site.
+    const advice = setup.isRuntime || !this.#isListening ? [policyAdvice(setup, this.#page)] : [];
+    this.#showProblems([...problems, ...advice], true);
+    this.#cover.toggle(true);
+    const content = this.#read();
+    if (content) this.#fillCover(content);
+  }
+
+  /**
    * Shows errors in place of the frame. The frame stays, because other frames may be waiting for its download.
    * @param {Problem[]} problems
    */
-  #showProblems(problems) {
+  #showProblems(problems, hasEngineFailed = false) {
+    this.#hasEngineFailed = hasEngineFailed;
+    this.#cover.element.classList.toggle("final", hasEngineFailed);
     this.#frame.hidden = problems.length > 0;
     if (problems.length === 0) return this.#alert.replaceChildren();
     this.#uncover();

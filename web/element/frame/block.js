@@ -23,10 +23,11 @@ async function labFile(name) {
 async function parse({ engine: { resolveBlock }, labs }, text, base) {
   const { needs, ...block } = JSON.parse(resolveBlock(text));
   if (!needs) return block;
-  let source;
-  if ("src" in needs) source = (await request("read", { src: needs.src, base })).text;
-  else if (labs.includes(needs.lab)) source = await labFile(needs.lab);
-  return JSON.parse(source === undefined ? resolveBlock(text, undefined, "src" in needs ? [] : labs) : resolveBlock(text, source));
+  if ("lab" in needs) return JSON.parse(labs.includes(needs.lab) ? resolveBlock(text, await labFile(needs.lab)) : resolveBlock(text, undefined, labs));
+  const { text: source, failure } = await request("read", { src: needs.src, base });
+  const resolved = JSON.parse(resolveBlock(text, source, []));
+  if (failure) resolved.errors[0].message += `: ${failure}`;
+  return resolved;
 }
 
 /**

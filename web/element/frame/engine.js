@@ -18,16 +18,25 @@
 /**
  * @param {Build} build Its engine must have been initialised.
  * @param {Host} host
+ * @param {(error: Error) => void} fail Called if the browser refuses to start workers.
  * @returns {Promise<Apply>}
  */
-export function openEmbed({ engine, worker }, host) {
+export function openEmbed({ engine, worker }, host, fail) {
   // A worker's script cannot come from another origin or from a file.
   const script = URL.createObjectURL(new Blob([worker], { type: "text/javascript" }));
-  return new Promise((connect, reject) => {
+  let hasWorked = false;
+  const refused = () => hasWorked || fail(new Error("Could not start a Web Worker."));
+  return new Promise((connect) => {
     const spawn = () => {
-      const started = new Worker(script);
-      started.addEventListener("error", () => reject(new Error("Could not start a Web Worker. The page's Content Security Policy must allow worker-src blob:.")));
-      return started;
+      try {
+        const started = new Worker(script);
+        started.addEventListener("message", () => (hasWorked = true), { once: true });
+        started.addEventListener("error", refused);
+        return started;
+      } catch (error) {
+        refused();
+        throw error;
+      }
     };
     Object.assign(self, { netsplitHost: { ...host, connect, spawn } });
     engine.openPage();

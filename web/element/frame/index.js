@@ -88,9 +88,17 @@ class Frame {
       else if (this.#change(this.#running, view, config.assigned ?? [])) this.#running.view = view;
       else send("restart");
     } catch (error) {
-      this.#hasFailed = true;
-      send("parsed", { errors: [{ message: error instanceof Error ? error.message : String(error) }] });
+      this.#fail(error);
     }
+  }
+
+  /** @param {unknown} error */
+  #fail(error) {
+    this.#hasFailed = true;
+    const reason = error instanceof Error ? error.message : String(error);
+    // The browser's own message advises 'unsafe-eval', which allows far more than is needed.
+    const message = /unsafe-eval|\bCSP\b/.test(reason) ? "The browser refused to compile WebAssembly." : reason;
+    send("parsed", { errors: [{ message }], hasEngineFailed: true });
   }
 
   /** @param {View} view */
@@ -101,7 +109,7 @@ class Frame {
       send("result", { result });
     };
     const site = isRuntime ? (root.dataset.site ?? "") : home;
-    return openEmbed(this.#build, { query: `?${parameters}`, fragment, attributes, steps, designs, home, site, report, inElement: true });
+    return openEmbed(this.#build, { query: `?${parameters}`, fragment, attributes, steps, designs, home, site, report, inElement: true }, (error) => this.#fail(error));
   }
 
   /**
