@@ -1,5 +1,7 @@
 // What an element shows in place of its frame until the engine has drawn: the title, the poster, and the progress in words.
 
+import { showPosterAs } from "../../static/poster-fragment.js";
+
 export const COVER_STYLE = `.cover{position:absolute;inset:0;display:flex;flex-direction:column;gap:6px;padding:8px 14px;box-sizing:border-box;overflow:hidden;
 border:1px solid light-dark(#dcd8cf,#333b46);background:light-dark(#fffffe,#161a20);color:light-dark(#1b1f26,#e9ebee);font:13px/18px system-ui,sans-serif;text-align:left}
 .cover>b{font-size:15px;font-weight:620}.cover>div{flex:1;min-height:0;margin-inline:-10px}
@@ -37,6 +39,19 @@ export class Cover {
     this.#status.textContent = status;
   }
 
+  /** @param {string} theme */
+  setTheme(theme) {
+    this.element.style.colorScheme = theme;
+    this.showFor("screen");
+  }
+
+  /** @param {"screen" | "print"} medium */
+  showFor(medium) {
+    const isDark = medium === "screen" && this.element.style.colorScheme === "dark";
+    const isStill = medium === "print" || matchMedia("(prefers-reduced-motion: reduce)").matches;
+    for (const image of this.#picture.querySelectorAll("source, img")) showPosterAs(image, { isDark, isStill });
+  }
+
   /** @param {boolean} isShown */
   toggle(isShown) {
     this.element.hidden = !isShown;
@@ -54,6 +69,7 @@ export class Cover {
     this.#picture.replaceChildren(poster ?? "");
     const image = this.#picture.querySelector("img");
     if (!image) return;
+    this.showFor("screen");
     // Print needs the posters that are far from the viewport too.
     image.loading = "eager";
     image.alt ||= "A preview of the simulation";

@@ -19,6 +19,7 @@ const NEAR = "100%";
 
 const STYLE = `:host{display:block;position:relative}:host([hidden]),[hidden]{display:none!important}iframe{display:block;width:100%;border:0;break-inside:avoid}
 ${COVER_STYLE}
+ol{display:none}@media print{iframe{max-height:240mm}ol:not(:empty){display:block;margin:0;padding:8px 0 8px 32px;background:#fff;color:#1b1f26;font:13px/1.45 system-ui,sans-serif}}
 [role=alert]{padding:4px 14px;border:1px solid #d5453c;border-left-width:4px;border-radius:6px;font:14px/1.45 system-ui,sans-serif;overflow-wrap:anywhere}
 p,pre{margin:8px 0;white-space:pre-wrap}p:first-child{font-weight:600}pre{padding:4px 8px;background:#8882;font-size:13px}`;
 
@@ -27,6 +28,12 @@ let setup;
 
 /** @type {<Tag extends keyof HTMLElementTagNameMap>(tag: Tag, properties?: object) => HTMLElementTagNameMap[Tag]} */
 const create = (tag, properties) => Object.assign(document.createElement(tag), properties);
+
+/**
+ * A step's text without its Markdown.
+ * @param {string} text
+ */
+const withoutMarks = (text) => text.replace(/\[([^\]]+)\]\((https?:\S+?)\)/g, "$1 ($2)").replace(/(`|\*\*?)(\S(?:.*?\S)??)\1/g, "$2");
 
 /**
  * The page of a frame for the runtime folder, which has no HTML file: package CDNs serve HTML as plain text.
@@ -43,6 +50,8 @@ function runtimePage(theme) {
 class NetsplitLab extends HTMLElement {
   #frame = create("iframe");
   #alert = create("div");
+  /** The texts of all steps, for print. */
+  #steps = create("ol");
   #probe = create("div");
   #cover = new Cover();
   /** The content that the cover shows; empty if none. */
@@ -78,7 +87,7 @@ class NetsplitLab extends HTMLElement {
       const [root, sheet] = [this.attachShadow({ mode: "open" }), new CSSStyleSheet()];
       sheet.replaceSync(STYLE);
       root.adoptedStyleSheets = [sheet];
-      root.append(this.#cover.element, this.#alert, this.#frame, this.#probe);
+      root.append(this.#cover.element, this.#alert, this.#frame, this.#steps, this.#probe);
     }
     const { signal } = (this.#connection = new AbortController());
     const mutations = new MutationObserver((records) => this.#update(records.flatMap((record) => record.attributeName ?? [])));
@@ -95,6 +104,8 @@ class NetsplitLab extends HTMLElement {
     this.#cover.toggle(true);
     signal.addEventListener("abort", () => [mutations, visibility, distance, size].forEach((observer) => observer.disconnect()));
     watchTheme(this.#probe, () => themeAround(this.#probe) !== this.#theme && this.#update(), signal);
+    addEventListener("beforeprint", () => this.#cover.showFor("print"), { signal });
+    addEventListener("afterprint", () => this.#cover.showFor("screen"), { signal });
     addEventListener("securitypolicyviolation", (event) => this.#checkViolation(event), { signal });
     addEventListener("message", (event) => event.source === this.#frame.contentWindow && this.#receive(event), { signal });
     this.#update();
@@ -119,7 +130,7 @@ class NetsplitLab extends HTMLElement {
     const content = this.#read();
     if (!content) return;
     this.#theme = themeAround(this.#probe);
-    this.#cover.element.style.colorScheme = this.#shownTheme(content.url);
+    this.#cover.setTheme(this.#shownTheme(content.url));
     this.#fillCover(content);
     if (!(this.#page || this.#isSeen)) return;
     const { url, ...block } = content;
@@ -158,9 +169,10 @@ class NetsplitLab extends HTMLElement {
     this.#layout = peek(content.source ?? "").layout;
     this.#cover.fill("");
     this.#reserveHeight();
-    const { title, layout, poster } = await preview(content, setup);
+    const { title, layout, steps, poster } = await preview(content, setup);
     if (key !== this.#covered) return;
     this.#layout = layout;
+    this.#steps.replaceChildren(...steps.map((text) => create("li", { textContent: withoutMarks(text) })));
     const hasTitle = !{ ...layout, ...readLayout(this) }.hide?.includes("title");
     const picture = (key === this.#authored.key ? authorsPicture(this) : undefined) ?? poster;
     this.#cover.fill(hasTitle || !picture ? this.title || title || "Netsplit simulation" : "", picture);

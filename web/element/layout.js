@@ -6,13 +6,19 @@
 export const PARTS = ["title", "timeline", "verdict", "sentence"];
 
 /**
+ * The rows of a race.
+ * @type {(designs: number, width: number) => number}
+ */
+export const raceRows = (designs, width) => (width < 640 ? designs : width >= 320 * designs ? 1 : 2);
+
+/**
  * The widths are those at which static/simple.css changes the layout.
  * @param {Layout} layout
  * @param {number} width
  */
 export function reservedHeight({ height, maxHeight = Infinity, hide = [], designs = 0, view }, width) {
   const isNarrow = width <= 540;
-  const rows = width < 640 ? designs : width >= 320 * designs ? 1 : 2;
+  const rows = raceRows(designs, width);
   const race = width < 640 ? (isNarrow ? 270 : 180) + 290 * rows : 180 + (rows === 1 ? 320 : 540);
   const single = (isNarrow ? 640 : 560) + (view === "both" && width < 670 ? 220 : 0);
   /** @type {Record<string, number>} */

@@ -1,4 +1,4 @@
-// Reads a few keys of a block before the engine is there. A wrong guess costs a poster or a reserved height, never a result.
+// Reads a few keys of a block before the engine is there. A wrong guess costs a poster, a reserved height or a printed step, never a result.
 
 /** @import { Layout } from "./protocol" */
 
@@ -48,11 +48,48 @@ function topLevel(text) {
 
 /**
  * @param {string} text
- * @returns {{ keys: string[], lab?: string, src?: string, title?: string, layout: Layout }}
+ * @returns {{ keys: string[], lab?: string, src?: string, title?: string, steps?: string, layout: Layout }}
  */
 export function peek(text) {
   const all = topLevel(text);
   const number = (/** @type {string} */ key) => Number(all[key]) || undefined;
   const layout = { height: number("height"), maxHeight: number("max_height"), designs: number("compare"), hide: all.hide?.match(/[a-z]+/g) ?? [], view: all.view };
-  return { keys: Object.keys(all), lab: all.lab, src: all.src, title: all.title, layout };
+  return { keys: Object.keys(all), lab: all.lab, src: all.src, title: all.title, steps: all.steps, layout };
+}
+
+/** A step's text in a YAML flow map. */
+const FLOW_TEXT = /[{,]\s*"?(?:text|says)"?:\s*("(?:\\.|[^"\\])*"|'(?:''|[^'])*'|[^,}]*)/g;
+
+/**
+ * The value of a YAML scalar, on one line.
+ * @param {string} source
+ */
+function scalar(source) {
+  const [, double, single, folded, plain] = /^\s*(?:"((?:\\.|[^"\\])*)"|'((?:''|[^'])*)'|[>|][^\n]*(.*)|(.*))/s.exec(source) ?? [];
+  const unescaped = double?.replace(/\\(u[\da-f]{4}|.)/gi, (_, code) => (code.length > 1 ? String.fromCharCode(parseInt(code.slice(1), 16)) : code.replace(/[nt]/, " ")));
+  return (unescaped ?? single?.replaceAll("''", "'") ?? folded ?? plain.replace(/\s#.*/g, "")).replace(/\s+/g, " ").trim();
+}
+
+/**
+ * The source of the value of a top-level key in YAML.
+ * @type {(text: string, key: string) => string}
+ */
+const valueOf = (text, key) => new RegExp(`^(?:${key}):(.*(?:\\n[\\s#-].*)*)`, "m").exec(significantLines(text).join("\n"))?.[1] ?? "";
+
+/**
+ * The texts of the list of steps at a path.
+ * @param {string} text
+ * @param {string[]} path
+ * @returns {string[]}
+ */
+export function stepTexts(text, path) {
+  try {
+    /** @type {{ text?: string, says?: string }[]} */
+    const steps = path.reduce((parent, key) => parent[key], JSON.parse(text));
+    return steps.map((step) => String(step.text ?? step.says ?? ""));
+  } catch {
+    const items = significantLines(path.reduce(valueOf, text).replace(/^ *#.*/gm, "")).join("\n").split(/^-/m);
+    const sources = items.flatMap((item) => (/^\s*[[{]/.test(item) ? [...item.matchAll(FLOW_TEXT)].map((match) => match[1]) : valueOf(` ${item}`, "text|says")));
+    return sources.map(scalar).filter(Boolean);
+  }
 }

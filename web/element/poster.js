@@ -1,7 +1,7 @@
 // Finds the title and the poster of an element without the engine. A poster is used only if it shows the element's own run.
 
 import { readFile } from "./downloads.js";
-import { peek } from "./peek.js";
+import { peek, stepTexts } from "./peek.js";
 import { hash, posterName } from "./poster-name.js";
 
 /** @import { Layout, Setup } from "./protocol" */
@@ -14,12 +14,18 @@ const NEUTRAL = ["lab", "embed", "theme", "controls", "sliders", "tiles", "title
 let index;
 
 /**
- * The names that `netsplit render` has written. A site on another origin need not send CORS headers.
+ * A site on another origin need not send CORS headers.
  * @param {Setup} setup
  */
-function renderedNames({ home, isRuntime }) {
-  if (!isRuntime && home.origin !== self.origin) return [];
-  return (index ??= fetch(`${home}posters/index.json`, { cache: "no-cache" }).then((response) => response.json()).catch(() => []));
+const canFetch = ({ home, isRuntime }) => isRuntime || home.origin === self.origin;
+
+/**
+ * The names that `netsplit render` has written.
+ * @param {Setup} setup
+ */
+function renderedNames(setup) {
+  if (!canFetch(setup)) return [];
+  return (index ??= fetch(`${setup.home}posters/index.json`, { cache: "no-cache" }).then((response) => response.json()).catch(() => []));
 }
 
 /**
@@ -27,10 +33,8 @@ function renderedNames({ home, isRuntime }) {
  */
 function picture(address) {
   const own = document.createElement("picture");
-  // Not every browser tells an image about this preference.
-  const ending = matchMedia("(prefers-reduced-motion: reduce)").matches ? ".svg#still" : ".svg";
-  own.append(Object.assign(document.createElement("source"), { media: "(max-width: 540px)", srcset: `${address}.narrow${ending}` }));
-  own.appendChild(document.createElement("img")).src = address + ending;
+  own.append(Object.assign(document.createElement("source"), { media: "(max-width: 540px)", srcset: `${address}.narrow.svg` }));
+  own.appendChild(document.createElement("img")).src = `${address}.svg`;
   return own;
 }
 
@@ -47,7 +51,7 @@ export function authorsPicture(element) {
 /**
  * @param {Content} content
  * @param {Setup} setup
- * @returns {Promise<{ title?: string, layout: Layout, poster?: HTMLElement }>}
+ * @returns {Promise<{ title?: string, layout: Layout, steps: string[], poster?: HTMLElement }>}
  */
 export async function preview({ url, src, source, steps }, setup) {
   const { engine, home, labs } = setup;
@@ -60,7 +64,10 @@ export async function preview({ url, src, source, steps }, setup) {
   const block = peek(file.text ?? `lab: ${linked}`);
   const [labTitle, labHash] = Object.hasOwn(labs, block.lab ?? "") ? labs[block.lab ?? ""] : [];
   const scenario = block.src ? (await readFile(block.src, file.url)).text : undefined;
-  const found = { title: block.title ?? labTitle ?? peek(scenario ?? "").title, layout: block.layout };
+  const hasStory = block.steps === "true" || (steps && !block.keys.includes("steps"));
+  const story = hasStory && labHash && canFetch(setup) ? (await readFile(`${home}labs/${block.lab}.json`)).text : (scenario ?? file.text);
+  const texts = hasStory ? stepTexts(story ?? "", ["story", "tries"]) : stepTexts(file.text ?? "", ["steps"]);
+  const found = { title: block.title ?? labTitle ?? peek(scenario ?? "").title, layout: block.layout, steps: texts };
   if (!isUnchanged) return found;
   if (file.text !== undefined) {
     const name = posterName(engine, file.text, labHash ?? hash(scenario ?? ""));

@@ -7,6 +7,17 @@ import { HOSTS, assign, block, inside, lab, onPost, resultOf, reveal, started } 
 
 const [CDN, WHOLE_SITE] = Object.values(HOSTS);
 const RACE = "lab: start\ncontrols: [rate]\ncompare:\n  Once: {}\n  Twice: { attempts: 2 }";
+const STEPS = `lab: start
+steps: # in every style of YAML
+  - text: A **plain** text, # with a comment
+    at: 1s
+  - { at: 2s, text: "Quoted, with \\"text: }\\"" }
+  - at: 3s
+    says: >-
+      Folded over
+      two lines.
+  - text: 'It''s [linked](https://example.org)'
+seed: 1`;
 const GAP = '<p style="margin-top:5000px">End</p>';
 
 /**
@@ -64,4 +75,25 @@ export const tests = {
 
   "a block far out of sight has no worker, and keeps its settings": releases("lab: start\ncontrols: [rate, global.latency]"),
   "a race far out of sight has no worker, and keeps its settings": releases(RACE),
+
+  "print is light, has the whole race, and lists the steps": onPost(
+    { body: `<div style="background:#111">${block(RACE)}${GAP}${block(STEPS)}${block("", 'lab="quorum" steps')}</div>` },
+    async (page) => {
+      firefoxCannot("emulate print");
+      await started(lab(page));
+      await inside(lab(page)).locator("[data-theme=dark] svg.p-scene").nth(1).waitFor();
+      await lab(page, 2).locator("li").first().waitFor({ state: "attached" });
+      await page.emulateMedia({ media: "print" });
+      // As in print, no script reacts between the change of the width and the layout.
+      const printed = await lab(page).locator("iframe").evaluate((frame) => {
+        frame.style.width = "600px";
+        const { clientWidth, clientHeight, contentDocument } = frame;
+        const boxes = [...contentDocument.querySelectorAll("svg.p-scene, .c-controls")].map((part) => part.getBoundingClientRect());
+        return [getComputedStyle(contentDocument.body).backgroundColor, boxes.map((box) => box.height > 30 && box.right <= clientWidth && box.bottom <= clientHeight)];
+      });
+      assert.deepEqual(printed, ["rgb(255, 255, 254)", [true, true, true]]);
+      const texts = await lab(page, 1).getByRole("listitem").allInnerTexts();
+      assert.deepEqual(texts, ["A plain text,", 'Quoted, with "text: }"', "Folded over two lines.", "It's linked (https://example.org)"]);
+    },
+  ),
 };

@@ -1,6 +1,6 @@
 // The entry point of embed-frame.js, which runs in the element's frame and in a downloaded file.
 
-import { reservedHeight } from "../layout.js";
+import { raceRows, reservedHeight } from "../layout.js";
 import { compile, home, isRuntime } from "./binaries.js";
 import { readBlock } from "./block.js";
 import { openEmbed } from "./engine.js";
@@ -29,6 +29,8 @@ function combine(block, config) {
 function applyLayout(layout) {
   root.style.setProperty("--embed-height", `${reservedHeight(layout, innerWidth)}px`);
   root.style.setProperty("--embed-max-height", layout.maxHeight ? `${layout.maxHeight}px` : null);
+  const designs = layout.designs || 1;
+  root.style.setProperty("--race-columns", String(Math.ceil(designs / raceRows(designs, innerWidth))));
   root.toggleAttribute("data-capped", Boolean(layout.maxHeight));
   root.dataset.hide = layout.hide?.join(" ") ?? "";
 }
