@@ -76,10 +76,17 @@ export class Autosave extends HTMLElement {
   /** @type {Version | undefined} */
   #deleted;
   #checkpoints = 0;
+  /** iOS discards a hidden tab without `beforeunload`, so hiding is the last chance to write. */
+  #retry = () => unsaved.size && this.#save();
 
   connectedCallback() {
     // This also opens the connection. The first save reports a failure.
     prune().catch(() => {});
+    document.addEventListener("visibilitychange", this.#retry);
+  }
+
+  disconnectedCallback() {
+    document.removeEventListener("visibilitychange", this.#retry);
   }
 
   attributeChangedCallback() {

@@ -143,6 +143,25 @@ export const tests = {
     assert.equal(await downloaded(page, button(page, "Download")), SHOP);
   },
 
+  "a failed write is repeated when the tab is hidden": async (world) => {
+    const page = await world.open();
+    await page.evaluate(() => {
+      const { put } = IDBObjectStore.prototype;
+      IDBObjectStore.prototype.put = function (version) {
+        if (!self.isRepaired) throw new DOMException("connection lost", "UnknownError");
+        return put.call(this, version);
+      };
+    });
+    await write(page);
+    await alert(page).getByText("not saved").waitFor();
+    await page.evaluate(() => {
+      self.isRepaired = true;
+      document.dispatchEvent(new Event("visibilitychange"));
+    });
+    await saved(page);
+    assert.equal(await reopen(page), SHOP);
+  },
+
   "designs of format 1 open, and are restored, renamed, duplicated and deleted": async (world) => {
     const page = await world.open();
     await page.evaluate(storeSample, SAMPLE);
