@@ -243,10 +243,18 @@ fn numbered_name(name: &str, replica: u32, hosting: &Hosting<'_>) -> String {
     }
 }
 
-/// `Database 2`, `Database coordinator 1` for an auxiliary, or `Database` if it is alone.
+/// `Database 2`, `Database coordinator 1` for an auxiliary, or `Database` if it is alone. The replicas of `Shard 1` are `Shard 1a`
+/// and `Shard 1b`.
 fn process_label(label: &str, replica: u32, hosting: &Hosting<'_>) -> String {
+    let is_numbered = label
+        .rsplit_once(' ')
+        .is_some_and(|(_, last)| last.parse::<u32>().is_ok());
     match replica.checked_sub(hosting.replicas) {
         _ if hosting.processes() == 1 => label.to_owned(),
+        None if is_numbered && hosting.replicas <= 26 => {
+            format!("{label}{}", char::from(b'a' + replica as u8))
+        }
+        None if is_numbered => format!("{label}.{}", replica + 1),
         None => format!("{label} {}", replica + 1),
         Some(index) => format!("{label} {} {}", hosting.auxiliaries.role, index + 1),
     }
