@@ -3,6 +3,7 @@
 //! In a phrase, `@` is the node or callee, `#` is the process if only one is involved, and `^` is the two ends of a route.
 //! `*` is like `#`, but never stands for a whole replicated node.
 
+pub mod protocols;
 pub mod requests;
 
 use netsplit_engine::plan::Shape;

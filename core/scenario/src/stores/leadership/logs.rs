@@ -230,6 +230,11 @@ pub struct VisibleLog {
 }
 
 impl Group {
+    /// The highest index that any replica has applied by an instant.
+    pub fn commit_index(&self, at: Instant) -> u32 {
+        self.committed.partition_point(|entry| entry.at <= at) as u32
+    }
+
     /// The visible part of each log at an instant.
     pub fn visible(&self, moment: &Moment<'_>) -> VisibleLogs {
         let (recording, at) = (moment.recording, moment.at);
