@@ -2,6 +2,7 @@
 
 mod clock;
 mod drawings;
+mod protocols;
 mod request;
 mod system;
 mod texts;

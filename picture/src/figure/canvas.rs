@@ -17,6 +17,8 @@ const NARROW: f64 = 480.0;
 pub(super) enum Paint {
     /// A light fill with an outline. Text can stand on it.
     Tint(Style),
+    /// The fill of a tint, without its outline.
+    Wash(Style),
     Solid(Style),
     Line(Style),
     Dashed(Style),
@@ -32,6 +34,7 @@ impl Paint {
         ];
         let (kind, style) = match self {
             Self::Tint(style) => ("f-tint", style),
+            Self::Wash(style) => ("f-tint f-solid", style),
             Self::Solid(style) => ("f-solid", style),
             Self::Line(style) => ("f-line", style),
             Self::Dashed(style) => ("f-line f-dashed", style),
@@ -63,6 +66,8 @@ pub(super) struct Canvas {
     pub taken: Vec<Rect>,
     /// The box of each line of text, which no token may cover.
     pub texts: Vec<Rect>,
+    /// The lines that must not cross a label.
+    pub segments: Vec<[Point; 2]>,
     /// The number of words so far.
     pub words: usize,
     layers: [Vec<Element>; 6],
@@ -81,6 +86,7 @@ impl Canvas {
             layer: Layer::Shapes,
             targets: Targets::default(),
             taken: Vec::new(),
+            segments: Vec::new(),
             words: 0,
             texts: Vec::new(),
             layers: Default::default(),
@@ -123,6 +129,16 @@ impl Canvas {
 
     pub(super) fn push(&mut self, element: Element) {
         self.layers[self.layer as usize].push(element);
+    }
+
+    /// The number of elements in the current layer.
+    pub(super) fn element_count(&self) -> usize {
+        self.layers[self.layer as usize].len()
+    }
+
+    /// Moves `count` elements of the current layer, from position `first`, to its front.
+    pub(super) fn raise(&mut self, first: usize, count: usize) {
+        self.layers[self.layer as usize][first..].rotate_left(count);
     }
 
     /// Adds a text above the shapes of the current layer.

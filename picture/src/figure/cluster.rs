@@ -1,78 +1,87 @@
-//! Draws the members of a cluster in a circle, beside or above their logs.
+//! Draws the servers and clients of a cluster on an ellipse, beside or above the logs.
+//!
+//! All wires lie inside the ellipse and all captions outside. A position depends only on the numbers of servers and clients.
 
 use netsplit_model::internal::drawing::{Card, Drawing, Label, Style, Token};
 
 use super::canvas::{Canvas, Layer, Paint, Path, on_circle};
 use super::symbols::{self, SIDES};
 use super::text::{self, Font};
-use super::{flow, rows};
+use super::{flow, logs};
 use crate::geometry::{Point, Rect};
 use crate::scene::Anchor;
 
+/// The width of a caption, and the distance from its disc, in ems.
+const CAPTION_WIDTH: f64 = 7.0;
+const HALO: f64 = 0.5;
+
+/// The place of a server or client.
+#[derive(Clone, Copy)]
+struct Disc {
+    center: Point,
+    radius: f64,
+}
+
+impl Disc {
+    fn rect(self) -> Rect {
+        Rect::around(self.center, 2.0 * self.radius, 2.0 * self.radius)
+    }
+
+    fn has_room_for_term(self, canvas: &Canvas, card: &Card) -> bool {
+        canvas.font(Style::Plain).width(&card.notes[0].text) < self.radius * 1.65
+    }
+}
+
 pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, area: Rect) {
-    let (em, count) = (canvas.em, drawing.cards.len() as f64);
-    let (circle, logs) = halves(canvas, area, count);
-    let radius = (circle.height * 0.55 / count.max(4.5)).clamp(em * 0.9, em * 2.5);
-    let centers = centers(
-        drawing.cards.len(),
-        Rect::around(
-            circle.center(),
-            circle.width - 2.0 * radius - em * 15.0,
-            circle.height - 2.6 * radius,
-        ),
-    );
-    canvas.taken.push(logs);
+    let (cards, em) = (&drawing.cards, canvas.em);
+    let servers = cards.iter().filter(|card| !card.rows.is_empty()).count();
+    let (ring, table) = halves(canvas, area, servers as f64);
+    let discs = discs(em, ring, servers, cards.len() - servers);
     let along = |wire: u32, share: f64| {
-        let [from, to] = [0, 1].map(|end| centers[drawing.wires[wire as usize].path[end] as usize]);
-        let rim = (radius * 1.25 / from.distance(to).max(1.0)).min(0.45);
-        from.towards(to, rim + share * (1.0 - 2.0 * rim))
+        let [from, to] = [0, 1].map(|end| discs[drawing.wires[wire as usize].path[end] as usize]);
+        let length = from.center.distance(to.center).max(1.0);
+        let [start, end] = [from, to].map(|disc| ((disc.radius + em * HALO) / length).min(0.45));
+        from.center
+            .towards(to.center, start + share * (1.0 - start - end))
     };
-    for (card, member_center) in drawing.cards.iter().zip(&centers) {
-        member(canvas, card, *member_center, radius);
-    }
-    for (card, member_center) in drawing.cards.iter().zip(&centers) {
-        caption(
-            canvas,
-            card,
-            Rect::around(*member_center, radius * 2.4, radius * 2.4),
-            member_center.x < circle.center().x - 1.0,
-        );
-    }
+    canvas.layer = Layer::Wires;
+    islands(canvas, drawing, &discs);
     wires(canvas, drawing, &along);
     canvas.layer = Layer::Shapes;
-    let next = drawing.cards.iter().zip(&centers).cycle().skip(1);
-    let borders = drawing
-        .cards
-        .iter()
-        .zip(&centers)
-        .zip(next)
-        .filter(|((card, _), (next, _))| card.side + next.side == 3);
-    let borders: Vec<_> = borders
-        .map(|((_, center), (_, next))| center.towards(*next, 0.5))
-        .collect();
-    if let [first, second] = borders[..] {
-        let beyond = em * 2.0 / first.distance(second).max(1.0);
-        let ends = [
-            first.towards(second, -beyond),
-            second.towards(first, -beyond),
-        ];
-        symbols::wall(canvas, &ends);
-        symbols::label_partition(canvas, &[ends[0], ends[1], first.towards(second, 0.5)]);
+    logs::table(canvas, &cards[..servers], &drawing.logs, table);
+    // The words of the table are always the same, so they do not count as clutter.
+    canvas.words = 0;
+    canvas.taken.push(table);
+    for ((card, disc), number) in cards.iter().zip(&discs).zip(1..) {
+        canvas.targets.process(
+            (&card.id, &card.name.text),
+            disc.rect().grown(5.0),
+            disc.radius + 5.0,
+        );
+        canvas.taken.push(disc.rect().grown(-disc.radius * 0.1));
+        if number <= servers {
+            server(canvas, card, *disc, number);
+        } else {
+            client(canvas, *disc);
+        }
     }
-    canvas.taken.retain(|rect| *rect != logs);
-    self::logs(canvas, &drawing.cards, logs);
+    for (card, disc) in cards.iter().zip(&discs) {
+        caption(canvas, card, *disc, ring);
+    }
+    wall(canvas, cards, &discs, servers, ring.center());
     let place = |token: &Token| {
         let [from, to] = token.way.map(flow::share);
         along(token.place, from + (to - from) * token.progress)
     };
-    symbols::tokens(canvas, &drawing.tokens, &place);
+    let boxes = symbols::tokens(canvas, &drawing.tokens, &place);
+    name_messages(canvas, &drawing.tokens, &boxes);
 }
 
-/// The areas of the circle and of the logs.
-fn halves(canvas: &Canvas, area: Rect, count: f64) -> (Rect, Rect) {
+/// The areas of the ellipse and of the logs.
+fn halves(canvas: &Canvas, area: Rect, servers: f64) -> (Rect, Rect) {
     let em = canvas.em;
     if canvas.is_narrow() {
-        let height = (count * em * 1.6).min(area.height * 0.36);
+        let height = ((servers * 1.6 + 3.9) * em).min(area.height * 0.46);
         (
             Rect {
                 height: area.height - height - 4.0,
@@ -85,74 +94,133 @@ fn halves(canvas: &Canvas, area: Rect, count: f64) -> (Rect, Rect) {
             },
         )
     } else {
-        let width = area.width * if area.width < 800.0 { 0.6 } else { 0.5 };
+        let width = area.width * 0.56;
         (
             Rect { width, ..area },
             Rect {
-                x: area.x + width + em,
-                width: area.width - width - em,
+                x: area.x + width + em * 0.5,
+                width: area.width - width - em * 0.5,
                 ..area
             },
         )
     }
 }
 
-/// The centre of each member, on an ellipse that fills the box.
-fn centers(count: usize, area: Rect) -> Vec<Point> {
-    let unit = |index: usize| on_circle(Point::default(), 1.0, index as f64 / count as f64);
-    // With an odd count, no member sits at the bottom of the ellipse.
-    let lowest = unit(count / 2).y.max(0.0);
-    let width = (area.width / 2.0).min(area.height * 0.75);
-    let member_center = |index| {
-        Point::new(
-            area.center().x + unit(index).x * width,
-            area.y + (unit(index).y + 1.0) / (1.0 + lowest) * area.height,
+/// The clients share the leftmost place, and the servers follow clockwise.
+fn discs(em: f64, ring: Rect, servers: usize, clients: usize) -> Vec<Disc> {
+    let (places, room) = (
+        servers as f64 + 1.0,
+        ring.width - 2.0 * em * (CAPTION_WIDTH + HALO),
+    );
+    let radius = (ring.height.min(room * 1.2) * 0.62 / places.max(5.0)).clamp(em * 0.8, em * 2.3);
+    let unit = |place: usize| on_circle(Point::default(), 1.0, 0.75 + place as f64 / places);
+    let highest = (1..=servers).map(|place| unit(place).y).fold(0.5, f64::max);
+    let down = ring.height / 2.0 - radius - em * (HALO + 0.2);
+    let across = (room / 2.0 - radius * 0.8)
+        .min(down * 1.7)
+        .max(radius * 3.0);
+    let center = |place| {
+        ring.center().shifted(
+            unit(place).x * across - radius * 0.2,
+            unit(place).y / highest * down,
         )
     };
-    (0..count).map(member_center).collect()
+    let mut discs: Vec<_> = (1..=servers)
+        .map(|place| Disc {
+            center: center(place),
+            radius,
+        })
+        .collect();
+    discs.extend((0..clients).map(|index| Disc {
+        center: center(0).shifted(
+            0.0,
+            (2.0 * index as f64 + 1.0 - clients as f64) * (radius * 0.6 + em * 0.8),
+        ),
+        radius: radius * 0.6,
+    }));
+    discs
+}
+
+/// Shades each group that a partition cuts off from the largest group.
+fn islands(canvas: &mut Canvas, drawing: &Drawing, discs: &[Disc]) {
+    let (mut bridges, em) = (Path::default(), canvas.em);
+    for wire in &drawing.wires {
+        let ends = [0, 1].map(|end| wire.path[end] as usize);
+        let [from, to] = ends.map(|card| drawing.cards[card].side);
+        if from > 1 && from == to && wire.label.style != Style::Idle {
+            bridges.lines(&ends.map(|card| discs[card].center));
+        }
+    }
+    canvas.stroke(Paint::Class("f-bridge"), bridges, em * 1.3);
+    for (card, disc) in drawing
+        .cards
+        .iter()
+        .zip(discs)
+        .filter(|(card, _)| card.side > 0)
+    {
+        let class = if card.side > 1 {
+            "f-island"
+        } else {
+            "p-ground"
+        };
+        canvas.circle(Paint::Class(class), disc.center, disc.radius + em * HALO);
+    }
+}
+
+/// Draws a partition as a line, if one line can separate its sides.
+fn wall(canvas: &mut Canvas, cards: &[Card], discs: &[Disc], servers: usize, center: Point) {
+    let clockwise = (0..servers).chain((servers..cards.len()).rev());
+    let neighbours = clockwise.clone().zip(clockwise.cycle().skip(1));
+    let borders = neighbours.filter(|&(card, next)| cards[card].side != cards[next].side);
+    let borders: Vec<_> = borders
+        .map(|(card, next)| discs[card].center.towards(discs[next].center, 0.5))
+        .collect();
+    if let [first, second] = borders[..] {
+        symbols::wall(
+            canvas,
+            &[
+                first,
+                first.towards(second, 0.5).towards(center, 0.5),
+                second,
+            ],
+        );
+        symbols::label_partition(canvas, &borders);
+    }
 }
 
 fn wires(canvas: &mut Canvas, drawing: &Drawing, along: &dyn Fn(u32, f64) -> Point) {
-    canvas.layer = Layer::Wires;
-    let [mut idle, mut cut, mut votes]: [Path; 3] = Default::default();
+    let [mut intact, mut cut, mut votes, mut calls]: [Path; 4] = Default::default();
     for (wire, index) in drawing.wires.iter().zip(0..) {
         let ends = [along(index, 0.0), along(index, 1.0)];
+        let is_named = |token: &Token| token.place == index && !token.label.text.is_empty();
         match wire.label.style {
+            Style::Idle if !drawing.tokens.iter().any(is_named) => continue,
+            Style::Idle | Style::Active => calls.lines(&ends),
             Style::Bad => cut.lines(&ends),
-            Style::Good => {
-                super::lanes::arrow(&mut votes, ends, canvas.em * 0.7);
-                canvas.beside(
-                    &wire.label,
-                    Rect::around(along(index, 0.5), 4.0, 4.0),
-                    &SIDES,
-                );
-            }
-            _ => idle.lines(&ends),
+            Style::Good => super::lanes::arrow(&mut votes, ends, canvas.em * 0.7),
+            _ => intact.lines(&ends),
         }
-        let [from, to] = [0, 1].map(|end| &drawing.cards[wire.path[end] as usize]);
-        let (from, to) = if from.id < to.id {
-            (from, to)
-        } else {
-            (to, from)
-        };
-        canvas.targets.connection(
-            (&from.id, &from.name.text),
-            (&to.id, &to.name.text),
-            Path::through(&ends).0,
-        );
+        canvas.keep_clear(ends);
+        let mut cards = [0, 1].map(|end| &drawing.cards[wire.path[end] as usize]);
+        if wire.label.style == Style::Good && wire.path[0] > wire.path[1] {
+            cards.reverse();
+        }
+        let [from, to] = cards.map(|card| (card.id.as_str(), card.name.text.as_str()));
+        canvas.targets.connection(from, to, Path::through(&ends).0);
     }
-    canvas.stroke(Paint::Class("f-wire"), idle, canvas.em * 0.22);
-    canvas.stroke(Paint::Class("f-cut"), cut, 1.5);
-    canvas.stroke(Paint::Line(Style::Good), votes, canvas.em * 0.2);
+    canvas.stroke(Paint::Class("f-wire"), intact, canvas.em * 0.16);
+    canvas.stroke(Paint::Class("f-cut"), cut, 1.0);
+    canvas.stroke(
+        Paint::Class("f-accent f-line f-calm"),
+        calls,
+        canvas.em * 0.12,
+    );
+    canvas.stroke(Paint::Line(Style::Good), votes, canvas.em * 0.16);
 }
 
-/// A disc with the member's number. A leader's is filled.
-fn member(canvas: &mut Canvas, card: &Card, center: Point, radius: f64) {
-    let rect = Rect::around(center, 2.0 * radius, 2.0 * radius);
-    canvas
-        .targets
-        .process((&card.id, &card.name.text), rect.grown(5.0), radius + 5.0);
-    canvas.taken.push(rect);
+/// A disc with the server's number and term. A leader's is filled.
+fn server(canvas: &mut Canvas, card: &Card, disc: Disc, number: usize) {
+    let Disc { mut center, radius } = disc;
     let (paint, class) = match card.tag.style {
         Style::Good => (Paint::Solid(Style::Good), "f-text-inverse"),
         Style::Bad if card.status.style == Style::Waiting => {
@@ -164,10 +232,21 @@ fn member(canvas: &mut Canvas, card: &Card, center: Point, radius: f64) {
     };
     canvas.circle(paint, center, radius);
     if let Some(left) = card.timer {
-        symbols::timer(canvas, center, radius + canvas.em * 0.25, left);
+        symbols::timer(canvas, center, radius + canvas.em * 0.22, left);
+    }
+    if disc.has_room_for_term(canvas, card) {
+        let below = (center.shifted(0.0, radius * 0.33), Anchor::Middle);
+        canvas.write(
+            canvas.font(Style::Plain),
+            class,
+            below,
+            2.0 * radius,
+            &card.notes[0].text,
+        );
+        center.y -= radius * 0.3;
     }
     let font = Font {
-        size: (radius * 0.75).round().max(canvas.em),
+        size: (radius * 0.72).round().max(canvas.em),
         is_bold: true,
     };
     canvas.write(
@@ -175,143 +254,96 @@ fn member(canvas: &mut Canvas, card: &Card, center: Point, radius: f64) {
         class,
         (center, Anchor::Middle),
         2.0 * radius,
-        number(card),
+        &number.to_string(),
     );
 }
 
-/// The number that ends a member's name.
-fn number(card: &Card) -> &str {
-    let name = &card.name.text;
-    match &name[name
-        .trim_end_matches(|letter: char| letter.is_ascii_digit())
-        .len()..]
-    {
-        "" => "1",
-        digits => digits,
-    }
+/// A rounded square with a head and shoulders.
+fn client(canvas: &mut Canvas, disc: Disc) {
+    let (Disc { center, radius }, mut person) = (disc, Path::default());
+    canvas.rect(
+        Paint::Tint(Style::Active),
+        disc.rect().grown(-radius * 0.06),
+        radius * 0.5,
+    );
+    canvas.circle(
+        Paint::Solid(Style::Active),
+        center.shifted(0.0, -radius * 0.28),
+        radius * 0.25,
+    );
+    person.arc(
+        center.shifted(0.0, radius * 0.56),
+        radius * 0.48,
+        -0.25,
+        0.25,
+    );
+    canvas.path(Paint::Solid(Style::Active), person);
 }
 
-/// The role of a member and its note, on the side that faces outwards.
-fn caption(canvas: &mut Canvas, card: &Card, disc: Rect, is_left: bool) {
-    let role = if card.tag.style == Style::Bad {
+/// The name of a client, or the role of a server and its note, on the side that faces outwards.
+fn caption(canvas: &mut Canvas, card: &Card, disc: Disc, ring: Rect) {
+    let (halo, line) = (
+        disc.rect().grown(canvas.em * (HALO + 0.15)),
+        canvas.em * 1.2,
+    );
+    let (x, width, anchor) = if disc.center.x < ring.center().x - disc.radius * 0.3 {
+        (ring.x - 3.0, halo.x - ring.x + 3.0, Anchor::End)
+    } else {
+        (
+            halo.right(),
+            ring.right() - halo.right() + 4.0,
+            Anchor::Start,
+        )
+    };
+    if card.rows.is_empty() {
+        return canvas.name(
+            &card.name,
+            (
+                Rect::new(x, disc.center.y - line, width, 2.0 * line),
+                anchor,
+            ),
+        );
+    }
+    let cut_off = Label {
+        style: Style::Bad,
+        text: "cut off".to_owned(),
+    };
+    let mut labels = vec![if card.tag.style == Style::Bad {
         &card.status
     } else {
         &card.tag
-    };
-    let labels: Vec<_> = [role]
-        .into_iter()
-        .chain(card.notes.first())
-        .filter(|label| !label.text.is_empty())
-        .collect();
-    let (line, width) = (canvas.em * 1.25, canvas.em * 11.0);
-    let x = if is_left {
-        (disc.x - width).max(2.0)
-    } else {
-        disc.right()
-    };
-    let width = if is_left {
-        disc.x - x
-    } else {
-        width.min(canvas.sheet.width - x - 2.0)
-    };
-    for (label, index) in labels.iter().zip(0..) {
-        let rect = Rect::new(
-            x,
-            disc.center().y + (f64::from(index) - labels.len() as f64 / 2.0) * line,
-            width,
-            line,
+    }];
+    let is_standing = matches!(card.tag.style, Style::Good | Style::Waiting);
+    labels.extend((is_standing && !disc.has_room_for_term(canvas, card)).then_some(&card.notes[0]));
+    let note = Some(&card.notes[1]).filter(|note| !note.text.is_empty());
+    labels.extend(note.or((card.side > 1).then_some(&cut_off)));
+    let top = disc.center.y - labels.len() as f64 * line / 2.0;
+    for (label, index) in labels.into_iter().zip(0..) {
+        let place = (
+            Rect::new(x, top + f64::from(index) * line, width, line),
+            anchor,
         );
-        let place = (rect, if is_left { Anchor::End } else { Anchor::Start });
-        if !canvas.label(label, place) {
-            let text = label.text.split(',').next().unwrap_or_default().to_owned();
-            canvas.label(
-                &Label {
-                    style: label.style,
-                    text,
-                },
-                place,
-            );
+        canvas.over_lines(None, &mut |canvas| canvas.label(label, place));
+    }
+}
+
+/// Writes each name beside one of the messages that have it.
+fn name_messages(canvas: &mut Canvas, tokens: &[Token], boxes: &[Rect]) {
+    canvas.layer = Layer::Labels;
+    canvas.taken.extend(boxes);
+    let mut named = vec![""];
+    for Token { label, .. } in tokens {
+        if !named.contains(&label.text.as_str()) {
+            named.push(&label.text);
+            let alike = tokens
+                .iter()
+                .zip(boxes)
+                .filter(|(token, _)| token.label == *label);
+            canvas.over_lines(None, &mut |canvas| {
+                alike
+                    .clone()
+                    .any(|(_, rect)| canvas.beside(label, *rect, &SIDES))
+            });
         }
-    }
-}
-
-fn logs(canvas: &mut Canvas, cards: &[Card], area: Rect) {
-    let em = canvas.em;
-    let shown = cards.len().min((area.height / (em * 1.2)) as usize);
-    let pitch = (area.height / shown as f64).min(em * 4.0);
-    let names = if area.width < em * 30.0 {
-        em * 3.4
-    } else {
-        em * 4.2
-    };
-    for (card, index) in cards[..shown].iter().zip(0..) {
-        let row = Rect::new(
-            area.x,
-            area.center().y + (f64::from(index) - shown as f64 / 2.0) * pitch,
-            area.width,
-            pitch,
-        );
-        let name = Label {
-            style: card.name.style,
-            text: format!("Log {}", number(card)),
-        };
-        canvas.name(
-            &name,
-            (
-                Rect {
-                    width: names + 2.0,
-                    ..row
-                },
-                Anchor::Start,
-            ),
-        );
-        let entries = Rect::new(
-            row.x + names + 3.0,
-            row.y + 1.0,
-            row.width - names - 3.0,
-            pitch - 2.0,
-        );
-        log(canvas, card, entries, pitch > em * 3.0);
-    }
-}
-
-/// The entries of one log, or a note in their place if none of them is in view.
-fn log(canvas: &mut Canvas, card: &Card, entries: Rect, has_room_for_note: bool) {
-    let em = canvas.em;
-    let (chips, note) = (
-        &card.rows[0].chips,
-        card.notes.last().filter(|note| !note.text.is_empty()),
-    );
-    if let Some(note) = note.filter(|_| chips.iter().all(|chip| chip.text.is_empty())) {
-        canvas.rect(
-            Paint::Dashed(note.style),
-            Rect::around(
-                entries.center(),
-                entries.width,
-                entries.height.min(em * 1.9),
-            ),
-            5.0,
-        );
-        canvas.label(note, (entries, Anchor::Middle));
-        return;
-    }
-    let strip = Rect::around(
-        entries.center(),
-        entries.width,
-        entries.height.min(em * 2.0),
-    );
-    rows::log(canvas, chips, strip);
-    if let Some(note) = note.filter(|_| has_room_for_note) {
-        canvas.label(
-            note,
-            (
-                Rect {
-                    y: strip.bottom(),
-                    height: em * 1.2,
-                    ..strip
-                },
-                Anchor::Start,
-            ),
-        );
     }
 }

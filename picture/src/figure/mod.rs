@@ -4,12 +4,14 @@
 
 mod canvas;
 mod card;
+mod clearance;
 mod cluster;
 mod columns;
 mod flow;
 mod gate;
 mod keys;
 mod lanes;
+mod logs;
 mod rows;
 mod symbols;
 mod targets;

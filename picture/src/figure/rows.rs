@@ -277,6 +277,7 @@ pub(super) fn draw(canvas: &mut Canvas, card: &Card, row: &Row, places: &RowLayo
             }
         }
         Content::Replicas => replicas(canvas, card, &row.chips, rect),
+        Content::Log if !row.terms.is_empty() => super::logs::in_card(canvas, row, rect),
         Content::Log => log(canvas, &row.chips, rect),
         Content::Value => {
             let width =
@@ -342,7 +343,7 @@ fn replicas(canvas: &mut Canvas, card: &Card, chips: &[Label], rect: Rect) {
 }
 
 /// The last entries that fit. In a high box they wrap.
-pub(super) fn log(canvas: &mut Canvas, chips: &[Label], rect: Rect) {
+fn log(canvas: &mut Canvas, chips: &[Label], rect: Rect) {
     let font = canvas.font(Style::Plain);
     let wanted = font.width("000") + canvas.em * 0.55;
     let columns = ((rect.width / wanted) as usize).max(1);

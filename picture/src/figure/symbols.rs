@@ -125,6 +125,7 @@ pub(super) fn reasons(canvas: &mut Canvas, tokens: &[Token], boxes: &[Rect]) {
 pub(super) fn wall(canvas: &mut Canvas, points: &[Point]) {
     let mut zigzag = Vec::new();
     for pair in points.windows(2) {
+        canvas.keep_clear([pair[0], pair[1]]);
         let length = pair[0].distance(pair[1]).max(1.0);
         let steps = (length / (canvas.em * 0.7)).ceil();
         let (dx, dy) = (

@@ -207,6 +207,7 @@ impl Canvas {
     pub(super) fn is_free(&self, rect: Rect, text: &str) -> bool {
         let is_inside = self.sheet.united(rect.grown(1.0)) == self.sheet;
         is_inside
+            && !self.is_crossed(rect)
             && self.words + words(text) <= MAX_WORDS
             && !self.taken.iter().any(|other| other.overlaps(&rect))
     }

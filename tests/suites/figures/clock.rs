@@ -79,41 +79,37 @@ fn no_failure_is_drawn_before_a_crash_or_after_the_restart() {
 
 #[test]
 fn the_raft_figure_matches_the_recorded_messages_and_logs() {
-    let (run, replay) = lab("raft-replication", &[]);
-    let (topology, mut total) = (&run.summary.topology, 0);
+    let (replay, mut total) = (lab("raft-replication", &[]).1, 0);
     for at in instants(1.0, 2.0).map(Instant::from_secs) {
         let figure = replay.figure("consensus", at).unwrap();
         let (Body::Consensus(state), drawing) = (&figure.body, drawing::of(&figure)) else {
             panic!("no cluster")
         };
-        let is_internal = |link: u32| {
-            topology.routes[topology.links[link as usize].route as usize].is_between_peers()
-        };
-        let real = replay
-            .frame(at)
-            .messages
-            .into_iter()
-            .filter(|flight| is_internal(flight.link));
+        let real = replay.frame(at).messages.into_iter();
         let progress: Vec<_> = drawing.tokens.iter().map(|token| token.progress).collect();
         assert_eq!(
             progress,
             real.map(|flight| flight.progress).collect::<Vec<_>>()
         );
         total += progress.len();
-        for card in &drawing.cards {
-            let member = state
-                .members
-                .iter()
-                .find(|member| member.id == card.id)
-                .unwrap();
-            let last = card.rows[0]
+        for (card, member) in drawing.cards.iter().zip(&state.members) {
+            let terms: Vec<u32> = card.rows[0]
                 .chips
                 .iter()
-                .rev()
-                .find_map(|chip| chip.text.parse().ok());
-            assert_eq!(
-                last,
-                Some(member.last_index.min(state.focus_index + 4)),
+                .filter_map(|chip| chip.text.parse().ok())
+                .collect();
+            let hidden = (drawing.logs.first - state.first_index) as usize;
+            let real: Vec<_> = member
+                .log
+                .iter()
+                .skip(hidden)
+                .take(10)
+                .map(|entry| entry.0)
+                .collect();
+            assert_eq!((&card.id, &terms), (&member.id, &real), "{at:?}");
+            assert!(
+                drawing.logs.first + terms.len() as u32
+                    > member.last_index.min(state.focus_index + 4),
                 "{at:?}"
             );
         }

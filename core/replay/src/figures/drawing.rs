@@ -11,7 +11,10 @@ use netsplit_base::panel::Tone;
 use netsplit_engine::vocabulary::Status;
 use serde::{Deserialize, Serialize};
 
+use super::axis::Axis;
+use super::consensus::outage;
 use super::cursor::Focus;
+use super::history::ProcessState;
 pub use super::message::{Delivery, Message};
 
 /// A semantic style, which selects a colour and a symbol.
@@ -74,12 +77,17 @@ pub struct Drawing {
     /// The card that the callout is about.
     pub subject: Option<u32>,
     pub cards: Vec<Card>,
-    /// True if the cards are the members of one cluster, which stand in a circle.
+    /// True if the cards are a cluster, which stands in a circle: first its servers, then its clients, which have no rows.
+    ///
+    /// A server has one row, its log, and three notes: its term, a note on its role and a note on its log.
     pub is_cluster: bool,
+    pub logs: LogTable,
     pub wires: Vec<Wire>,
     pub tokens: Vec<Token>,
     pub lanes: Vec<Lane>,
     pub arrows: Vec<Arrow>,
+    /// The write set and the read set of a quorum store.
+    pub quorums: Vec<LaneSet>,
     /// Time ranges that concern all lanes, such as a network partition.
     pub bands: Vec<Bar>,
     /// The succeeded and failed requests in equal parts of the time axis.
@@ -94,6 +102,27 @@ pub struct Drawing {
     pub focus: Option<Focus>,
     /// The messages to step through. By default those of the arrows, or else those near the cursor.
     pub messages: Vec<Message>,
+}
+
+/// The frame around the logs of a cluster.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+pub struct LogTable {
+    /// The log index of the first column.
+    pub first: u32,
+    /// The protocol's word for a term.
+    pub epoch: String,
+    /// A highlighted log index, with the number of its copies.
+    pub marked: Option<(u32, Label)>,
+}
+
+/// A named set of lanes.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub struct LaneSet {
+    pub name: Label,
+    /// The lanes that have joined the set by the cursor.
+    pub lanes: Vec<u32>,
+    /// True once the set has reached its size.
+    pub is_complete: bool,
 }
 
 /// A process, or all processes of a node.
@@ -129,6 +158,8 @@ pub struct Row {
     pub label: String,
     pub content: Content,
     pub chips: Vec<Label>,
+    /// The term of each chip of a replicated log, which selects its colour. A chip in [`Style::Waiting`] is not committed.
+    pub terms: Vec<u32>,
     /// The queued requests as run-length encoded `(count, style)` pairs, oldest first.
     pub queue: Vec<(u32, Style)>,
     /// The length of a full queue; 0 if the row has none.
@@ -248,6 +279,8 @@ pub struct Bar {
     pub from: f64,
     pub to: f64,
     pub label: Label,
+    /// The text for a bar that has no room for its label.
+    pub short: String,
 }
 
 /// A message from one lane to another.
@@ -274,6 +307,7 @@ impl Label {
             from,
             to,
             label: self,
+            short: String::new(),
         }
     }
 
@@ -295,6 +329,19 @@ impl Bar {
 }
 
 impl Lane {
+    /// Adds the outages of a process with this history.
+    pub(super) fn add_outages(&mut self, history: &[ProcessState], axis: &Axis) {
+        for (index, state) in history.iter().enumerate() {
+            let from = axis.x(state.since);
+            let to = history
+                .get(index + 1)
+                .map_or(1.0, |next| axis.x(next.since));
+            if outage(state.status).is_some() && from < to {
+                self.interrupt(state.status, from, to);
+            }
+        }
+    }
+
     /// Adds an outage, and removes the parts of other bars that it covers.
     pub(super) fn interrupt(&mut self, status: Status, from: f64, to: f64) {
         self.bars

@@ -3,6 +3,7 @@
 //! A figure is derived from the plan and the recording, so any scenario that has the mechanism gets it. Its id is
 //! `family:subject`, where the subject is a node or a call: `consensus:db`, `queue:users->app`.
 
+mod appends;
 mod axis;
 pub(crate) mod causes;
 pub mod consensus;
@@ -19,8 +20,10 @@ pub mod request;
 pub mod ring;
 mod system;
 mod timeline;
+mod traffic;
 pub mod transaction;
 mod transmissions;
+mod victims;
 
 use std::fmt;
 use std::sync::OnceLock;

@@ -52,13 +52,16 @@ pub(super) fn draw<'a>(
         symbols::label_partition(writer.canvas, &[plot.bar(band, whole.center().y).center()]);
     }
     writer.marks_and_bars(false);
+    let labels = writer.canvas.taken.len();
     if is_roomy && !tracks.is_empty() {
         let bars = plot.all(false).map(|(bar, y)| plot.bar(bar, y).grown(-2.0));
         writer.canvas.taken.extend(bars);
     }
+    let bars = labels..writer.canvas.taken.len();
     for (bar, ends) in tracks {
         writer.arrow(&bar.label, *ends);
     }
+    writer.canvas.taken.drain(bars);
     writer.strands();
 }
 
@@ -91,37 +94,59 @@ impl<'a> Writer<'a> {
         for (Bar { from, label, .. }, y) in plot.all(true).rev().filter(is_due) {
             let (center, size) = (Point::new(plot.x(*from), y), plot.radius * 2.0);
             let around = Rect::around(center, size, plot.thickness.max(size));
-            self.write(label, |writer| {
-                writer.canvas.beside(label, around, &writer.sides)
-            });
+            self.write(label, |writer| writer.beside(label, around));
         }
         for (bar, y) in plot.all(false).filter(is_due) {
             let (rect, label) = (plot.bar(bar, y), &bar.label);
-            let height = rect.height.max(self.canvas.em * 1.2);
-            let inner = Rect::around(rect.center(), rect.width - 4.0, height);
-            let clear = Rect::around(rect.center(), inner.width - plot.radius * 2.0, height);
-            let places = [
-                (inner, Anchor::Middle),
-                (clear, Anchor::Start),
-                (clear, Anchor::End),
-            ];
+            let short = Label {
+                style: label.style,
+                text: bar.short.clone(),
+            };
             self.write(label, |writer| {
-                places.iter().any(|at| writer.canvas.label(label, *at))
-                    || is_urgent
-                        && writer.times(label) == 0
-                        && writer.canvas.beside(label, rect, &writer.sides)
+                writer.inside(label, rect)
+                    || !short.text.is_empty() && writer.inside(&short, rect)
+                    || is_urgent && writer.times(label) == 0 && writer.beside(label, rect)
             });
         }
     }
 
-    fn arrow(&mut self, label: &'a Label, [from, to]: [Point; 2]) {
-        let places = [0.5, 0.25, 0.75, 0.12, 0.88]
-            .map(|share| Rect::around(from.towards(to, share), 0.0, 0.0));
-        let sides = [(0.0, 0.0), (1.0, 0.0), (-1.0, 0.0)];
-        self.write(label, |writer| {
+    fn beside(&mut self, label: &Label, around: Rect) -> bool {
+        self.canvas.over_lines(None, &mut |canvas| {
+            canvas.beside(label, around, &self.sides)
+        })
+    }
+
+    /// Writes a label in a bar, as near to its middle as arrows and marks allow.
+    fn inside(&mut self, label: &Label, bar: Rect) -> bool {
+        let inner = Rect::around(
+            bar.center(),
+            bar.width - 4.0,
+            bar.height.max(self.canvas.em * 1.2),
+        );
+        let slack = (inner.width - self.canvas.font(label.style).width(&label.text)).max(0.0);
+        let places = [0.0, -0.12, 0.12, -0.24, 0.24, -0.36, 0.36, -0.47, 0.47]
+            .map(|shift| (inner.shifted(shift * slack, 0.0), Anchor::Middle));
+        let clear = Rect::around(
+            inner.center(),
+            inner.width - self.plot.radius * 2.0,
+            inner.height,
+        );
+        self.canvas.over_lines(Some(label.style), &mut |canvas| {
             places
                 .iter()
-                .any(|at| writer.canvas.beside(label, *at, &sides))
+                .chain(&[(clear, Anchor::Start), (clear, Anchor::End)])
+                .any(|at| canvas.label(label, *at))
+        })
+    }
+
+    fn arrow(&mut self, label: &'a Label, [from, to]: [Point; 2]) {
+        let places = [0.5, 0.25, 0.75, 0.12, 0.88]
+            .map(|share| Rect::around(from.towards(to, share), 6.0, 0.0));
+        let sides = [(0.0, 0.0), (1.0, 0.0), (-1.0, 0.0)];
+        self.write(label, |writer| {
+            writer.canvas.over_lines(None, &mut |canvas| {
+                places.iter().any(|at| canvas.beside(label, *at, &sides))
+            })
         });
     }
 

@@ -2,6 +2,7 @@
 
 mod histogram;
 mod labels;
+mod quorums;
 
 use netsplit_model::internal::drawing::{Bar, Drawing, Lane, Style};
 
@@ -83,7 +84,7 @@ pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, area: Rect) {
     let whole = Rect::new(
         area.x + gutter,
         area.y,
-        area.width - gutter - em * 0.9,
+        area.width - gutter - em * 0.9 - quorums::width(canvas, &drawing.quorums),
         area.height - em * 1.5,
     );
     let top = if drawing.histogram.is_empty() {
@@ -113,6 +114,7 @@ pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, area: Rect) {
         .taken
         .push(Rect::new(0.0, whole.bottom() + 3.0, area.right(), em * 2.0));
     axis(canvas, drawing, &plot, whole);
+    quorums::draw(canvas, &drawing.quorums, &plot);
     bars(canvas, &plot);
     let tracks = arrows(canvas, drawing, &plot);
     histogram::draw(
@@ -327,6 +329,7 @@ fn arrows<'a>(
                 Path::through(&ends).0,
             );
         }
+        canvas.keep_clear(ends);
         tracks.push((&message.bar, ends));
     }
     tracks
@@ -379,10 +382,7 @@ fn playhead(
                 )
             });
         let (style, center) = key.map_or((Style::Plain, whole.center()), |(bar, y)| {
-            (
-                bar.label.style,
-                Point::new(plot.x(f64::midpoint(bar.from, bar.to)), y),
-            )
+            (bar.label.style, Point::new(plot.x(bar.from), y))
         });
         let phase = (now * 3.0).fract();
         let mut ring = Path::default();
@@ -391,14 +391,15 @@ fn playhead(
     }
     canvas.rect(
         Paint::Class("f-veil"),
-        Rect::new(x, whole.y - 2.0, canvas.sheet.width - x, whole.height + 2.0),
+        Rect::new(
+            x,
+            whole.y - 2.0,
+            canvas.sheet.width - x - quorums::width(canvas, &drawing.quorums) * 1.1,
+            whole.height + 2.0,
+        ),
         0.0,
     );
-    canvas.stroke(
-        Paint::Class("f-now"),
-        Path::through(&[whole.y, whole.bottom()].map(|y| Point::new(x, y))),
-        1.5,
-    );
+    cursor_line(canvas, x, whole);
     let is_now = |bar: &Bar| (bar.from..bar.to).contains(&now);
     for (bar, [from, to]) in tracks.iter().filter(|track| is_now(track.0)) {
         canvas.circle(
@@ -419,4 +420,22 @@ fn playhead(
         };
         canvas.circle(Paint::Solid(style), Point::new(x, y), plot.radius);
     }
+}
+
+/// A vertical line that leaves a gap at each label.
+fn cursor_line(canvas: &mut Canvas, x: f64, whole: Rect) {
+    let (mut path, mut y) = (Path::default(), whole.y);
+    while y < whole.bottom() {
+        let below = canvas
+            .taken
+            .iter()
+            .filter(|rect| rect.x < x && x < rect.right() && y < rect.bottom());
+        let next = below.min_by(|left, right| left.y.total_cmp(&right.y));
+        let end = next.map_or(whole.bottom(), |rect| rect.y.min(whole.bottom()));
+        if y < end {
+            path.lines(&[Point::new(x, y), Point::new(x, end)]);
+        }
+        y = next.map_or(end, Rect::bottom);
+    }
+    canvas.stroke(Paint::Class("f-now"), path, 1.5);
 }

@@ -3,15 +3,18 @@
 use std::ops::Range;
 
 use netsplit_base::panel::Tone;
-use netsplit_base::time::Instant;
+use netsplit_base::time::{Instant, Span};
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{BallotId, DecreeChange, Observed};
+use netsplit_machines::consensus::paxos::Parameters;
 
+use super::sequence::Sequence;
 use super::{Caption, Consensus, Event, Member, Timeline, elapsed, fraction};
-use crate::figures::axis::Axis;
 use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::drawing::{Drawing, Lane, Style};
 use crate::figures::episode::Episode;
+use crate::figures::history::{History, ProcessState};
+use crate::figures::traffic::Traffic;
 use crate::figures::{Body, Source};
 use netsplit_engine::plan::Plan;
 use netsplit_scenario::internal::Decrees;
@@ -19,36 +22,55 @@ use netsplit_scenario::internal::Decrees;
 /// The number of ballots on the timeline.
 const TIMELINE_BALLOTS: usize = 4;
 
-/// The number of ballots on one time axis of the drawing.
-const BALLOTS_PER_AXIS: usize = 6;
-
 #[derive(Debug)]
 pub(super) struct Ballots {
-    processes: Range<u32>,
-    acceptors: u32,
-    decrees: Decrees,
-    slots: Vec<Slot>,
+    pub processes: Range<u32>,
+    pub acceptors: u32,
+    /// The time after which a proposer gives up a ballot.
+    pub timeout: Span,
+    pub slots: Vec<Slot>,
+    /// By member: the start of each of its ballots.
+    pub starts: Vec<Vec<Instant>>,
+    pub traffic: Traffic,
+    /// The state history of each process.
+    pub process_states: Vec<Vec<ProcessState>>,
 }
 
 /// A log slot, in which one value is chosen.
 #[derive(Clone, Debug)]
-struct Slot {
-    started: Instant,
-    steps: Vec<Step>,
+pub(super) struct Slot {
+    pub started: Instant,
+    pub steps: Vec<Step>,
     /// The positions of the steps that start a ballot.
-    ballots: Vec<usize>,
+    pub ballots: Vec<usize>,
+    /// The acceptance that completed the first majority.
+    pub chosen: Option<Step>,
 }
 
 #[derive(Clone, Copy, Debug)]
-struct Step {
-    at: Instant,
-    member: u32,
-    ballot: BallotId,
-    change: DecreeChange,
+pub(super) struct Step {
+    pub at: Instant,
+    pub member: u32,
+    pub ballot: BallotId,
+    pub change: DecreeChange,
+}
+
+impl Slot {
+    /// The number of ballots that have started by an instant.
+    pub(super) fn ballots_by(&self, at: Instant) -> usize {
+        self.ballots
+            .partition_point(|start| self.steps[*start].at <= at)
+    }
 }
 
 impl Ballots {
-    pub(super) fn new(recording: &Recording, processes: Range<u32>, acceptors: u32) -> Self {
+    pub(super) fn new(
+        plan: &Plan,
+        recording: &Recording,
+        processes: Range<u32>,
+        settings: &Parameters,
+    ) -> Self {
+        let (acceptors, mut starts) = (settings.acceptors, vec![Vec::new(); processes.len()]);
         let mut decrees = Decrees::new(processes.start, acceptors);
         let mut slots: Vec<Slot> = Vec::new();
         for seen in &recording.observations {
@@ -64,11 +86,13 @@ impl Ballots {
                     started: seen.at,
                     steps: Vec::new(),
                     ballots: Vec::new(),
+                    chosen: None,
                 };
                 slots.resize(slots.len().max(decree as usize), empty);
                 let slot = &mut slots[decree as usize - 1];
                 if change == DecreeChange::Begun {
                     slot.ballots.push(slot.steps.len());
+                    starts[(seen.process - processes.start) as usize].push(seen.at);
                 }
                 slot.steps.push(Step {
                     at: seen.at,
@@ -76,12 +100,18 @@ impl Ballots {
                     ballot,
                     change,
                 });
+                if slot.chosen.is_none() && decrees.chosen_by(decree, seen.at).is_some() {
+                    slot.chosen = slot.steps.last().copied();
+                }
             }
         }
         Self {
+            traffic: Traffic::new(plan, recording, &processes),
+            process_states: History::of(plan, recording).process_states,
+            timeout: settings.timeout,
             processes,
             acceptors,
-            decrees,
+            starts,
             slots,
         }
     }
@@ -96,10 +126,14 @@ impl Ballots {
     }
 
     /// The round, and the number of the proposer that breaks ties: `7.2`.
-    fn ballot(&self, ballot: BallotId) -> String {
+    pub(super) fn ballot(&self, ballot: BallotId) -> String {
+        format!("{}.{}", ballot.round(), self.proposer(ballot) + 1)
+    }
+
+    /// The position of a ballot's proposer among the proposers.
+    pub(super) fn proposer(&self, ballot: BallotId) -> u32 {
         let member = ballot.proposer();
-        let proposer = member.checked_sub(self.acceptors).unwrap_or(member);
-        format!("{}.{}", ballot.round(), proposer + 1)
+        member.checked_sub(self.acceptors).unwrap_or(member)
     }
 
     fn show(&self, figure: &mut Consensus, steps: &[Step], chosen: Option<BallotId>) {
@@ -168,9 +202,12 @@ impl Source for Ballots {
         let number = self.slots.partition_point(|slot| slot.started <= at);
         if let Some(slot) = self.slots[..number].last() {
             let end = slot.steps.partition_point(|step| step.at <= at);
-            let count = slot.ballots.partition_point(|step| *step < end);
+            let count = slot.ballots_by(at);
             let start = slot.ballots[count.saturating_sub(TIMELINE_BALLOTS)..count].first();
-            let chosen = self.decrees.chosen_by(number as u32, at);
+            let chosen = slot
+                .chosen
+                .filter(|step| step.at <= at)
+                .map(|step| step.ballot);
             let steps = &slot.steps[start.map_or(0, |start| *start)..end];
             self.show(&mut figure, steps, chosen);
             figure.caption = match chosen {
@@ -196,14 +233,15 @@ impl Source for Ballots {
         figure.finish(moment, &self.processes)
     }
 
-    fn episode(&self, _: (&Plan, &Recording), focus: Focus) -> Option<Episode> {
-        axis(&self.excerpt(self.next_ballot(focus.at))?.1).episode(focus)
+    fn episode(&self, (_, recording): (&Plan, &Recording), focus: Focus) -> Option<Episode> {
+        let sequence = Sequence::of(self, recording, focus)?;
+        Some(Episode {
+            clutter: (!sequence.is_contested()).into(),
+            ..sequence.axis.episode(focus)?
+        })
     }
 
     fn draw(&self, moment: &Cursor<'_>, _: &Body) -> Drawing {
-        let at = moment
-            .focus
-            .map_or(moment.example_time(), |focus| self.next_ballot(focus.at));
         let mut drawing = Drawing {
             callout: Style::Plain.says("No proposal yet"),
             ..Drawing::default()
@@ -223,137 +261,12 @@ impl Source for Ballots {
                 &name,
             ));
         }
-        if let Some((number, steps)) = self.excerpt(at) {
-            let (slot, axis) = (&self.slots[number - 1], axis(&steps));
-            let until = steps.last().map_or(at, |step| step.at);
-            let now = moment.at.min(until);
-            let count = slot
-                .ballots
-                .partition_point(|step| slot.steps[*step].at <= now);
-            self.add_ballots(
-                &mut drawing,
-                (&steps, &axis),
-                self.decrees.chosen_by(number as u32, until),
-            );
-            drawing.callout = match self.decrees.chosen_by(number as u32, now) {
-                Some(_) => Style::Good.says(format!(
-                    "A value is chosen after {}",
-                    netsplit_base::params::counted(count, "ballot")
-                )),
-                None if count > TIMELINE_BALLOTS => {
-                    Style::Bad.says(format!("Livelock: {count} ballots, no value chosen"))
-                }
-                None => Style::Waiting.says("No value is chosen yet"),
-            };
-            axis.place(moment, &mut drawing);
+        let focused = moment
+            .focus
+            .and_then(|focus| Sequence::of(self, moment.recording, focus));
+        if let Some(sequence) = focused.or_else(|| Sequence::at(self, moment.example_time())) {
+            sequence.draw(moment, &mut drawing);
         }
         drawing
-    }
-}
-
-fn axis(steps: &[&Step]) -> Axis {
-    Axis::new(steps.iter().map(|step| step.at).collect(), (0.01, 0.08))
-}
-
-impl Ballots {
-    /// The start of the first ballot from an instant on, or that instant if none follows.
-    fn next_ballot(&self, from: Instant) -> Instant {
-        let current = self
-            .slots
-            .partition_point(|slot| slot.started <= from)
-            .saturating_sub(1);
-        let mut starts = self.slots[current..]
-            .iter()
-            .flat_map(|slot| slot.ballots.iter().map(|step| slot.steps[*step].at));
-        starts.find(|at| from <= *at).unwrap_or(from)
-    }
-
-    /// The number of the newest log slot at an instant, and the votes of its ballots around that instant.
-    fn excerpt(&self, at: Instant) -> Option<(usize, Vec<&Step>)> {
-        let number = self.slots.partition_point(|slot| slot.started <= at);
-        let slot = self.slots[..number].last()?;
-        let count = slot
-            .ballots
-            .partition_point(|step| slot.steps[*step].at <= at);
-        let first = count.saturating_sub(1) / BALLOTS_PER_AXIS * BALLOTS_PER_AXIS;
-        let end = slot
-            .ballots
-            .get(first + BALLOTS_PER_AXIS)
-            .copied()
-            .unwrap_or(slot.steps.len());
-        let steps = slot.steps[*slot.ballots.get(first)?..end].iter();
-        Some((
-            number,
-            steps
-                .filter(|step| !matches!(step.change, DecreeChange::Learned(_)))
-                .collect(),
-        ))
-    }
-
-    fn add_ballots(
-        &self,
-        drawing: &mut Drawing,
-        (steps, axis): (&[&Step], &Axis),
-        chosen: Option<BallotId>,
-    ) {
-        for (position, step) in steps.iter().enumerate() {
-            let (from, later, name) = (
-                axis.x(step.at),
-                &steps[position + 1..],
-                self.ballot(step.ballot),
-            );
-            let next = later
-                .iter()
-                .find(|other| other.member == step.member)
-                .map_or(1.0, |next| axis.x(next.at));
-            let bars = &mut drawing.lanes[step.member as usize].bars;
-            if step.change != DecreeChange::Begun {
-                let style = if step.change == DecreeChange::Promised {
-                    Style::Plain
-                } else {
-                    Style::Good
-                };
-                let verb = if style == Style::Good {
-                    "accepted"
-                } else {
-                    "promised"
-                };
-                bars.push(style.says(format!("{verb} {name}")).during(from, next));
-                if let Some(start) = steps.iter().find(|earlier| {
-                    earlier.change == DecreeChange::Begun && earlier.ballot == step.ballot
-                }) && step.change == DecreeChange::Promised
-                {
-                    let bar = Style::Network.says("").during(axis.x(start.at), from);
-                    drawing.arrows.push(bar.between(start.member, step.member));
-                }
-                continue;
-            }
-            // A ballot is preempted once no majority is left that could accept it.
-            let mut higher = 0_u32;
-            let preempted = steps.iter().find(|other| {
-                higher |=
-                    u32::from(other.change == DecreeChange::Promised && other.ballot > step.ballot)
-                        << other.member;
-                higher.count_ones() * 2 >= self.acceptors
-            });
-            let accepted = later.iter().rfind(|other| other.ballot == step.ballot);
-            let (end, mark) = match (accepted, preempted) {
-                (Some(last), _) if chosen == Some(step.ballot) => {
-                    (axis.x(last.at), Some(Style::Good.says("chosen")))
-                }
-                (_, Some(by)) => (
-                    axis.x(by.at).clamp(from, next),
-                    Some(Style::Bad.says("preempted")),
-                ),
-                _ => (next, None),
-            };
-            bars.push(
-                Style::Active
-                    .says(format!("ballot {name}"))
-                    .during(from, end.max(from + 1e-3)),
-            );
-            bars.extend(mark.map(|mark| mark.at(end)));
-        }
-        drawing.ticks = axis.ticks();
     }
 }

@@ -1,138 +1,332 @@
-//! Draws a cluster that elects a leader: its members in a circle, their votes and their logs.
+//! Draws a cluster that elects a leader: its servers, their votes and their logs.
 
 use netsplit_base::panel::Tone;
-use netsplit_engine::observer::Moment;
+use netsplit_engine::vocabulary::{MessageKind, ReplicaRole};
+use netsplit_scenario::internal::cause::{Delay, Mechanism};
 
-use super::{Consensus, Member};
-use crate::figures::drawing::{Card, Content, Drawing, Label, Row, Stop, Style, Token, Wire};
-use crate::figures::system::{cards, graph};
+use super::elections::Election;
+use super::leaders::{RECENT, View};
+use super::{Consensus, network};
+use crate::figures::appends::{Append, WritePath};
+use crate::figures::cursor::Cursor;
+use crate::figures::drawing::{Card, Content, Drawing, Label, LogTable, Row, Style};
+use crate::figures::system::cards;
+use crate::figures::victims::explained;
 
-/// The number of log entries shown, and the maximum number of them after the focused entry.
-const SHOWN_ENTRIES: u32 = 12;
+/// The number of log indexes shown, and the maximum number of them after the index in focus.
+const COLUMNS: u32 = 10;
 const AFTER_FOCUS: u32 = 4;
 
-/// A larger cluster has too many wires to draw.
-const MAX_MESH: usize = 9;
+/// The logs scroll by this many indexes at a time, so that a new entry fills an empty cell.
+const SCROLL: u32 = 4;
 
-/// `order` lists the members as they stand in the circle. `votes` has the candidate of each member during an election.
-pub(super) fn draw(
-    moment: &Moment<'_>,
-    state: &Consensus,
-    (first, order): (u32, &[u32]),
-    votes: &[Option<u32>],
-) -> Drawing {
+struct Cluster<'a> {
+    view: &'a View<'a>,
+    cursor: &'a Cursor<'a>,
+    state: &'a Consensus,
+    /// The election in progress.
+    election: Option<&'a Election>,
+    /// The working leader of the highest term.
+    leader: Option<u32>,
+    /// The highest index that any replica has committed so far.
+    committed: u32,
+}
+
+pub(super) fn draw(view: &View<'_>, cursor: &Cursor<'_>, state: &Consensus) -> Drawing {
+    let (store, at, leaders) = (view.store, cursor.at, view.with_role(ReplicaRole::Leader));
+    let leaders = view.all().filter(|replica| leaders >> replica & 1 == 1);
+    let cluster = Cluster {
+        view,
+        cursor,
+        state,
+        election: store
+            .elections
+            .last(at)
+            .filter(|_| view.with_role(ReplicaRole::Candidate) != 0),
+        leader: leaders.max_by_key(|leader| store.elections.state(*leader, at).term),
+        committed: store.logs.commit_index(at),
+    };
+    let path = cursor
+        .witness()
+        .and_then(|request| store.appends.path(cursor.recording, request, at));
+    let current = path.as_ref().filter(|path| cluster.is_in_progress(path));
+    let table = cluster.table(current);
     let mut drawing = Drawing {
-        callout: Style::from(state.caption.tone).says(&state.caption.headline),
+        callout: cluster.callout(current),
+        cards: view
+            .all()
+            .map(|replica| cluster.server(replica, table.first))
+            .collect(),
         is_cluster: true,
+        logs: table,
         ..Drawing::default()
     };
-    let sides = graph::sides(moment.plan, moment.conditions);
-    for &replica in order {
-        let (member, process) = (&state.members[replica as usize], first + replica);
-        let status = cards::status(moment, process).0;
-        let role = format!("{}, {}", member.role, member.term);
-        drawing.cards.push(Card {
-            id: member.id.clone(),
-            name: status.style.says(&member.name),
-            side: sides[process as usize],
-            tag: Style::from(member.tone).says(if member.tone == Tone::Plain {
-                &member.role
-            } else {
-                &role
-            }),
-            // A follower's timer is reset many times a second while it hears its leader.
-            timer: member
-                .timer
-                .filter(|_| state.members.iter().all(|peer| peer.tone != Tone::Good)),
-            rows: vec![log(state, member)],
-            status,
-            is_down: cards::is_down(moment, process),
-            ..Card::default()
-        });
+    let votes: Vec<_> = view.all().map(|voter| cluster.choice(voter)).collect();
+    network::add(&mut drawing, cursor, &store.processes, &votes, current);
+    if let Some(path) = current {
+        (drawing.focus, drawing.messages) = (cursor.focus, path.messages(cursor.plan));
     }
-    for (low, high) in
-        (0..order.len() as u32).flat_map(|high| (0..high).map(move |low| (low, high)))
-    {
-        let (from, to) = if votes[high as usize] == Some(low) {
-            (high, low)
-        } else {
-            (low, high)
-        };
-        let label = match votes[from as usize] {
-            _ if state.partitioned.contains(&(low, high)) => Style::Bad.says(""),
-            Some(choice) if choice == to => Style::Good.says("vote"),
-            _ if order.len() > MAX_MESH => continue,
-            _ => Label::default(),
-        };
-        let path = vec![circle_index(order, from), circle_index(order, to)];
-        drawing.wires.push(Wire {
-            path,
-            label,
-            ..Wire::default()
-        });
-    }
-    add_messages(&mut drawing, state, order);
     drawing
 }
 
-/// Adds the messages in flight to the wires.
-fn add_messages(drawing: &mut Drawing, state: &Consensus, order: &[u32]) {
-    for (message, serial) in state.messages.iter().zip(0..) {
-        let path = [
-            circle_index(order, message.from),
-            circle_index(order, message.to),
-        ];
-        let joins = |wire: &Wire| path.iter().all(|end| wire.path.contains(end));
-        let Some(wire) = drawing.wires.iter().position(joins) else {
-            continue;
-        };
-        let style = match message.tone {
-            Tone::Plain | Tone::Busy => Style::Network,
-            tone => tone.into(),
-        };
-        drawing.tokens.push(Token {
-            serial,
-            is_on_wire: true,
-            place: wire as u32,
-            way: if drawing.wires[wire].path == path {
-                [Stop::Exit, Stop::Entrance]
-            } else {
-                [Stop::Entrance, Stop::Exit]
-            },
-            progress: message.progress,
-            label: style.says(""),
-            ..Token::default()
-        });
+impl Cluster<'_> {
+    fn process(&self, replica: u32) -> u32 {
+        self.view.store.processes.start + replica
     }
-}
 
-/// The position of a replica in the circle.
-fn circle_index(order: &[u32], replica: u32) -> u32 {
-    order
-        .iter()
-        .take_while(|member| **member != replica)
-        .count() as u32
-}
+    /// True from just before a write's request until just after it.
+    fn is_in_progress(&self, path: &WritePath) -> bool {
+        let (request, at) = (
+            &self.cursor.recording.operations[path.request as usize],
+            self.cursor.at,
+        );
+        let margin = self.view.store.max_timeout.scaled(0.25);
+        request.arrived <= at + margin && at.since(request.completed) <= margin
+    }
 
-/// The entries around the first conflict or the commit index, each with its index.
-fn log(state: &Consensus, member: &Member) -> Row {
-    let longest = state
-        .members
-        .iter()
-        .map(|peer| peer.log.len())
-        .max()
-        .unwrap_or(0) as u32;
-    let end = (state.first_index + longest).min(state.focus_index + 1 + AFTER_FOCUS);
-    let chip = |index: u32| match member.log.get((index - state.first_index) as usize) {
-        Some((_, Tone::Plain)) => Style::Idle.says(index.to_string()),
-        Some((_, tone)) => Style::from(*tone).says(index.to_string()),
-        None => Label::default(),
-    };
-    Row {
-        content: Content::Log,
-        chips: (end.saturating_sub(SHOWN_ENTRIES).max(state.first_index)..end)
-            .map(chip)
-            .collect(),
-        ..Row::default()
+    /// The candidate that has a replica's vote, while it still stands.
+    fn choice(&self, voter: u32) -> Option<u32> {
+        let candidates = self.view.with_role(ReplicaRole::Candidate);
+        self.election?
+            .choice(voter, self.cursor.at)
+            .filter(|choice| candidates >> choice & 1 == 1)
+    }
+
+    /// The votes that have reached a candidate, and its own.
+    fn votes(&self, election: &Election, candidate: u32) -> u32 {
+        let (traffic, kinds) = (
+            &self.view.store.appends.traffic,
+            [MessageKind::Granted, MessageKind::Promise],
+        );
+        let granted = election
+            .ballots
+            .iter()
+            .filter(|ballot| ballot.candidate == candidate && ballot.granted);
+        let arrived = granted.filter(|ballot| {
+            let ends = [ballot.voter, candidate].map(|replica| self.process(replica));
+            traffic
+                .last_arrived(ends, &kinds, (ballot.at, self.cursor.at))
+                .is_some()
+        });
+        arrived
+            .fold(1_u32 << candidate, |voters, ballot| {
+                voters | 1 << ballot.voter
+            })
+            .count_ones()
+    }
+
+    fn entry(&self, replica: u32, index: u32) -> Option<Append> {
+        let latest = self
+            .view
+            .store
+            .appends
+            .latest(self.process(replica), index, self.cursor.at);
+        latest.filter(|_| index <= self.state.members[replica as usize].last_index)
+    }
+
+    /// The replicas whose logs hold an entry.
+    fn holders(&self, entry: Append) -> u16 {
+        self.view.mask_of(|replica| {
+            self.entry(replica, entry.index)
+                .is_some_and(|held| held.term == entry.term)
+        })
+    }
+
+    /// The leader's first entry that is not committed.
+    fn pending(&self) -> Option<Append> {
+        self.entry(self.leader?, self.committed + 1)
+    }
+
+    /// The entries that replicas have just overwritten, the latest first.
+    fn overwritten(&self) -> impl Iterator<Item = &Append> {
+        let (all, at) = (&self.view.store.appends.overwritten, self.cursor.at);
+        let past = all[..all.partition_point(|entry| entry.at <= at)].iter();
+        past.rev().take_while(move |entry| at - entry.at < RECENT)
+    }
+
+    fn table(&self, path: Option<&WritePath>) -> LogTable {
+        let state = self.state;
+        let longest = state
+            .members
+            .iter()
+            .map(|member| member.log.len() as u32)
+            .max()
+            .unwrap_or(0);
+        let end = (state.first_index + longest).min(state.focus_index + 1 + AFTER_FOCUS);
+        let followed = path
+            .map(|path| path.entry)
+            .filter(|entry| entry.at <= self.cursor.at);
+        let marked = followed.or(self
+            .pending()
+            .filter(|_| !self.cursor.is_playing && path.is_none()));
+        LogTable {
+            first: end
+                .saturating_sub(COLUMNS)
+                .next_multiple_of(SCROLL)
+                .max(state.first_index),
+            epoch: self.view.epoch().to_owned(),
+            marked: marked.map(|entry| {
+                let is_committed = path.is_some_and(|path| path.committed <= self.cursor.at);
+                let style = if is_committed {
+                    Style::Good
+                } else {
+                    Style::Active
+                };
+                let copies = format!(
+                    "on {} of {}",
+                    self.holders(entry).count_ones(),
+                    state.members.len()
+                );
+                (entry.index, style.says(copies))
+            }),
+        }
+    }
+
+    fn server(&self, replica: u32, first_index: u32) -> Card {
+        let (member, process) = (&self.state.members[replica as usize], self.process(replica));
+        let status = cards::status(self.cursor, process).0;
+        let hears_leader =
+            self.view.reachable[replica as usize] & self.view.with_role(ReplicaRole::Leader) != 0;
+        Card {
+            id: member.id.clone(),
+            name: status.style.says(&member.name),
+            tag: Style::from(member.tone).says(&member.role),
+            // Heartbeats reset a follower's timer many times a second.
+            timer: member.timer.filter(|_| !hears_leader),
+            rows: vec![self.log(replica, first_index)],
+            notes: vec![
+                Style::Plain.says(&member.term),
+                self.role_note(replica),
+                self.log_note(replica),
+            ],
+            status,
+            is_down: cards::is_down(self.cursor, process),
+            ..Card::default()
+        }
+    }
+
+    fn role_note(&self, replica: u32) -> Label {
+        let (view, members) = (self.view, &self.state.members);
+        match (members[replica as usize].tone, self.election) {
+            (Tone::Good, _) => match view.check_can_commit(replica, members) {
+                Ok(()) => Style::Good.says("can commit"),
+                Err(None) => Style::Bad.says(format!("no {}", view.quorum_word())),
+                Err(Some(_)) => Style::Bad.says("cannot commit"),
+            },
+            (Tone::Busy, Some(election)) if self.choice(replica) == Some(replica) => {
+                let needed = view.quorums(replica).0;
+                Style::Waiting.says(format!(
+                    "{} of {needed} votes",
+                    self.votes(election, replica).min(needed)
+                ))
+            }
+            (Tone::Plain, _) => self.choice(replica).map_or_else(Label::default, |choice| {
+                Style::Good.says(format!("votes for {}", choice + 1))
+            }),
+            _ => Label::default(),
+        }
+    }
+
+    fn log_note(&self, replica: u32) -> Label {
+        let lag = self
+            .committed
+            .saturating_sub(self.state.members[replica as usize].last_index);
+        match self
+            .overwritten()
+            .find(|entry| entry.process == self.process(replica))
+        {
+            Some(entry) => Style::Bad.says(format!(
+                "lost entry {} of {} {}",
+                entry.index,
+                self.view.epoch(),
+                entry.term
+            )),
+            None if lag >= COLUMNS - SCROLL => Style::Waiting.says(format!("{lag} entries behind")),
+            None => Label::default(),
+        }
+    }
+
+    fn log(&self, replica: u32, first_index: u32) -> Row {
+        let mut row = Row {
+            content: Content::Log,
+            ..Row::default()
+        };
+        for index in first_index..first_index + COLUMNS {
+            let entry = self.state.members[replica as usize]
+                .log
+                .get((index - self.state.first_index) as usize);
+            row.terms.push(entry.map_or(0, |(term, _)| *term));
+            row.chips
+                .push(entry.map_or_else(Label::default, |&(term, tone)| {
+                    let style = match tone {
+                        // A replica that is down has no commit index.
+                        Tone::Plain if index <= self.committed => Style::Good,
+                        Tone::Plain => Style::Waiting,
+                        tone => tone.into(),
+                    };
+                    style.says(term.to_string())
+                }));
+        }
+        row
+    }
+
+    fn callout(&self, path: Option<&WritePath>) -> Label {
+        let (view, caption) = (self.view, &self.state.caption);
+        let headline = Style::from(caption.tone).says(&caption.headline);
+        let Some(leader) = self
+            .leader
+            .filter(|_| view.with_role(ReplicaRole::Leader).is_power_of_two())
+        else {
+            return headline;
+        };
+        if let Err(follower) = view.check_can_commit(leader, &self.state.members) {
+            let cause = follower
+                .map(|follower| Mechanism::Spent(Delay::FollowerLag).at(self.process(follower)));
+            return match view.vacancy().filter(|_| cause.is_none()) {
+                Some((tone, headline)) => Style::from(tone).says(headline),
+                None => Style::Bad.says(explained(self.cursor.plan, "No write commits", cause)),
+            };
+        }
+        let term = view.store.elections.state(leader, self.cursor.at).term;
+        let inherited = self.pending().filter(|entry| {
+            view.store.quorums.is_none()
+                && entry.term < term
+                && view.commits(leader, self.holders(*entry))
+        });
+        if let Some(path) = path.filter(|path| path.entry.term == term) {
+            self.narrate(leader, path)
+        } else if let Some(entry) = self.overwritten().next() {
+            Style::Bad.says(format!(
+                "Entry {} of {} {} is overwritten",
+                entry.index,
+                view.epoch(),
+                entry.term
+            ))
+        } else if let Some(entry) = inherited {
+            Style::Waiting.says(format!(
+                "Entry {} is on a majority, but its term is too old to commit",
+                entry.index
+            ))
+        } else {
+            headline
+        }
+    }
+
+    /// The stage that a write has reached.
+    fn narrate(&self, leader: u32, path: &WritePath) -> Label {
+        let (at, request, index) = (self.cursor.at, path.request, path.entry.index);
+        let (holders, quorum) = (self.holders(path.entry), self.view.quorum_word());
+        if path.committed <= at {
+            return Style::Good.says(format!(
+                "A {quorum} has acknowledged: write #{request} is committed"
+            ));
+        }
+        Style::Active.says(if at < path.entry.at {
+            format!("The client sends write #{request}")
+        } else if self.view.commits(leader, holders) {
+            format!("A {quorum} has entry {index}; the leader awaits their acks")
+        } else {
+            format!("The leader appends write #{request} as entry {index} and replicates it")
+        })
     }
 }

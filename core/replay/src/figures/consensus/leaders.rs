@@ -5,7 +5,7 @@ use std::ops::Range;
 use netsplit_base::panel::Tone;
 use netsplit_base::params::counted;
 use netsplit_base::time::{Instant, Span};
-use netsplit_engine::observer::Moment;
+use netsplit_engine::observer::{Facts, Moment};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{GroupMembers, Observed, ReplicaRole};
@@ -13,31 +13,30 @@ use netsplit_machines::consensus::{multi_paxos, raft};
 
 use super::elections::{Election, Elections};
 use super::{Caption, Consensus, Event, Member, Timeline, elapsed, ends, fraction, joined, outage};
+use crate::figures::appends::Appends;
 use crate::figures::cursor::{Cursor, Focus};
-use crate::figures::drawing::{Drawing, Style};
+use crate::figures::drawing::Drawing;
 use crate::figures::episode::Episode;
-use crate::figures::system::graph;
 use crate::figures::{Body, Source};
 use netsplit_scenario::internal::ReplicaGroup;
+use netsplit_scenario::internal::cause::{Vacancy, VacantPeriod, vacancies, words};
 
-/// An election or an installed snapshot stays the main subject for this long.
-const RECENT: Span = Span::from_millis(300);
-
-/// A follower that lacks more entries than this is catching up.
-const MAX_LAG: u32 = 30;
+/// An election, an overwritten entry or an installed snapshot stays the main subject for this long.
+pub(super) const RECENT: Span = Span::from_millis(300);
 
 #[derive(Debug)]
 pub(super) struct Leaders {
-    processes: Range<u32>,
+    pub processes: Range<u32>,
     /// The election and commit quorums of Multi-Paxos; `None` for Raft.
-    quorums: Option<(u32, u32)>,
-    max_timeout: Span,
+    pub quorums: Option<(u32, u32)>,
+    pub max_timeout: Span,
     /// False if the trace is sampled, so that votes and timers are unknown.
     is_traced: bool,
-    elections: Elections,
-    logs: ReplicaGroup,
-    /// The replicas, with each side of the first network partition together.
-    order: Vec<u32>,
+    pub elections: Elections,
+    pub logs: ReplicaGroup,
+    pub appends: Appends,
+    /// The periods without a working leader. Their causes are unknown in an unfinished run.
+    vacancies: Vec<VacantPeriod>,
     /// Installed snapshots, in order of time.
     snapshots: Vec<InstalledSnapshot>,
 }
@@ -51,12 +50,12 @@ struct InstalledSnapshot {
 }
 
 /// The store at an instant. Sets of replicas are bit masks.
-struct View<'a> {
-    store: &'a Leaders,
+pub(super) struct View<'a> {
+    pub store: &'a Leaders,
     plan: &'a Plan,
     at: Instant,
     /// By replica: the running replicas that it can exchange messages with, itself included.
-    reachable: Vec<u16>,
+    pub reachable: Vec<u16>,
 }
 
 impl Leaders {
@@ -80,15 +79,16 @@ impl Leaders {
                 }
                 _ => None,
             });
-        let mut order: Vec<_> = (0..processes.len() as u32).collect();
-        if let Some(conditions) = graph::first_partition(plan, recording) {
-            let sides = graph::sides(plan, &conditions);
-            netsplit_base::sort::by_key(&mut order, |replica| {
-                sides[(processes.start + replica) as usize]
-            });
-        }
+        let stores = recording
+            .seed()
+            .map(|_| vacancies(&Facts::new(plan, recording)));
+        let vacant = stores
+            .into_iter()
+            .flatten()
+            .find(|(first, _)| *first == processes.start);
         Self {
-            order,
+            appends: Appends::new(plan, recording, processes.clone()),
+            vacancies: vacant.map(|(_, periods)| periods).unwrap_or_default(),
             snapshots: snapshots.collect(),
             quorums: paxos.map(|paxos| (paxos.election_quorum, paxos.commit_quorum)),
             max_timeout: paxos.map_or(max_timeout.unwrap_or(Span::ZERO), |paxos| {
@@ -129,10 +129,16 @@ impl Source for Leaders {
                 .unwrap_or_else(|| view.leader_caption(leaders.trailing_zeros(), &figure.members)),
             _ => view.rival_leaders_caption(leaders),
         };
+        if let Some(vacancy) = view.vacancy().filter(|_| leaders == 0) {
+            (figure.caption.tone, figure.caption.headline) = vacancy;
+        }
         figure.finish(moment, &self.processes)
     }
 
     fn episode(&self, run: (&Plan, &Recording), focus: Focus) -> Option<Episode> {
+        if let Some(episode) = super::pace::of_write(self, run.1, focus) {
+            return Some(episode);
+        }
         let pace = super::pace::of_messages(run, &self.processes, focus.at);
         let end = pace.last().map_or(focus.at, |last| last.0);
         // The still frame shows the votes of an election, or else the first message.
@@ -159,53 +165,7 @@ impl Source for Leaders {
         let Body::Consensus(state) = body else {
             return Drawing::default();
         };
-        let view = View::new(self, moment);
-        let election = self
-            .elections
-            .last(moment.at)
-            .filter(|_| view.with_role(ReplicaRole::Candidate) != 0);
-        let votes: Vec<_> = view
-            .all()
-            .map(|voter| election?.choice(voter, moment.at))
-            .collect();
-        let mut drawing =
-            super::cluster::draw(moment, state, (self.processes.start, &self.order), &votes);
-        let committed = state
-            .members
-            .iter()
-            .map(|member| member.commit_index)
-            .max()
-            .unwrap_or(0);
-        for (card, &replica) in drawing.cards.iter_mut().zip(&self.order) {
-            let (member, needed) = (&state.members[replica as usize], view.quorums(replica).0);
-            let lag = committed.saturating_sub(member.last_index);
-            let votes = votes.iter().filter(|vote| **vote == Some(replica)).count() as u32;
-            let note = match member.tone {
-                Tone::Good => match view.check_can_commit(replica, &state.members) {
-                    Ok(()) => Style::Good.says("commits"),
-                    Err(None) => Style::Bad.says("no majority"),
-                    Err(Some(follower)) => {
-                        drawing.callout = Style::Bad.says(format!(
-                            "Commits wait for {} to catch up",
-                            view.name(follower)
-                        ));
-                        Style::Bad.says("cannot commit")
-                    }
-                },
-                Tone::Busy if votes > 0 => {
-                    Style::Waiting.says(format!("{} of {needed} votes", votes.min(needed)))
-                }
-                _ => Style::Plain.says(""),
-            };
-            let has = |tone| member.log.iter().any(|entry| entry.1 == tone);
-            let log = match lag {
-                _ if has(Tone::Bad) => Style::Bad.says("conflict"),
-                8.. => Style::Waiting.says(format!("{lag} entries behind")),
-                _ => Style::Plain.says(""),
-            };
-            card.notes = vec![note, log];
-        }
-        drawing
+        super::cluster::draw(&View::new(self, moment), moment, state)
     }
 }
 
@@ -259,16 +219,16 @@ impl<'a> View<'a> {
         }
     }
 
-    fn all(&self) -> Range<u32> {
+    pub(super) fn all(&self) -> Range<u32> {
         0..self.store.processes.len() as u32
     }
 
-    fn mask_of(&self, includes: impl Fn(u32) -> bool) -> u16 {
+    pub(super) fn mask_of(&self, includes: impl Fn(u32) -> bool) -> u16 {
         let included = self.all().filter(|replica| includes(*replica));
         included.fold(0, |set, replica| set | 1 << replica)
     }
 
-    fn with_role(&self, role: ReplicaRole) -> u16 {
+    pub(super) fn with_role(&self, role: ReplicaRole) -> u16 {
         let has = |replica| self.store.elections.state(replica, self.at).role == Some(role);
         self.mask_of(|replica| has(replica) && self.reachable[replica as usize] != 0)
     }
@@ -278,12 +238,12 @@ impl<'a> View<'a> {
     }
 
     /// The sizes of the election quorum and the commit quorum, as a replica knows them.
-    fn quorums(&self, replica: u32) -> (u32, u32) {
+    pub(super) fn quorums(&self, replica: u32) -> (u32, u32) {
         let majority = self.members(replica).members.count_ones() / 2 + 1;
         self.store.quorums.unwrap_or((majority, majority))
     }
 
-    fn commits(&self, leader: u32, with: u16) -> bool {
+    pub(super) fn commits(&self, leader: u32, with: u16) -> bool {
         match self.store.quorums {
             Some((_, commit)) => with.count_ones() >= commit,
             None => self.members(leader).is_decided_by(with),
@@ -292,8 +252,38 @@ impl<'a> View<'a> {
 
     fn term(&self, replica: u32) -> String {
         let term = self.store.elections.state(replica, self.at).term;
-        let word = self.store.quorums.map_or("term", |_| "ballot");
-        format!("{word} {term}")
+        format!("{} {term}", self.epoch())
+    }
+
+    pub(super) fn epoch(&self) -> &'static str {
+        self.store.quorums.map_or("term", |_| "ballot")
+    }
+
+    pub(super) fn quorum_word(&self) -> &'static str {
+        self.store.quorums.map_or("majority", |_| "quorum")
+    }
+
+    /// The tone and the headline for the measured reason why the store has no working leader.
+    pub(super) fn vacancy(&self) -> Option<(Tone, String)> {
+        let periods = &self.store.vacancies;
+        let period = periods.get(periods.partition_point(|period| period.to <= self.at));
+        let candidates = self.with_role(ReplicaRole::Candidate).count_ones();
+        let (tone, reason) = match period.filter(|period| period.from <= self.at)?.reason {
+            Vacancy::Voting if candidates == 0 => {
+                return Some((Tone::Busy, "Pre-vote before an election".to_owned()));
+            }
+            // The vote is not split until a second candidate stands.
+            Vacancy::SplitVote if candidates < 2 => (Tone::Busy, Vacancy::Voting),
+            reason @ (Vacancy::Voting | Vacancy::Unnoticed) => (Tone::Busy, reason),
+            reason => (Tone::Bad, reason),
+        };
+        let best = self.all().max_by_key(|replica| {
+            (
+                self.reachable[*replica as usize].count_ones(),
+                self.store.elections.state(*replica, self.at).term,
+            )
+        })?;
+        Some((tone, words::protocols::leaderless(reason, &self.term(best))))
     }
 
     fn member(&self, replica: u32) -> Member {
@@ -495,10 +485,20 @@ impl<'a> View<'a> {
         Caption::new(tone, headline, reason)
     }
 
+    /// The replicas that a leader reaches and that know of no higher term, itself included.
+    fn followers(&self, leader: u32) -> u16 {
+        let term = |replica| self.store.elections.state(replica, self.at).term;
+        self.reachable[leader as usize] & self.mask_of(|replica| term(replica) <= term(leader))
+    }
+
     /// An error if a leader cannot commit, with the follower that must catch up first if that is the reason.
-    fn check_can_commit(&self, leader: u32, members: &[Member]) -> Result<(), Option<u32>> {
-        let reachable = self.reachable[leader as usize];
-        let behind = reachable & self.mask_of(|follower| lag(members, leader, follower) > MAX_LAG);
+    pub(super) fn check_can_commit(
+        &self,
+        leader: u32,
+        members: &[Member],
+    ) -> Result<(), Option<u32>> {
+        let reachable = self.followers(leader);
+        let behind = reachable & self.mask_of(|follower| lag(members, leader, follower) > 0);
         if self.commits(leader, reachable & !behind) {
             return Ok(());
         }
@@ -513,7 +513,11 @@ impl<'a> View<'a> {
         let first = self.reachable[active.trailing_zeros() as usize % self.reachable.len()];
         let count = leaders.count_ones();
         let (tone, headline) = if active & !first == 0 {
-            (Tone::Busy, format!("{count} replicas act as leader"))
+            let able = if active == 0 { "none" } else { "only one" };
+            (
+                Tone::Busy,
+                format!("{count} replicas act as leader, but {able} can commit"),
+            )
         } else {
             (
                 Tone::Bad,
@@ -526,7 +530,7 @@ impl<'a> View<'a> {
     }
 
     fn quorum_of(&self, leader: u32) -> String {
-        let (reachable, members) = (self.reachable[leader as usize], self.members(leader));
+        let (reachable, members) = (self.followers(leader), self.members(leader));
         let count =
             |set: u16| format!("{} of {}", (reachable & set).count_ones(), set.count_ones());
         let reached = match members.outgoing {

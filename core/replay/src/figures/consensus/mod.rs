@@ -4,7 +4,10 @@ mod ballots;
 mod cluster;
 mod elections;
 mod leaders;
+mod network;
 mod pace;
+mod proposal;
+mod sequence;
 
 use std::ops::Range;
 
@@ -211,11 +214,7 @@ fn prepare(plan: &Plan, recording: &Recording, subject: &Subject) -> Box<dyn Sou
     let node = subject.index as usize;
     let processes = plan.shape.topology.nodes[node].processes();
     match plan.settings[0].nodes[node].machine_as::<paxos::Parameters>() {
-        Some(settings) => Box::new(ballots::Ballots::new(
-            recording,
-            processes,
-            settings.acceptors,
-        )),
+        Some(settings) => Box::new(ballots::Ballots::new(plan, recording, processes, settings)),
         None => Box::new(leaders::Leaders::new(plan, recording, node)),
     }
 }

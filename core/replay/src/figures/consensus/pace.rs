@@ -8,12 +8,18 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Recording, What};
 
 use super::ends;
-use crate::figures::cursor::playback_second;
+use super::leaders::Leaders;
+use crate::figures::axis::Axis;
+use crate::figures::cursor::{Focus, playback_second};
+use crate::figures::episode::Episode;
 
 /// Playback durations in seconds: a typical message, the longest gap between messages, and the whole episode.
 const MESSAGE_SECONDS: f64 = 0.45;
 const MAX_GAP_SECONDS: f64 = 0.7;
 const EPISODE_SECONDS: f64 = 6.0;
+
+/// A write has four callouts to read, so it plays more slowly than a sequence diagram.
+const WRITE_SLOWDOWN: f64 = 1.6;
 
 const MAX_MESSAGES: usize = 400;
 
@@ -53,4 +59,30 @@ pub(super) fn of_messages(
         }
     }
     pace
+}
+
+/// The episode of a write that commits without waiting for an election. Its still frame is just before the commit.
+pub(super) fn of_write(store: &Leaders, recording: &Recording, focus: Focus) -> Option<Episode> {
+    let path = store.appends.path(recording, focus.request?, focus.at)?;
+    let (completed, limit) = (
+        recording.operations[path.request as usize].completed,
+        focus.at + store.max_timeout.scaled(0.5),
+    );
+    if path.committed.max(completed) > limit {
+        return None;
+    }
+    let times = path
+        .transits
+        .iter()
+        .flat_map(|transit| [transit.sent, transit.arrives]);
+    let axis = Axis::new(times.filter(|at| *at <= completed).collect(), (0.05, 0.0));
+    let mut pace = axis.episode(focus)?.pace;
+    for (_, seconds) in &mut pace {
+        *seconds *= WRITE_SLOWDOWN;
+    }
+    let still = path.entry.at + (path.committed - path.entry.at).scaled(0.8);
+    Some(Episode {
+        pace,
+        ..Episode::at(focus, still)
+    })
 }

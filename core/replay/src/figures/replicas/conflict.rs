@@ -4,12 +4,13 @@ use netsplit_base::time::Instant;
 use netsplit_engine::internal::writer_of;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
-use netsplit_machines::replication::multi_leader::{Data, Update};
+use netsplit_engine::vocabulary::MessageKind;
+use netsplit_machines::replication::multi_leader::{Conflicts, Data, Update};
 
 use super::multi_leader::{Index, State, Write, item};
 use crate::figures::axis::Axis;
 use crate::figures::cursor::{Cursor, Focus};
-use crate::figures::drawing::{Bar, Drawing, Label, Style};
+use crate::figures::drawing::{Arrow, Bar, Drawing, Label, Style};
 
 /// The number of conflicts before an instant that are examined.
 const MAX_EXAMINED: usize = 200;
@@ -54,10 +55,12 @@ impl Index {
             return None;
         }
         let has = |element: u8| last.content >> element & 1 == 1;
-        let is_kept = last
-            .siblings
-            .iter()
-            .any(|sibling| self.writes[*sibling as usize].value == side.write.value);
+        let holds = |state: &State, write: &Write| {
+            state
+                .siblings
+                .iter()
+                .any(|sibling| self.writes[*sibling as usize].value == write.value)
+        };
         match side.write.update {
             Some(Update::Remove(removed)) if other.update != Some(Update::Add(removed)) => {
                 let was_gone = side
@@ -80,7 +83,16 @@ impl Index {
                 (deficit(last) > deficit(&side.states[0]))
                     .then(|| "an increment is lost".to_owned())
             }
-            None if !is_kept && last.count == last.siblings.len() => {
+            // If a third write has replaced it, this conflict is not to blame.
+            None if !holds(last, side.write)
+                && holds(last, other)
+                && last.count == last.siblings.len()
+                && side
+                    .states
+                    .iter()
+                    .rfind(|state| state.at < last.at)
+                    .is_some_and(|before| holds(before, side.write)) =>
+            {
                 Some(format!("{} is lost", self.word(side.write)))
             }
             _ => None,
@@ -99,6 +111,55 @@ impl Index {
             .map(|state| 3 + u64::from(state.content.count_ones()))
             .sum();
         changes.min(100) + 200 * u64::from(!is_clear) + 400 * u64::from(is_harmless)
+    }
+
+    /// A penalty for a conflict outside any partition, and for one that the later write wins, as it should.
+    pub(super) fn irrelevance(&self, plan: &Plan, pair: [u32; 2]) -> u64 {
+        let [left, right] = self.sides(pair);
+        let (earlier, later) = if left.write.at < right.write.at {
+            (left, right)
+        } else {
+            (right, left)
+        };
+        let is_inverted =
+            later.write.update.is_none() && self.harm(&later, earlier.write).is_some();
+        let is_connected = self
+            .store
+            .partitions(plan, &self.axis(plan, pair), self.time_range(pair))
+            .is_empty();
+        100 * u64::from(is_connected) + 150 * u64::from(!is_inverted)
+    }
+
+    /// The result of a conflict that has harmed neither write at its own replica.
+    fn resolution(&self) -> Label {
+        match (self.settings.conflicts, self.settings.data) {
+            (Conflicts::LastWriteWins, _) => {
+                Style::Plain.says("Concurrent writes: the highest timestamp wins")
+            }
+            (Conflicts::Siblings, Data::Register) => {
+                Style::Good.says("Concurrent writes are kept as siblings")
+            }
+            _ => Style::Good.says("Concurrent writes are merged"),
+        }
+    }
+
+    /// The message that took one side's write to the other, unless a third replica relayed it.
+    fn replication(
+        &self,
+        plan: &Plan,
+        axis: &Axis,
+        sides: &[Side<'_>; 2],
+        from: u32,
+    ) -> Option<Arrow> {
+        let [side, other] = [from, 1 - from].map(|position| &sides[position as usize]);
+        let ends = [side, other].map(|side| self.store.first + side.write.replica);
+        let transit = self.traffic.last_arrived(
+            ends,
+            &[MessageKind::Entries],
+            (side.write.at, other.states.last()?.at),
+        )?;
+        let arrow = transit.arrow(axis, Style::Network.says("replicate"), [from, 1 - from]);
+        Some(arrow.carrying(transit.message(plan, &self.word(side.write))))
     }
 
     /// The time range from the first write until both replicas have both writes.
@@ -189,7 +250,7 @@ impl Index {
             .witness()
             .filter(|request| requests.contains(request));
         let mut drawing = Drawing {
-            callout: Style::Good.says("Concurrent writes are merged"),
+            callout: self.resolution(),
             bands: self.store.partitions(plan, &axis, (start, end)),
             ticks: axis.ticks(),
             focus: Focus::request(recording, request.unwrap_or(requests[0])),
@@ -204,19 +265,9 @@ impl Index {
                 .push(self.action(plan, recording, side.write).at(written));
             let other = &sides[1 - position as usize];
             if other.has_both {
-                let arrives = axis.x(other.states[other.states.len() - 1].at);
-                let healed = drawing
-                    .bands
-                    .iter()
-                    .map(|band| band.to)
-                    .filter(|to| *to < arrives)
-                    .fold(written, f64::max);
-                drawing.arrows.push(
-                    Style::Network
-                        .says("replicate")
-                        .during(healed, arrives)
-                        .between(position, 1 - position),
-                );
+                drawing
+                    .arrows
+                    .extend(self.replication(plan, &axis, &sides, position));
             } else {
                 drawing.callout = Style::Waiting.says("The replicas have diverged");
             }

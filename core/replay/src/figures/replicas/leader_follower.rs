@@ -3,7 +3,7 @@
 use netsplit_base::panel::Tone;
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
-use netsplit_engine::observer::{Facts, Moment};
+use netsplit_engine::observer::Moment;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{Observed, ReplicaRole, Status};
@@ -11,16 +11,18 @@ use netsplit_machines::replication::leader_follower::{Acknowledge, LeaderFollowe
 
 use super::operations::{self, Read, Versions};
 use super::{Body, Log, Replica, Replicas, Source, Store, lag_state, seconds, settings_at};
+use crate::figures::appends::Appends;
 use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::drawing::{Content, Drawing, Label, Row, Style};
 use crate::figures::episode::Episode;
 use crate::figures::system::System;
-use netsplit_scenario::internal::cause::Harm;
+use crate::figures::victims::{Victims, explained};
+use netsplit_scenario::internal::cause::{Cause, Harm};
 use netsplit_scenario::internal::counted;
 
 /// The log entries that are drawn, and how many of them a failover may have dropped.
-const ENTRIES: u32 = 12;
-const DROPPED: u32 = 9;
+const ENTRIES: u32 = 8;
+const DROPPED: u32 = 6;
 
 /// Consecutive entries of one term. Logs are linked lists of segments; segment 0 is the empty log.
 #[derive(Clone, Copy, Default, Debug)]
@@ -38,8 +40,6 @@ struct State {
     length: u32,
     segment: usize,
     leads: bool,
-    /// The position in the replica's history since which its log has only grown.
-    grows_from: usize,
 }
 
 #[derive(Debug)]
@@ -51,8 +51,8 @@ pub(super) struct Index {
     leaders: Vec<(Instant, u32)>,
     versions: Versions,
     stale_reads: Vec<Read>,
-    /// False if every entry that a failover drops was unacknowledged.
-    loses_writes: bool,
+    appends: Appends,
+    lost_writes: Victims,
     system: System,
 }
 
@@ -65,18 +65,16 @@ impl Index {
             leaders: Vec::new(),
             versions: Versions::new(recording, store),
             stale_reads: Vec::new(),
-            loses_writes: false,
+            appends: Appends::new(plan, recording, store.first..store.first + store.count),
+            lost_writes: Victims::default(),
             system: System::new(plan, recording, Some(store.node as usize), &[]),
         };
         for seen in store.observations(recording) {
             index.observe(seen.at, seen.process - store.first, seen.what);
         }
-        // The rest of an unfinished run is unknown.
-        index.loses_writes = index.leaders.len() > 1
-            && (recording.seed().is_none()
-                || !Harm::LostWrites
-                    .parts(&Facts::new(plan, recording))
-                    .is_empty());
+        if index.leaders.len() > 1 {
+            index.lost_writes = Victims::new((plan, recording), Harm::LostWrites, store.first);
+        }
         for read in operations::reads(
             &operations::attempts(plan, recording, store),
             &index.versions,
@@ -112,7 +110,6 @@ impl Index {
             }
             Observed::Truncated { after } | Observed::Crashed { after } => {
                 (state.length, state.segment) = (after, self.segment_of(state.segment, after));
-                state.grows_from = self.histories[replica as usize].len();
             }
             _ => return,
         }
@@ -155,9 +152,11 @@ impl Index {
     fn replica(&self, replica: u32, leader: u32, at: Instant) -> (Replica, Log) {
         let (follower, head) = (self.state(replica, at), self.state(leader, at));
         let matched = self.matched([follower, head]);
-        let growth = &self.history(leader, at)[head.grows_from..];
-        let first_missing = growth.get(growth.partition_point(|state| state.length <= matched));
-        let lag = first_missing.map(|state| Unit::Seconds.print((at - state.at).as_secs()));
+        let first_missing = self
+            .appends
+            .latest(self.store.first + leader, matched + 1, at)
+            .filter(|_| matched < head.length);
+        let lag = first_missing.map(|entry| Unit::Seconds.print((at - entry.at).as_secs()));
         let (role, (state, tone)) = match (replica == leader, follower.leads) {
             (true, _) => ("leader", ("takes writes".to_owned(), Tone::Plain)),
             (false, true) => ("old leader", ("split brain".to_owned(), Tone::Bad)),
@@ -180,20 +179,60 @@ impl Index {
         )
     }
 
-    /// The note and the callout for entries that the new leader lacks.
-    fn dropped(&self, count: u32) -> (Label, Label) {
-        let writes = counted(count, "write", "writes");
-        if self.loses_writes {
-            (
-                Style::Bad.says(format!("{writes} lost")),
-                Style::Bad.says(format!("The new leader lacks {writes}")),
-            )
-        } else {
-            (
-                Style::Idle.says(format!("{count} unacknowledged")),
-                Style::Good.says("The new leader has every acknowledged write"),
-            )
+    /// The cause, if an entry holds an acknowledged write that the run loses.
+    fn loss(&self, process: u32, index: u32, at: Instant) -> Option<Cause> {
+        self.lost_writes
+            .cause(self.appends.latest(process, index, at)?.request?)
+    }
+
+    /// The note and the callout for the entries of a process that the new leader lacks.
+    fn dropped(&self, moment: &Moment<'_>, process: u32, log: &Log) -> (Label, Label) {
+        let losses: Vec<_> = (log.matched + 1..=log.length)
+            .filter_map(|index| self.loss(process, index, moment.at))
+            .collect();
+        if losses.is_empty() {
+            let entries = counted(log.length - log.matched, "entry", "entries");
+            // Only a finished run shows which writes are lost.
+            let callout = match moment.recording.seed() {
+                Some(_) => Style::Good.says("The failover loses no acknowledged write"),
+                None => Style::Plain.says(format!("The new leader lacks {entries}")),
+            };
+            return (Style::Idle.says(format!("{entries} to discard")), callout);
         }
+        let lost = format!("{} lost", counted(losses.len() as u32, "write", "writes"));
+        (
+            Style::Bad.says(&lost),
+            Style::Bad.says(explained(moment.plan, &lost, losses.first().copied())),
+        )
+    }
+
+    /// The entries of a process up to index `end`. Each shows the request that wrote it.
+    fn row(&self, process: u32, log: &Log, end: u32, at: Instant) -> Row {
+        let mut row = Row {
+            content: Content::Log,
+            ..Row::default()
+        };
+        for index in (end.saturating_sub(ENTRIES) + 1..).take(ENTRIES as usize) {
+            let entry = self
+                .appends
+                .latest(process, index, at)
+                .filter(|_| index <= log.length);
+            let style = match self.loss(process, index, at) {
+                _ if index <= log.matched => Style::Good,
+                Some(_) => Style::Bad,
+                None => Style::Waiting,
+            };
+            row.terms.push(entry.map_or(0, |entry| entry.term));
+            row.chips.push(match entry.map(|entry| entry.request) {
+                None => Label::default(),
+                Some(_) if index == end && end < log.length => {
+                    style.says(format!("+{}", log.length - end + 1))
+                }
+                Some(Some(request)) => style.says(format!("#{request}")),
+                Some(None) => style.says("\u{b7}"),
+            });
+        }
+        row
     }
 
     fn caption(
@@ -304,9 +343,9 @@ impl Source for Index {
             .iter()
             .map(|(_, log)| log)
             .find(|log| log.length > log.matched);
-        let dropped = self.dropped(0).0.style;
+        let is_leader_up = moment.status(self.store.first + leader) == Status::Up;
         let end = diverged.map_or(replicas[leader as usize].1.length, |log| {
-            log.length.min(log.matched + DROPPED)
+            log.matched + DROPPED
         });
         for ((replica, log), process) in replicas.iter().zip(self.store.first..) {
             let vertex = self.system.graph.vertex_of(process);
@@ -317,35 +356,25 @@ impl Source for Index {
             else {
                 continue;
             };
-            let chip = |index: u32| match index {
-                _ if index <= log.matched => Style::Active.says(index.to_string()),
-                _ if index == end && end < log.length => {
-                    dropped.says(format!("+{}", (log.length - end + 1).min(99)))
-                }
-                _ if index <= log.length => dropped.says(index.to_string()),
-                _ => Label::default(),
-            };
-            let chips = (end.saturating_sub(ENTRIES) + 1..=end).map(chip).collect();
             card.rows.retain(|row| row.queue_scale > 0);
-            card.rows.insert(
-                0,
-                Row {
-                    content: Content::Log,
-                    chips,
-                    ..Row::default()
-                },
-            );
-            let role = &replica.values[0].0;
-            card.tag = if role == "leader" {
-                Style::Good
-            } else {
-                Style::Plain
-            }
-            .says(role);
+            card.rows.insert(0, self.row(process, log, end, at));
+            let number = process - self.store.first;
+            card.tag = match (number == leader, self.state(number, at).leads) {
+                (_, true) if card.is_down => Style::Plain.says("was leader"),
+                (true, true) => Style::Good.says("leader"),
+                (false, true) => Style::Bad.says("old leader"),
+                (true, false) => Style::Waiting.says("not leading"),
+                (false, false) => Style::Plain.says("follower"),
+            };
             if log.length > log.matched {
-                let (note, callout) = self.dropped(log.length - log.matched);
+                let (note, callout) = self.dropped(&moment.steady(), process, log);
                 card.notes = vec![note];
                 (drawing.callout, drawing.subject) = (callout, vertex);
+            } else if log.missing > 0 && !is_leader_up {
+                card.notes.push(Style::Waiting.says(format!(
+                    "lacks {}",
+                    counted(log.missing, "entry", "entries")
+                )));
             } else if replica.tone == Tone::Busy {
                 card.notes.push(Style::Waiting.says(&replica.state));
             }

@@ -142,7 +142,7 @@ fn prepare(plan: &Plan, recording: &Recording, subject: &Subject) -> Box<dyn Sou
     if quorums.is_some() {
         Box::new(quorum::Index::new(plan, recording, store))
     } else if let Some(settings) = node_settings.machine_as() {
-        Box::new(multi_leader::Index::new(recording, store, *settings))
+        Box::new(multi_leader::Index::new(plan, recording, store, *settings))
     } else {
         Box::new(leader_follower::Index::new(plan, recording, store))
     }
@@ -206,6 +206,11 @@ struct Store {
 }
 
 impl Store {
+    /// All processes of the node, including those without data.
+    fn processes(self, plan: &Plan) -> std::ops::Range<u32> {
+        plan.shape.topology.nodes[self.node as usize].processes()
+    }
+
     /// The index of a process among the replicas.
     fn replica(self, process: u32) -> Option<u32> {
         let replica = process.wrapping_sub(self.first);

@@ -14,6 +14,7 @@ use super::{Body, Lane, Replica, Replicas, Source, Store, lag_state, seconds};
 use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::drawing::{Drawing, Style};
 use crate::figures::episode::Episode;
+use crate::figures::traffic::Traffic;
 
 use netsplit_engine::plan::Plan;
 use netsplit_scenario::internal::counted;
@@ -67,6 +68,7 @@ pub(super) struct Index {
     pub store: Store,
     pub settings: MultiLeaderSettings,
     pub versions: Versions,
+    pub traffic: Traffic,
     pub writes: Vec<Write>,
     /// The history of each key at each replica, by key.
     pub keys: Vec<(u32, Vec<Vec<State>>)>,
@@ -79,11 +81,17 @@ pub(super) struct Index {
 }
 
 impl Index {
-    pub(super) fn new(recording: &Recording, store: Store, settings: MultiLeaderSettings) -> Self {
+    pub(super) fn new(
+        plan: &Plan,
+        recording: &Recording,
+        store: Store,
+        settings: MultiLeaderSettings,
+    ) -> Self {
         let mut index = Self {
             store,
             settings,
             versions: Versions::new(recording, store),
+            traffic: Traffic::new(plan, recording, &store.processes(plan)),
             writes: Vec::new(),
             keys: Vec::new(),
             conflicts: Vec::new(),
@@ -405,8 +413,12 @@ impl Source for Index {
         example.map_or_else(
             || Drawing {
                 callout: Style::Good.says("No concurrent writes so far"),
+                now: 1.0,
                 lanes: (0..self.store.count)
-                    .map(|replica| self.store.lane(moment.plan, replica))
+                    .map(|replica| crate::figures::drawing::Lane {
+                        bars: vec![Style::Plain.says("no conflict").during(0.0, 1.0)],
+                        ..self.store.lane(moment.plan, replica)
+                    })
                     .collect(),
                 ..Drawing::default()
             },
@@ -417,7 +429,7 @@ impl Source for Index {
     fn episode(&self, (plan, _): (&Plan, &Recording), focus: Focus) -> Option<Episode> {
         let pair = self.conflict_of(focus)?;
         Some(Episode {
-            clutter: self.clutter(pair),
+            clutter: self.clutter(pair) + self.irrelevance(plan, pair),
             ..self.axis(plan, pair).episode(focus)?
         })
     }

@@ -10,7 +10,7 @@ use netsplit_base::unit::Unit;
 use netsplit_engine::internal::QuorumStore;
 use netsplit_engine::observer::Moment;
 use netsplit_engine::plan::Plan;
-use netsplit_engine::recording::{Recording, What};
+use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{MessageKind, ReportName};
 use netsplit_machines::replication::quorum::QuorumSettings;
 
@@ -21,6 +21,9 @@ use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::drawing::{self, Drawing, Style};
 use crate::figures::episode::Episode;
 use crate::figures::history::{History, ProcessState};
+use crate::figures::traffic::{Traffic, Transit};
+use crate::figures::victims::Victims;
+use netsplit_scenario::internal::cause::Harm;
 use netsplit_scenario::internal::counted;
 use netsplit_scenario::internal::stored_version;
 
@@ -34,78 +37,45 @@ pub(super) struct Stored {
     pub value: u32,
 }
 
-/// A read with its quorum (replica, value, time of its response), and the quorum of its write.
+/// A coordinator's request to one replica, and the response. A coordinator that is the replica needs no messages.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Exchange {
+    pub replica: u32,
+    pub request: Option<Transit>,
+    pub response: Option<Transit>,
+    /// When the coordinator counted the response; `None` if the replica is not in the quorum.
+    pub counted: Option<Instant>,
+    /// The value that the replica returned to a read.
+    pub value: u32,
+}
+
+/// A read with its exchanges, and those of the write that it had to see.
 #[derive(Debug)]
 pub(super) struct Example {
     pub read: Read,
-    pub readers: Vec<(u32, u32, Instant)>,
-    pub writers: Vec<u32>,
+    pub readers: Vec<Exchange>,
+    pub writers: Vec<Exchange>,
 }
 
-/// The messages between the processes of a store, by sender and receiver.
-#[derive(Debug)]
-struct Traffic {
-    first: u32,
-    size: u32,
-    sent: Vec<Vec<(Instant, MessageKind, Instant)>>,
-    received: Vec<Vec<Instant>>,
+/// The exchanges that make up a quorum.
+pub(super) fn quorum(exchanges: &[Exchange]) -> &[Exchange] {
+    &exchanges[..exchanges.partition_point(|exchange| exchange.counted.is_some())]
 }
 
-impl Traffic {
-    fn new(plan: &Plan, recording: &Recording, store: Store) -> Self {
-        let topology = &plan.shape.topology;
-        let size = topology.nodes[store.node as usize].replicas;
-        let mut traffic = Self {
-            first: store.first,
-            size,
-            sent: vec![Vec::new(); (size * size) as usize],
-            received: vec![Vec::new(); (size * size) as usize],
-        };
-        for entry in &recording.entries {
-            let (What::Sent { link, .. } | What::Received { link, .. }) = entry.what else {
-                continue;
-            };
-            let link = &topology.links[link as usize];
-            match (traffic.pair(link.from, link.to), entry.what) {
-                (Some(pair), What::Sent { kind, arrives, .. }) => {
-                    traffic.sent[pair].push((entry.at, kind, arrives));
-                }
-                (Some(pair), _) => traffic.received[pair].push(entry.at),
-                (None, _) => {}
-            }
-        }
-        traffic
+/// Sorts exchanges by their responses, of which only the first `size` by `deadline` count.
+fn close_quorum(exchanges: &mut [Exchange], size: u32, deadline: Instant) {
+    sort::by_key(exchanges, |exchange| {
+        exchange.counted.unwrap_or(Instant::NEVER)
+    });
+    for (exchange, rank) in exchanges.iter_mut().zip(0..) {
+        exchange.counted = exchange.counted.filter(|at| rank < size && *at <= deadline);
     }
+}
 
-    fn pair(&self, from: u32, to: u32) -> Option<usize> {
-        let [from, to] = [from, to].map(|process| process.wrapping_sub(self.first));
-        (from < self.size && to < self.size).then(|| (from * self.size + to) as usize)
-    }
-
-    /// True if a read request left at exactly this instant.
-    fn has_read(&self, (from, to): (u32, u32), at: Instant) -> bool {
-        let sent = self.pair(from, to).map_or(&[][..], |pair| &self.sent[pair]);
-        let later = sent[sent.partition_point(|message| message.0 < at)..].iter();
-        later
-            .take_while(|message| message.0 == at)
-            .any(|message| message.1 == MessageKind::Read)
-    }
-
-    /// Departure and arrival of the first message of these kinds in a time range, if it was delivered within the range.
-    fn next(
-        &self,
-        (from, to): (u32, u32),
-        kinds: &[MessageKind],
-        (start, end): (Instant, Instant),
-    ) -> Option<(Instant, Instant)> {
-        let pair = self.pair(from, to)?;
-        let sent = &self.sent[pair];
-        let later = sent[sent.partition_point(|&(departure, _, _)| departure < start)..].iter();
-        let mut during = later.take_while(|&&(departure, _, _)| departure <= end);
-        let (at, _, arrives) = *during.find(|&&(_, kind, _)| kinds.contains(&kind))?;
-        let is_delivered = arrives <= end && self.received[pair].binary_search(&arrives).is_ok();
-        is_delivered.then_some((at, arrives))
-    }
+fn delivery(transit: Option<Transit>) -> Option<Instant> {
+    transit
+        .filter(|transit| transit.is_delivered)
+        .map(|transit| transit.arrives)
 }
 
 #[derive(Debug)]
@@ -120,6 +90,8 @@ pub(super) struct Index {
     /// The reads, ordered by response time.
     pub reads: Vec<Read>,
     pub writes: Vec<Attempt>,
+    pub stale_reads: Victims,
+    pub lost_writes: Victims,
     /// The state history of each process.
     pub process_states: Vec<Vec<ProcessState>>,
 }
@@ -157,7 +129,9 @@ impl Index {
             versions,
             stored,
             examples: Vec::new(),
-            traffic: Traffic::new(plan, recording, store),
+            traffic: Traffic::new(plan, recording, &store.processes(plan)),
+            stale_reads: Victims::new((plan, recording), Harm::StaleReads, store.first),
+            lost_writes: Victims::new((plan, recording), Harm::LostWrites, store.first),
             reads,
             writes: attempts,
             process_states: History::of(plan, recording).process_states,
@@ -196,7 +170,7 @@ impl Index {
     }
 
     /// The replicas that a read may have gone to, each with the earliest time of its request.
-    fn contacted(&self, traffic: &Traffic, read: &Attempt) -> Vec<(u32, Instant)> {
+    fn contacted(&self, read: &Attempt) -> Vec<(u32, Instant)> {
         let asked = |replica| {
             let peer = self.store.first + replica;
             let routing = self.quorums.variants.read_routing;
@@ -207,7 +181,11 @@ impl Index {
             let mut times = std::iter::once(read.received).chain(retry);
             Some((
                 replica,
-                times.find(|at| traffic.has_read((read.process, peer), *at))?,
+                times.find(|at| {
+                    self.traffic
+                        .first([read.process, peer], &[MessageKind::Read], (*at, *at))
+                        .is_some()
+                })?,
             ))
         };
         (0..self.store.count)
@@ -226,91 +204,117 @@ impl Index {
             succeeded,
         } = read.attempt;
         let settings: &QuorumSettings = settings_at(plan, self.store.node, received)?;
-        let contacted = self.contacted(traffic, &read.attempt);
+        let contacted = self.contacted(&read.attempt);
         if contacted.len() < settings.read as usize {
             return None;
         }
-        let mut responses = Vec::new();
+        let mut readers = Vec::new();
         for (replica, asked) in contacted {
             let peer = self.store.first + replica;
-            let response = if peer == process {
-                Some((received, received))
-            } else {
-                let request = traffic.next((process, peer), &[MessageKind::Read], (asked, replied));
-                request.and_then(|(_, at)| {
-                    traffic.next((peer, process), &[MessageKind::Value], (at, replied))
-                })
+            let mut exchange = Exchange {
+                replica,
+                counted: Some(received),
+                ..Exchange::default()
             };
-            responses.extend(response.map(|(sent, arrives)| {
-                let held = self.held(call.key, replica, sent);
-                (replica, arrives, held.map_or(0, |held| held.value), sent)
-            }));
+            if peer != process {
+                exchange.request =
+                    traffic.first([process, peer], &[MessageKind::Read], (asked, replied));
+                exchange.response = delivery(exchange.request).and_then(|at| {
+                    traffic.first([peer, process], &[MessageKind::Value], (at, replied))
+                });
+                exchange.counted = delivery(exchange.response);
+            }
+            let held = self.held(
+                call.key,
+                replica,
+                exchange.response.map_or(received, |response| response.sent),
+            );
+            readers.push(Exchange {
+                value: held.map_or(0, |held| held.value),
+                ..exchange
+            });
         }
-        sort::by_key(&mut responses, |response| response.1);
-        responses.truncate(settings.read as usize);
-        let is_complete = responses.len() == settings.read as usize;
-        let has_result = responses.iter().any(|response| response.2 == call.value);
+        close_quorum(&mut readers, settings.read, replied);
+        let is_complete = quorum(&readers).len() == settings.read as usize;
+        let has_result = quorum(&readers)
+            .iter()
+            .any(|reader| reader.value == call.value);
         if is_complete != succeeded || succeeded && !has_result {
             return None;
         }
-        let write = read.write?;
-        let settings: &QuorumSettings = settings_at(plan, self.store.node, write.received)?;
         Some(Example {
             read,
-            readers: responses
-                .iter()
-                .map(|response| (response.0, response.2, response.3))
-                .collect(),
-            writers: self.writers(traffic, &write, settings.write as usize)?,
+            readers,
+            writers: self.writers(plan, &read.write?)?,
         })
     }
 
-    /// The first replicas that acknowledged a write.
-    fn writers(&self, traffic: &Traffic, write: &Attempt, quorum: usize) -> Option<Vec<u32>> {
+    /// The exchanges of a write; `None` if they do not explain its outcome.
+    pub(super) fn writers(&self, plan: &Plan, write: &Attempt) -> Option<Vec<Exchange>> {
+        const WRITES: [MessageKind; 2] = [MessageKind::Write, MessageKind::Hint];
         let Attempt {
             call,
             process,
             received,
             replied,
-            ..
+            succeeded,
         } = *write;
-        let since = |replica| {
+        let size = settings_at::<QuorumSettings>(plan, self.store.node, received)?.write;
+        let copy = |replica| {
             let history = self.history(call.key, replica);
             let later = history[history.partition_point(|version| version.at < received)..].iter();
-            later.take_while(move |version| version.at <= replied)
+            later
+                .take_while(|version| version.at <= replied)
+                .find(|version| version.value == call.value)
         };
-        let mut copies = (0..self.store.count).flat_map(since);
-        let timestamp = copies
-            .find(|version| version.value == call.value)?
-            .timestamp;
-        let acknowledgement = |replica: u32| {
+        let timestamp = (0..self.store.count)
+            .find_map(copy)
+            .map(|version| version.timestamp);
+        // A coordinator may read before it writes, so the start is that of a message which delivered the value.
+        let departure = |replica| {
+            let ends = [process, self.store.first + replica];
+            Some(
+                self.traffic
+                    .last_arrived(ends, &WRITES, (received, copy(replica)?.at))?
+                    .sent,
+            )
+        };
+        let start = (0..self.store.count)
+            .filter_map(departure)
+            .min()
+            .unwrap_or(received);
+        let mut writers = Vec::new();
+        for replica in 0..self.store.count {
             let (history, peer) = (self.history(call.key, replica), self.store.first + replica);
             let stored =
-                history.get(history.partition_point(|version| version.timestamp < timestamp))?;
-            let mut at = stored.at;
-            if peer != process {
-                let kinds = [MessageKind::Write, MessageKind::Hint];
-                at = at.max(
-                    traffic
-                        .next((process, peer), &kinds, (received, replied))?
-                        .1,
-                );
-                at = traffic
-                    .next((peer, process), &[MessageKind::Acknowledge], (at, replied))?
-                    .1;
+                history.get(history.partition_point(|version| Some(version.timestamp) < timestamp));
+            if stored.is_none() && self.is_bystander(replica, call.key) {
+                continue;
             }
-            (at <= replied).then_some((replica, at, 0_u32))
-        };
-        let mut acknowledgements: Vec<_> =
-            (0..self.store.count).filter_map(acknowledgement).collect();
-        sort::by_key(&mut acknowledgements, |&(_, acknowledged, _)| acknowledged);
-        Some(
-            acknowledgements
-                .get(..quorum)?
-                .iter()
-                .map(|&(replica, _, _)| replica)
-                .collect(),
-        )
+            let mut exchange = Exchange {
+                replica,
+                counted: stored.map(|stored| stored.at.max(start)),
+                ..Exchange::default()
+            };
+            if peer != process {
+                exchange.request = self
+                    .traffic
+                    .first([process, peer], &WRITES, (start, replied));
+                exchange.response = delivery(exchange.request).zip(exchange.counted).and_then(
+                    |(arrived, stored)| {
+                        self.traffic.first(
+                            [peer, process],
+                            &[MessageKind::Acknowledge],
+                            (arrived.max(stored), replied),
+                        )
+                    },
+                );
+                exchange.counted = delivery(exchange.response);
+            }
+            writers.push(exchange);
+        }
+        close_quorum(&mut writers, size, replied);
+        ((quorum(&writers).len() == size as usize) == succeeded).then_some(writers)
     }
 
     fn replicas(&self, key: u32, members: u32, moment: &Moment<'_>) -> Vec<Replica> {
@@ -354,12 +358,12 @@ impl Index {
         (0..self.store.count).map(replica).collect()
     }
 
-    fn explain(&self, example: &Example, quorum: u32, figure: &mut Replicas) {
-        let Example {
-            read,
-            readers,
-            writers,
-        } = example;
+    fn explain(&self, example: &Example, size: u32, figure: &mut Replicas) {
+        let (read, readers, writers) = (
+            &example.read,
+            quorum(&example.readers),
+            quorum(&example.writers),
+        );
         let Attempt {
             call,
             replied,
@@ -370,8 +374,12 @@ impl Index {
         let name = |value| self.versions.name(call.key, value);
         let (written, returned) = (name(write.call.value), name(call.value));
         let is_reader =
-            |replica: &u32| succeeded && readers.iter().any(|&(reader, _, _)| reader == *replica);
-        figure.overlap = writers.iter().copied().filter(is_reader).collect();
+            |replica: &u32| succeeded && readers.iter().any(|reader| reader.replica == *replica);
+        figure.overlap = writers
+            .iter()
+            .map(|writer| writer.replica)
+            .filter(is_reader)
+            .collect();
         let overlaps = !figure.overlap.is_empty();
         (figure.caption, figure.tone) = if succeeded {
             outcome(read.is_stale, overlaps, &written, &returned)
@@ -379,7 +387,7 @@ impl Index {
             let responses = readers.len();
             (
                 format!(
-                    "Read failed: only {responses} of the {quorum} replicas in the read quorum responded."
+                    "Read failed: only {responses} of the {size} replicas in the read quorum responded."
                 ),
                 Tone::Bad,
             )
@@ -395,7 +403,7 @@ impl Index {
                 detail: format!("acked at {}", seconds(write.replied)),
                 cells: writers
                     .iter()
-                    .map(|replica| (*replica, written.clone(), Tone::Plain))
+                    .map(|writer| (writer.replica, written.clone(), Tone::Plain))
                     .collect(),
             },
             Lane {
@@ -403,7 +411,7 @@ impl Index {
                 detail: format!("at {}", seconds(replied)),
                 cells: readers
                     .iter()
-                    .map(|&(replica, value, _)| (replica, name(value), tone))
+                    .map(|reader| (reader.replica, name(reader.value), tone))
                     .collect(),
             },
         ];

@@ -6,12 +6,13 @@ use netsplit_engine::plan::Plan;
 use netsplit_machines::replication::quorum::QuorumSettings;
 
 use super::operations::Attempt;
-use super::quorum::{Example, Index, Stored};
+use super::quorum::{Example, Exchange, Index, Stored, quorum};
 use super::settings_at;
 use crate::figures::axis::Axis;
-use crate::figures::consensus::outage;
 use crate::figures::cursor::{Cursor, Focus};
-use crate::figures::drawing::{Drawing, Label, Style};
+use crate::figures::drawing::{Drawing, Label, LaneSet, Style};
+use crate::figures::traffic::Transit;
+use crate::figures::victims::explained;
 
 /// The number of operations around an instant that are examined.
 const MAX_EXAMINED: usize = 64;
@@ -23,22 +24,25 @@ const MAX_EVENTS: usize = 16;
 pub(super) struct Sequence<'a> {
     index: &'a Index,
     write: Attempt,
+    writers: Vec<Exchange>,
     read: Option<Example>,
 }
 
 impl<'a> Sequence<'a> {
-    fn of_write(index: &'a Index, write: Attempt) -> Self {
-        Self {
+    fn of_write(index: &'a Index, plan: &Plan, write: Attempt) -> Option<Self> {
+        Some(Self {
             index,
             write,
+            writers: index.writers(plan, &write)?,
             read: None,
-        }
+        })
     }
 
     fn of_read(index: &'a Index, example: Option<Example>) -> Option<Self> {
         Some(Self {
             index,
             write: example.as_ref()?.read.write?,
+            writers: example.as_ref()?.writers.clone(),
             read: example,
         })
     }
@@ -59,7 +63,7 @@ impl<'a> Sequence<'a> {
             .rfind(|write| write.call.request == request);
         let read = read.filter(|read| read.is_stale || write.is_none_or(|write| write.succeeded));
         let read = read.and_then(|read| Self::of_read(index, index.example(plan, *read)));
-        read.or(write.map(|write| Self::of_write(index, *write)))
+        read.or_else(|| Self::of_write(index, plan, *write?))
     }
 
     pub(super) fn at(index: &'a Index, plan: &Plan, at: Instant) -> Option<Self> {
@@ -80,17 +84,22 @@ impl<'a> Sequence<'a> {
             .take(MAX_EXAMINED)
             .filter(|write| write.received <= at);
         let of_read = |read: &_| Self::of_read(index, index.example(plan, *read));
-        let of_write = |write: &_| Self::of_write(index, *write);
+        let of_write = |write: &_| Self::of_write(index, plan, *write);
         let mut harmed = reads
             .clone()
             .filter(|read| read.is_stale || !read.attempt.succeeded);
         harmed
             .find_map(of_read)
-            .or_else(|| writes.clone().find(|write| !write.succeeded).map(of_write))
+            .or_else(|| {
+                writes
+                    .clone()
+                    .filter(|write| !write.succeeded)
+                    .find_map(of_write)
+            })
             .or_else(|| reads.clone().find_map(of_read))
-            .or_else(|| writes.next().map(of_write))
+            .or_else(|| writes.find_map(of_write))
             .or_else(|| past.last().and_then(of_read))
-            .or_else(|| written.last().map(of_write))
+            .or_else(|| written.iter().rev().take(MAX_EXAMINED).find_map(of_write))
     }
 
     /// The main operation: the read if there is one, or else the write.
@@ -131,7 +140,19 @@ impl<'a> Sequence<'a> {
                 .filter(|stored| is_quiet || stored.value == write.call.value)
                 .map(|stored| stored.at),
         );
-        Axis::new(times, (0.08, 0.12))
+        let readers = self.read.iter().flat_map(|example| &example.readers);
+        for exchange in self.writers.iter().chain(readers) {
+            let drawn = [exchange.request, exchange.response]
+                .into_iter()
+                .flatten()
+                .filter(|transit| matters(exchange, transit));
+            times.extend(
+                drawn
+                    .flat_map(|transit| [transit.sent, transit.arrives])
+                    .filter(|at| *at <= last.replied),
+            );
+        }
+        Axis::new(times, (0.08, 0.14))
     }
 
     fn name(&self, value: u32) -> String {
@@ -143,19 +164,27 @@ impl<'a> Sequence<'a> {
         let (axis, store, write) = (self.axis(), self.index.store, &self.write);
         for replica in 0..store.count {
             self.add_versions(replica, &axis, drawing);
-            let bars = &mut drawing.lanes[replica as usize + 1].bars;
-            if bars.is_empty() && self.index.is_bystander(replica, write.call.key) {
-                bars.push(Style::Idle.says("other keys").during(0.0, 1.0));
-            }
-            self.add_outages(replica, &axis, drawing);
+            let lane = &mut drawing.lanes[replica as usize + 1];
+            lane.add_outages(
+                &self.index.process_states[(store.first + replica) as usize],
+                &axis,
+            );
         }
+        self.add_quorum(cursor, &axis, None, drawing);
         let settings = settings_at::<QuorumSettings>(cursor.plan, store.node, write.received);
         let needed = counted(settings.map_or(0, |settings| settings.write), "replica");
         let (name, replied) = (self.name(write.call.value), axis.x(write.replied));
         let (mark, result) = if write.succeeded {
             (
                 Style::Good.says("acknowledged"),
-                Style::Plain.says(format!("Write {name} is acknowledged")),
+                match self.index.lost_writes.cause(write.call.request) {
+                    None => Style::Plain.says(format!("Write {name} is acknowledged by {needed}")),
+                    cause => Style::Bad.says(explained(
+                        cursor.plan,
+                        &format!("{name} is acknowledged, but lost"),
+                        cause,
+                    )),
+                },
             )
         } else {
             (
@@ -163,7 +192,7 @@ impl<'a> Sequence<'a> {
                 Style::Bad.says(format!("The write fails: it needs {needed}")),
             )
         };
-        let bar = Style::Active.says(format!("{name} to {needed}"));
+        let bar = Style::Active.says(format!("write {name}"));
         drawing.lanes[0].bars = vec![
             bar.during(axis.x(write.received), replied),
             mark.at(replied),
@@ -176,7 +205,7 @@ impl<'a> Sequence<'a> {
         if let Some(example) = &self.read {
             let (read, result) = (
                 &example.read.attempt,
-                self.add_read(example, &axis, drawing),
+                self.add_read(cursor, example, &axis, drawing),
             );
             if read.replied <= cursor.at {
                 drawing.callout = result;
@@ -199,10 +228,17 @@ impl<'a> Sequence<'a> {
             Instant(write.received.0.saturating_sub(1)),
         );
         let versions: Vec<_> = before.into_iter().chain(self.changes(replica)).collect();
-        let is_writer = self
-            .read
-            .as_ref()
-            .is_none_or(|example| example.writers.contains(&replica));
+        let lane = &mut drawing.lanes[replica as usize + 1];
+        if versions.is_empty() && index.is_bystander(replica, write.call.key) {
+            (lane.rank, lane.strands) = (
+                1,
+                vec![vec![Style::Plain.says("other keys").during(0.0, 1.0)]],
+            );
+        } else if before.is_none() {
+            let until = versions.first().map_or(1.0, |first| axis.x(first.at));
+            lane.bars
+                .push(Style::Idle.says(self.name(0)).during(0.0, until));
+        }
         for (position, stored) in versions.iter().enumerate() {
             let (from, order) = (
                 axis.x(stored.at),
@@ -216,38 +252,104 @@ impl<'a> Sequence<'a> {
                 std::cmp::Ordering::Less => Style::Idle.says(self.name(stored.value)),
                 _ => Style::Good.says(self.name(stored.value)),
             };
-            drawing.lanes[replica as usize + 1]
-                .bars
+            lane.bars
                 .push(label.during(from, next.map_or(1.0, |next| axis.x(next.at))));
-            if order.is_eq() && is_writer {
-                let message = Style::Active.says("").during(axis.x(write.received), from);
-                drawing.arrows.push(message.between(0, replica + 1));
-            } else if is_rest {
+            if is_rest {
                 break;
             }
         }
     }
 
-    fn add_outages(&self, replica: u32, axis: &Axis, drawing: &mut Drawing) {
-        let process_states =
-            &self.index.process_states[(self.index.store.first + replica) as usize];
-        let ends = process_states
-            .iter()
-            .skip(1)
-            .map(|life| life.since)
-            .chain([Instant::NEVER]);
-        for (life, end) in process_states.iter().zip(ends) {
-            let (from, to) = (axis.x(life.since), axis.x(end));
-            if outage(life.status).is_some() && from < to {
-                drawing.lanes[replica as usize + 1].interrupt(life.status, from, to);
+    /// Adds the set and the messages of the read, or else of the write.
+    fn add_quorum(
+        &self,
+        cursor: &Cursor<'_>,
+        axis: &Axis,
+        read: Option<&Example>,
+        drawing: &mut Drawing,
+    ) {
+        let (attempt, exchanges, lane, name) = match read {
+            Some(example) => (
+                &example.read.attempt,
+                &example.readers,
+                self.index.store.count + 1,
+                Style::Active.says("read set"),
+            ),
+            None => (&self.write, &self.writers, 0, Style::Good.says("write set")),
+        };
+        for (exchange, rank) in exchanges.iter().zip(1_u32..) {
+            let (replica, plan) = (exchange.replica + 1, cursor.plan);
+            let (request, response) = match read {
+                Some(_) => ("read".to_owned(), self.name(exchange.value)),
+                None => (
+                    format!("write {}", self.name(attempt.call.value)),
+                    "ack".to_owned(),
+                ),
+            };
+            let style = exchange.counted.map_or(Style::Idle, |_| Style::Network);
+            if let Some(transit) = exchange
+                .request
+                .filter(|transit| read.is_none() || matters(exchange, transit))
+            {
+                let arrow = transit.arrow(axis, style.says(""), [lane, replica]);
+                drawing
+                    .arrows
+                    .push(arrow.carrying(transit.message(plan, &request)));
+            }
+            if let Some(transit) = exchange
+                .response
+                .filter(|transit| matters(exchange, transit))
+            {
+                let meaning = exchange.counted.map(|_| {
+                    format!(
+                        "With it, the {} has {}.",
+                        name.text,
+                        counted(rank, "replica")
+                    )
+                });
+                let message = transit
+                    .message(plan, &response)
+                    .meaning(meaning.unwrap_or_default());
+                drawing.arrows.push(
+                    transit
+                        .arrow(axis, name.style.says(""), [replica, lane])
+                        .carrying(message),
+                );
+            } else if let Some(at) = exchange.counted {
+                drawing.arrows.push(
+                    name.style
+                        .says("local")
+                        .at(axis.x(at))
+                        .between(replica, lane),
+                );
             }
         }
+        let joined = quorum(exchanges)
+            .iter()
+            .filter(|exchange| exchange.counted <= Some(cursor.at));
+        drawing.quorums.push(LaneSet {
+            name,
+            lanes: joined.map(|exchange| exchange.replica + 1).collect(),
+            is_complete: attempt.succeeded && attempt.replied <= cursor.at,
+        });
     }
 
     /// Fills the last lane with the read, and says whether it has seen the write.
-    fn add_read(&self, example: &Example, axis: &Axis, drawing: &mut Drawing) -> Label {
-        let (read, last) = (example.read.attempt, self.index.store.count + 1);
+    fn add_read(
+        &self,
+        cursor: &Cursor<'_>,
+        example: &Example,
+        axis: &Axis,
+        drawing: &mut Drawing,
+    ) -> Label {
+        self.add_quorum(cursor, axis, Some(example), drawing);
+        let (read, readers) = (example.read.attempt, quorum(&example.readers));
         let (returned, replied) = (self.name(read.call.value), axis.x(read.replied));
+        let overlaps = quorum(&self.writers).iter().any(|writer| {
+            readers
+                .iter()
+                .any(|reader| reader.replica == writer.replica)
+        });
         let (mark, callout) = match (read.succeeded, example.read.is_stale) {
             (false, _) => (
                 Style::Bad.says("no quorum"),
@@ -255,23 +357,29 @@ impl<'a> Sequence<'a> {
             ),
             (true, true) => (
                 Style::Bad.says(format!("stale {returned}")),
-                format!("Stale read: it misses {}", self.name(self.write.call.value)),
+                explained(
+                    cursor.plan,
+                    "Stale read",
+                    self.index.stale_reads.cause(read.call.request),
+                ),
+            ),
+            (true, false) if overlaps => (
+                Style::Good.says(returned),
+                "The read sees the write: the sets overlap".to_owned(),
             ),
             (true, false) => (
                 Style::Good.says(returned),
-                "The read sees the write".to_owned(),
+                "The read sees the write, although the sets do not overlap".to_owned(),
             ),
         };
-        for &(replica, _, sent) in &example.readers {
-            let response = Style::Active.says("").during(axis.x(sent), replied);
-            drawing.arrows.push(response.between(replica + 1, last));
-        }
-        let (callout, bar) = (
-            mark.style.says(callout),
-            Style::Active.says(counted(example.readers.len(), "response")),
-        );
-        drawing.lanes[last as usize].bars =
+        let (callout, bar) = (mark.style.says(callout), Style::Active.says("read"));
+        drawing.lanes[self.index.store.count as usize + 1].bars =
             vec![bar.during(axis.x(read.received), replied), mark.at(replied)];
         callout
     }
+}
+
+/// True if a message has shaped a quorum: it belongs to a member, or it is lost.
+fn matters(exchange: &Exchange, transit: &Transit) -> bool {
+    exchange.counted.is_some() || transit.is_lost
 }

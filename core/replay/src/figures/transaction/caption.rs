@@ -17,22 +17,71 @@ struct View<'a> {
     outcome: Tone,
 }
 
-/// A tone, a headline and a reason.
-type CaptionParts = (Tone, &'static str, String);
+/// The stage that a transaction has reached.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Stage {
+    Preparing,
+    PreCommitting,
+    Committing,
+    Aborting,
+    Recovering,
+    AwaitingTimeout,
+    Blocked,
+    Committed,
+    Aborted,
+    Inconsistent,
+    Running,
+    PartlyApplied,
+    Suspended,
+    Compensating,
+    Completed,
+    Compensated,
+    Abandoned,
+}
 
-pub(super) fn of(index: &Index, record: &Record, lanes: &[Lane], at: Instant) -> Caption {
+impl Stage {
+    fn headline(self) -> &'static str {
+        match self {
+            Self::Preparing => "Prepare phase",
+            Self::PreCommitting => "Pre-commit phase",
+            Self::Committing => "Commit phase",
+            Self::Aborting => "Aborting",
+            Self::Recovering => "Recovery",
+            Self::AwaitingTimeout => "In doubt: waiting for a timeout",
+            Self::Blocked => "Blocked: in doubt, holding locks",
+            Self::Committed => "Committed",
+            Self::Aborted => "Aborted",
+            Self::Inconsistent => "Atomicity violated",
+            Self::Running => "Saga in progress",
+            Self::PartlyApplied => "Saga partly applied",
+            Self::Suspended => "Saga suspended",
+            Self::Compensating => "Saga compensating",
+            Self::Completed => "Saga completed",
+            Self::Compensated => "Saga compensated",
+            Self::Abandoned => "Saga abandoned",
+        }
+    }
+}
+
+/// A tone, a stage and a reason.
+type CaptionParts = (Tone, Stage, String);
+
+pub(super) fn of(index: &Index, record: &Record, lanes: &[Lane], at: Instant) -> (Stage, Caption) {
     let view = View {
         record,
         lanes,
         at,
         outcome: index.outcome(record, at),
     };
-    let (tone, headline, reason) = match index.protocol {
+    let (tone, stage, reason) = match index.protocol {
         Protocol::Commit(phases) if view.outcome == Tone::Busy => view.open_commit(phases),
         Protocol::Commit(_) => view.ended_commit(),
         Protocol::Orchestration | Protocol::Choreography => view.saga(index.protocol),
     };
-    Caption::new(tone, headline.to_owned(), reason)
+    (
+        stage,
+        Caption::new(tone, stage.headline().to_owned(), reason),
+    )
 }
 
 impl View<'_> {
@@ -64,66 +113,66 @@ impl View<'_> {
                 let reason = format!(
                     "{locked} voted yes, and the coordinator is {fault}. After a timeout, 3PC participants commit or abort without the coordinator."
                 );
-                (Tone::Busy, "In doubt: waiting for a timeout", reason)
+                (Tone::Busy, Stage::AwaitingTimeout, reason)
             } else {
                 let reason = format!(
                     "{locked} voted yes and may neither commit nor abort alone. They hold their locks while the coordinator is {fault}."
                 );
-                (Tone::Bad, "Blocked: in doubt, holding locks", reason)
+                (Tone::Bad, Stage::Blocked, reason)
             };
         }
-        let (headline, reason) = if self.has(State::DecidedCommit) {
+        let (stage, reason) = if self.has(State::DecidedCommit) {
             (
-                "Commit phase",
+                Stage::Committing,
                 format!(
                     "The coordinator has logged the commit. The locks stay held until the commit decision reaches {locked}."
                 ),
             )
         } else if self.has(State::DecidedAbort) {
             (
-                "Aborting",
+                Stage::Aborting,
                 format!(
                     "The coordinator has aborted the transaction. The locks stay held until the abort decision reaches {locked}."
                 ),
             )
         } else if !coordinator.outages.is_empty() {
-            ("Recovery", "The coordinator was interrupted before it logged a decision. In-doubt participants voted yes but do not know the outcome, so they must request the decision before they can commit or abort.".to_owned())
+            (Stage::Recovering, "The coordinator was interrupted before it logged a decision. In-doubt participants voted yes but do not know the outcome, so they must request the decision before they can commit or abort.".to_owned())
         } else if self.has(State::PreCommitted) {
             (
-                "Pre-commit phase",
+                Stage::PreCommitting,
                 "All participants voted yes. Before it commits, the coordinator sends a pre-commit message to every participant."
                     .to_owned(),
             )
         } else if silent.is_empty() {
             (
-                "Prepare phase",
+                Stage::Preparing,
                 format!(
                     "{locked} voted yes and must hold the locks until the coordinator decides."
                 ),
             )
         } else {
             (
-                "Prepare phase",
+                Stage::Preparing,
                 format!(
                     "The coordinator needs a yes vote from every participant, and is waiting for {silent}."
                 ),
             )
         };
-        (Tone::Busy, headline, reason)
+        (Tone::Busy, stage, reason)
     }
 
     fn ended_commit(&self) -> CaptionParts {
         let committed = self.names(&[Some(State::Committed)]);
         let (no, silent) = (self.names(&[Some(State::VotedNo)]), self.names(&[None]));
-        let (headline, reason) = match self.outcome {
-            Tone::Good => ("Committed", format!("Every participant voted yes, so {committed} committed and released the locks.")),
-            Tone::Bad if self.has(State::Lost) => ("Atomicity violated", "The transaction committed, but a participant's store has lost the commit record.".to_owned()),
-            Tone::Bad => ("Atomicity violated", format!("{committed} committed, but {} aborted.", self.names(&[Some(State::Aborted)]))),
-            _ if !no.is_empty() => ("Aborted", format!("{no} voted no, and a single no vote aborts the transaction.")),
-            _ if !silent.is_empty() => ("Aborted", format!("{silent} did not vote yes in time, and a commit needs every vote.")),
-            _ => ("Aborted", "The coordinator did not decide to commit in time, so the participants rolled back and released their locks.".to_owned()),
+        let (stage, reason) = match self.outcome {
+            Tone::Good => (Stage::Committed, format!("Every participant voted yes, so {committed} committed and released the locks.")),
+            Tone::Bad if self.has(State::Lost) => (Stage::Inconsistent, "The transaction committed, but a participant's store has lost the commit record.".to_owned()),
+            Tone::Bad => (Stage::Inconsistent, format!("{committed} committed, but {} aborted.", self.names(&[Some(State::Aborted)]))),
+            _ if !no.is_empty() => (Stage::Aborted, format!("{no} voted no, and a single no vote aborts the transaction.")),
+            _ if !silent.is_empty() => (Stage::Aborted, format!("{silent} did not vote yes in time, and a commit needs every vote.")),
+            _ => (Stage::Aborted, "The coordinator did not decide to commit in time, so the participants rolled back and released their locks.".to_owned()),
         };
-        (self.outcome, headline, reason)
+        (self.outcome, stage, reason)
     }
 
     fn saga(&self, protocol: Protocol) -> CaptionParts {
@@ -135,18 +184,18 @@ impl View<'_> {
             format!("{refused} rejected its step")
         };
         let (fault, is_orchestrated) = (&self.lanes[0].fault, protocol == Protocol::Orchestration);
-        let (headline, reason) = match self.outcome {
-            Tone::Good => ("Saga completed", format!("{done} each committed a local transaction. The saga held no locks between its steps.")),
-            Tone::Plain => ("Saga compensated", format!("{cause}, so the saga rolled back and none of its steps remains in effect.")),
-            Tone::Bad => ("Saga abandoned", "A compensating transaction failed and exhausted its retries. An operator must manually undo the saga steps that have not been compensated.".to_owned()),
-            Tone::Busy if is_orchestrated && !fault.is_empty() => ("Saga suspended", format!("The orchestrator is {fault}. When the orchestrator recovers, it resumes the saga from its log.")),
-            Tone::Busy if self.has(State::Compensating) => ("Saga compensating", format!("{cause}. The orchestrator retries each compensation until the participant confirms it.")),
-            Tone::Busy if !refused.is_empty() && !done.is_empty() => ("Saga partly applied", format!("{cause}, so the committed step of {done} still has to be compensated.")),
-            Tone::Busy if pending.is_empty() => ("Saga in progress", "Every participant has run its step, but the saga has not finished yet.".to_owned()),
-            Tone::Busy if done.is_empty() => ("Saga in progress", format!("The saga is waiting for {pending}.")),
-            Tone::Busy if is_orchestrated => ("Saga partly applied", format!("{done} committed, and other requests can see the change. The saga is waiting for {pending}.")),
-            Tone::Busy => ("Saga partly applied", format!("{done} committed, but {pending} did not act on the order yet. A choreographed saga has no orchestrator to notice that it is incomplete.")),
+        let (stage, reason) = match self.outcome {
+            Tone::Good => (Stage::Completed, format!("{done} each committed a local transaction. The saga held no locks between its steps.")),
+            Tone::Plain => (Stage::Compensated, format!("{cause}, so the saga rolled back and none of its steps remains in effect.")),
+            Tone::Bad => (Stage::Abandoned, "A compensating transaction failed and exhausted its retries. An operator must manually undo the saga steps that have not been compensated.".to_owned()),
+            Tone::Busy if is_orchestrated && !fault.is_empty() => (Stage::Suspended, format!("The orchestrator is {fault}. When the orchestrator recovers, it resumes the saga from its log.")),
+            Tone::Busy if self.has(State::Compensating) => (Stage::Compensating, format!("{cause}. The orchestrator retries each compensation until the participant confirms it.")),
+            Tone::Busy if !refused.is_empty() && !done.is_empty() => (Stage::PartlyApplied, format!("{cause}, so the committed step of {done} still has to be compensated.")),
+            Tone::Busy if pending.is_empty() => (Stage::Running, "Every participant has run its step, but the saga has not finished yet.".to_owned()),
+            Tone::Busy if done.is_empty() => (Stage::Running, format!("The saga is waiting for {pending}.")),
+            Tone::Busy if is_orchestrated => (Stage::PartlyApplied, format!("{done} committed, and other requests can see the change. The saga is waiting for {pending}.")),
+            Tone::Busy => (Stage::PartlyApplied, format!("{done} committed, but {pending} did not act on the order yet. A choreographed saga has no orchestrator to notice that it is incomplete.")),
         };
-        (self.outcome, headline, reason)
+        (self.outcome, stage, reason)
     }
 }

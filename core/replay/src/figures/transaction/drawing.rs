@@ -4,81 +4,84 @@ use netsplit_base::panel::Tone;
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::Plan;
+use netsplit_scenario::internal::cause::Delay;
 
 use super::index::{Change, Index, Record};
 use super::state::{self, State};
-use super::{Protocol, caption};
+use super::{Protocol, callout, contention};
 use crate::figures::axis::Axis;
-use crate::figures::consensus::outage;
 use crate::figures::cursor::{Cursor, Focus};
-use crate::figures::drawing::{Drawing, Label, Lane, Style};
+use crate::figures::drawing::{Drawing, Label, Lane, Message, Style};
+use crate::figures::history::ProcessState;
 
 /// The whole transaction. The callout describes it at the cursor.
 pub(super) fn of(index: &Index, cursor: &Cursor<'_>, record: &Record) -> Drawing {
-    let (plan, axis) = (cursor.plan, record.axis(Instant::NEVER));
+    let waiters = index.waiters(record, cursor.witness());
+    let (plan, axis) = (cursor.plan, contention::axis(record, &waiters));
     let until = cursor.at.min(record.ended).max(record.started);
-    let (mut drawing, mut faults) = (Drawing::default(), Vec::new());
+    let mut drawing = Drawing {
+        callout: callout::of(index, cursor, record, &waiters, until),
+        ..Drawing::default()
+    };
     for (&process, rank) in record.lanes.iter().zip(0..) {
-        let shape = &plan.shape.topology.processes[process as usize];
-        let mut lane = Lane {
-            rank,
-            ..Lane::new(&shape.name, &shape.label)
-        };
-        lane.bars.push(Style::Plain.says("").during(0.0, 1.0));
+        let mut lane = empty_lane(plan, process, rank);
         add_states(&mut lane, index, record, process, &axis);
-        let statuses = &index.statuses[process as usize];
-        let ends = statuses
-            .iter()
-            .skip(1)
-            .map(|&(since, _)| since)
-            .chain([Instant::NEVER]);
-        let mut fault = "";
-        for (&(from, status), to) in statuses.iter().zip(ends) {
-            if let Some(word) =
-                outage(status).filter(|_| from <= record.ended && record.started < to)
-            {
-                let (start, end) = (axis.x(from), axis.x(to));
-                if start < end {
-                    lane.interrupt(status, start, end);
-                }
-                if (from..to).contains(&until) {
-                    fault = word;
-                }
-            }
-        }
-        faults.push(super::Lane {
-            name: shape.label.clone(),
-            fault: fault.to_owned(),
-            ..super::Lane::default()
-        });
+        add_outages(&mut lane, index, process, &axis);
         drawing.lanes.push(lane);
     }
     add_messages(&mut drawing, (index, plan), record, until, &axis);
-    let caption = caption::of(index, record, &faults, until);
-    if drawing.callout.text.is_empty() {
-        let stopped = faults.iter().find(|lane| !lane.fault.is_empty());
-        drawing.callout = match (stopped, &*caption.headline) {
-            (Some(lane), "Commit phase" | "Aborting" | "Prepare phase") => Style::Bad.says(
-                format!("{} is {}: the transaction is stuck", lane.name, lane.fault),
-            ),
-            (Some(lane), "Aborted" | "Saga partly applied") => Style::Bad.says(format!(
-                "{} is {}: {}",
-                lane.name,
-                lane.fault,
-                caption.headline.to_lowercase()
-            )),
-            (_, "Saga compensated") => Style::Plain.says("A step fails, so the saga is undone"),
-            _ => Style::from(caption.tone).says(caption.headline),
-        };
+    for (peer, waiter) in index.peers.iter().zip(&waiters) {
+        let process = waiter
+            .as_ref()
+            .map_or(&peer.records[0], |waiter| waiter.record)
+            .lanes[0];
+        let position = drawing.lanes.len() as u32;
+        let mut lane = empty_lane(plan, process, position);
+        match waiter {
+            Some(waiter) => {
+                lane.bars.extend(waiter.bars(&axis));
+                drawing.arrows.push(waiter.arrow(
+                    plan,
+                    &axis,
+                    [position, record.lane(waiter.prepare.to)],
+                ));
+            }
+            None => lane.bars[0].label = Style::Plain.says("other transactions"),
+        }
+        add_outages(&mut lane, index, process, &axis);
+        drawing.lanes.push(lane);
     }
     drawing.ticks = axis.ticks();
-    drawing.focus = Focus::request(cursor.recording, record.request);
+    let mut waiting = waiters.iter().flatten().map(|waiter| waiter.record.request);
+    let followed = waiting.find(|request| Some(*request) == cursor.witness());
+    drawing.focus = Focus::request(cursor.recording, followed.unwrap_or(record.request));
     if record.ended == Instant::NEVER {
         drawing.now = axis.now(cursor.at);
     } else {
         axis.place(cursor, &mut drawing);
     }
     drawing
+}
+
+fn empty_lane(plan: &Plan, process: u32, rank: u32) -> Lane {
+    let shape = &plan.shape.topology.processes[process as usize];
+    Lane {
+        rank,
+        bars: vec![Style::Plain.says("").during(0.0, 1.0)],
+        ..Lane::new(&shape.name, &shape.label)
+    }
+}
+
+fn add_outages(lane: &mut Lane, index: &Index, process: u32, axis: &Axis) {
+    let statuses = index.statuses[process as usize].iter();
+    let history: Vec<_> = statuses
+        .map(|&(since, status)| ProcessState {
+            since,
+            status,
+            ..ProcessState::default()
+        })
+        .collect();
+    lane.add_outages(&history, axis);
 }
 
 fn add_states(lane: &mut Lane, index: &Index, record: &Record, process: u32, axis: &Axis) {
@@ -149,13 +152,7 @@ fn add_messages(
     until: Instant,
     axis: &Axis,
 ) {
-    let lane = |process| {
-        record
-            .lanes
-            .iter()
-            .take_while(|lane_process| **lane_process != process)
-            .count() as u32
-    };
+    let lane = |process| record.lane(process);
     let messages: Vec<_> = record.messages.iter().collect();
     for (position, message) in messages.iter().enumerate() {
         let (word, tone) = state::message_label(message.kind, index.protocol);
@@ -175,15 +172,20 @@ fn add_messages(
             Tone::Plain | Tone::Busy => Style::Network,
             other => other.into(),
         };
-        let statuses = &index.statuses[message.to as usize];
-        let status = statuses
-            .iter()
-            .rfind(|&&(since, _)| since <= message.arrives);
-        let is_down = status.is_some_and(|&(_, status)| outage(status) == Some("down"));
+        let is_down = index.outage(message.to, message.arrives) == Some(Delay::Downtime);
         let bar = style
             .says(word)
             .during(axis.x(message.sent), axis.x(message.arrives));
-        let mut arrow = bar.between(lane(message.from), lane(message.to));
+        let identity = Message::new(
+            plan,
+            word,
+            [message.from, message.to],
+            (message.sent, message.arrives),
+        );
+        let identity = identity.meaning(state::meaning(message.kind, index.protocol));
+        let mut arrow = bar
+            .between(lane(message.from), lane(message.to))
+            .carrying(identity);
         arrow.is_lost = message.is_lost || is_down;
         // An event overtakes one that was sent before it and arrives later.
         let is_late = |first: &&&super::index::Message| {

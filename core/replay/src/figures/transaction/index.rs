@@ -31,7 +31,9 @@ const MAX_RETRIES: usize = 3;
 pub(super) struct Index {
     pub(super) protocol: Protocol,
     /// The processes that take part in a transaction, by step, unless it is routed to shards.
-    participants: Vec<u32>,
+    pub(super) participants: Vec<u32>,
+    /// The other coordinators of the same participants.
+    pub(super) peers: Vec<Index>,
     /// The transactions, ordered by start time.
     pub(super) records: Vec<Record>,
     /// The position of the longest transaction of each second.
@@ -46,6 +48,8 @@ pub(super) struct Index {
 #[derive(Debug, Default)]
 pub(super) struct Record {
     pub(super) request: u32,
+    /// The request's key, which selects the accounts.
+    pub(super) key: Option<u32>,
     pub(super) started: Instant,
     /// The end time; [`Instant::NEVER`] if the transaction stays open.
     pub(super) ended: Instant,
@@ -96,6 +100,7 @@ impl Index {
         let mut index = Self {
             protocol,
             participants,
+            peers: Vec::new(),
             records: Vec::new(),
             featured: Vec::new(),
             locks: vec![Vec::new(); plan.shape.processes.len()],
@@ -123,7 +128,8 @@ impl Index {
                 .records
                 .iter()
                 .filter(|record| record.request == request)
-                .max_by_key(|record| self.rank(record)),
+                .max_by_key(|record| self.rank(record))
+                .or_else(|| self.blocker_of(request)),
             None => self.featured(focus.at),
         }
     }
@@ -310,6 +316,10 @@ impl Index {
 
     fn read_trace(&mut self, plan: &Plan, recording: &Recording) {
         for record in &mut self.records {
+            record.key = recording
+                .operations
+                .get(record.request as usize)
+                .map(|request| request.key);
             let changed = record.changes.iter().map(|change| change.process);
             for process in record.participants.iter().copied().chain(changed) {
                 if !record.lanes.contains(&process) {
@@ -417,9 +427,9 @@ fn transfer(
 }
 
 impl Record {
-    /// The time axis of its events up to an instant.
-    pub(super) fn axis(&self, until: Instant) -> Axis {
-        let mut times = vec![self.started];
+    /// The time axis of its events up to an instant, and of further `times`.
+    pub(super) fn axis(&self, until: Instant, mut times: Vec<Instant>) -> Axis {
+        times.push(self.started);
         times.extend(
             self.changes
                 .iter()
@@ -429,6 +439,14 @@ impl Record {
         let messages = self.messages.iter().filter(|message| message.sent <= until);
         times.extend(messages.flat_map(|message| [message.sent, message.arrives]));
         Axis::new(times, (0.02, 0.16))
+    }
+
+    /// The position of a process among the lanes.
+    pub(super) fn lane(&self, process: u32) -> u32 {
+        self.lanes
+            .iter()
+            .take_while(|other| **other != process)
+            .count() as u32
     }
 
     pub(super) fn state(&self, process: u32, at: Instant) -> Option<State> {
@@ -457,6 +475,14 @@ impl Record {
         };
         let link = &plan.shape.topology.links[link as usize];
         let (from, to, sent) = (link.from, link.to, entry.at);
+        let node = |process: u32| plan.shape.processes[process as usize].node;
+        // Another replica of the coordinator has taken over.
+        if node(from) == node(self.lanes[0])
+            && self.participants.contains(&to)
+            && !self.lanes.contains(&from)
+        {
+            self.lanes.push(from);
+        }
         let is_inside = self.lanes.contains(&from) && self.lanes.contains(&to);
         let is_same =
             |message: &Message| (message.from, message.to, message.kind) == (from, to, kind);
@@ -470,16 +496,8 @@ impl Record {
             lost.is_lost = true;
             return;
         }
-        if self
-            .messages
-            .iter()
-            .filter(|message| is_same(message))
-            .count()
-            > MAX_RETRIES
-            && let Some(last) = self.messages.iter().rposition(is_same)
-        {
-            self.messages.remove(last);
-        }
+        let topic = self.topic(from == self.lanes[0], sent, arrives);
+        self.limit_retries(&|message| is_same(message) && message.topic == topic);
         if kind == MessageKind::Refused
             && protocol != Protocol::Orchestration
             && self.state(from, sent).is_none()
@@ -497,9 +515,28 @@ impl Record {
             sent,
             arrives,
             kind,
-            topic: self.topic(from == self.lanes[0], sent, arrives),
+            topic,
             is_lost,
         });
+    }
+
+    /// Makes room for another copy of a message. The first copy that arrives is always kept.
+    fn limit_retries(&mut self, is_copy: &dyn Fn(&Message) -> bool) {
+        let arrived = self
+            .messages
+            .iter()
+            .position(|message| is_copy(message) && !message.is_lost);
+        if self
+            .messages
+            .iter()
+            .filter(|message| is_copy(message))
+            .count()
+            > MAX_RETRIES
+            && let Some(last) = self.messages.iter().rposition(is_copy)
+            && Some(last) != arrived
+        {
+            self.messages.remove(last);
+        }
     }
 
     /// The topic of an event that the broker delivers at `sent`, or publishes once it has arrived.

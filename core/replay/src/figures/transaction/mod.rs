@@ -3,7 +3,9 @@
 //! Transactions are too many and too short to watch them all. The figure's data follow the longest one of each second, which is the one
 //! that blocks or compensates if any does. Its drawing follows the witness, or else a transaction that is open at the cursor.
 
+mod callout;
 mod caption;
+mod contention;
 mod drawing;
 mod index;
 mod state;
@@ -28,7 +30,7 @@ use netsplit_scenario::internal::LedgerSettings;
 pub(super) const FAMILY: Family = Family {
     word: "transaction",
     subjects,
-    prepare: |plan, recording, subject| Box::new(Index::new(plan, recording, subject.index)),
+    prepare: |plan, recording, subject| Box::new(Index::with_peers(plan, recording, subject.index)),
 };
 
 /// The number of recent transactions whose outcome is shown.
@@ -165,7 +167,7 @@ impl Source for Index {
         };
         if let Some(record) = self.featured(at) {
             self.show(&mut figure, moment, record);
-            figure.caption = caption::of(self, record, &figure.lanes, at);
+            figure.caption = caption::of(self, record, &figure.lanes, at).1;
         } else {
             let reason = "The sequence diagram starts with the first write request.".to_owned();
             figure.caption = Caption::new(Tone::Plain, "No transaction yet".to_owned(), reason);
@@ -187,13 +189,14 @@ impl Source for Index {
     }
 
     fn episode(&self, _: (&Plan, &Recording), focus: Focus) -> Option<Episode> {
-        self.focused(focus)?.axis(Instant::NEVER).episode(focus)
+        let record = self.focused(focus)?;
+        contention::axis(record, &self.waiters(record, focus.request)).episode(focus)
     }
 }
 
 impl Index {
     fn show(&self, figure: &mut Transaction, moment: &Moment<'_>, record: &Record) {
-        let (at, axis) = (moment.at, record.axis(moment.at));
+        let (at, axis) = (moment.at, record.axis(moment.at, Vec::new()));
         let until = at.min(record.ended);
         let x = |time| axis.x(time).min(1.0);
         let (age, start) = (elapsed(record.started, until), record.started.as_secs());
@@ -228,21 +231,14 @@ impl Index {
             }
             figure.lanes.push(lane);
         }
-        let lane = |process| {
-            record
-                .lanes
-                .iter()
-                .take_while(|lane_process| **lane_process != process)
-                .count() as u32
-        };
         for message in record.messages.iter().filter(|message| message.sent <= at) {
             let (label, tone) = state::message_label(message.kind, self.protocol);
             let topic = message
                 .topic
                 .map(|topic| moment.plan.shape.topic_name(topic));
             figure.arrows.push(Arrow {
-                from: (lane(message.from), x(message.sent)),
-                to: (lane(message.to), x(message.arrives)),
+                from: (record.lane(message.from), x(message.sent)),
+                to: (record.lane(message.to), x(message.arrives)),
                 progress: if message.arrives <= at {
                     1.0
                 } else {
@@ -256,10 +252,7 @@ impl Index {
     }
 
     fn lane(&self, moment: &Moment<'_>, record: &Record, process: u32) -> Lane {
-        let links = moment.plan.shape.topology.links.iter();
-        let mut links = links.zip(&moment.conditions.links);
-        let ends = [(record.lanes[0], process), (process, record.lanes[0])];
-        let is_cut = links.any(|(link, state)| state.cut && ends.contains(&(link.from, link.to)));
+        let is_cut = callout::is_cut_off(moment, record, process);
         let fault = outage(moment.status(process)).or(is_cut.then_some("partitioned"));
         let locks = &self.locks[process as usize];
         let known = locks.partition_point(|(time, _)| *time <= moment.at);

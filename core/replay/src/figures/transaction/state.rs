@@ -124,3 +124,19 @@ pub(super) fn message_label(kind: MessageKind, protocol: Protocol) -> (&'static 
         other => (other.word(), Tone::Plain),
     }
 }
+
+/// A sentence on what a message means for its transaction; empty if its name says enough.
+pub(super) fn meaning(kind: MessageKind, protocol: Protocol) -> &'static str {
+    match kind {
+        MessageKind::Prepare => "It asks the participant to lock its data and vote.",
+        MessageKind::Promise => "The participant keeps its lock until it learns the decision.",
+        MessageKind::Refused if protocol == Protocol::Orchestration => {
+            "The saga must undo its earlier steps."
+        }
+        MessageKind::Commit => "Every participant has voted yes.",
+        MessageKind::Inquiry => "The participant is in doubt.",
+        MessageKind::Acted => "The step is committed, and visible to other requests.",
+        MessageKind::Compensate => "It asks the participant to undo its step.",
+        _ => "",
+    }
+}

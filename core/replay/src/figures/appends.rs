@@ -1,0 +1,199 @@
+//! The entries that the replicas of a store appended to their logs, and the path of one write through them.
+
+use std::ops::Range;
+
+use netsplit_base::sort;
+use netsplit_base::time::Instant;
+use netsplit_engine::internal::writer_of;
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Recording;
+use netsplit_engine::vocabulary::{MessageKind, Observed};
+
+use super::consensus::message_label;
+use super::drawing::Message;
+use super::traffic::{Traffic, Transit};
+
+const APPENDS: [MessageKind; 2] = [MessageKind::Entries, MessageKind::Accept];
+const ACKNOWLEDGEMENTS: [MessageKind; 2] = [MessageKind::Acknowledge, MessageKind::Accepted];
+
+/// One replica's copy of a log entry.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Append {
+    pub index: u32,
+    pub term: u32,
+    pub at: Instant,
+    pub process: u32,
+    /// The client request; `None` for an entry without a write.
+    pub request: Option<u32>,
+}
+
+#[derive(Debug)]
+pub(super) struct Appends {
+    processes: Range<u32>,
+    /// The copies at each log index, in order of time.
+    by_index: Vec<Vec<Append>>,
+    /// By replica: its applied index from an instant on.
+    applied: Vec<Vec<(Instant, u32)>>,
+    /// The first entry that each truncation removed, with the time of the truncation.
+    pub overwritten: Vec<Append>,
+    pub traffic: Traffic,
+}
+
+/// A write on its way from the client to the logs, and back.
+pub(super) struct WritePath {
+    pub request: u32,
+    /// The leader's copy.
+    pub entry: Append,
+    /// When that leader applied the entry; [`Instant::NEVER`] if it did not.
+    pub committed: Instant,
+    /// The write's messages, in the order of sending.
+    pub transits: Vec<Transit>,
+}
+
+impl Appends {
+    pub(super) fn new(plan: &Plan, recording: &Recording, processes: Range<u32>) -> Self {
+        let mut appends = Self {
+            by_index: Vec::new(),
+            applied: vec![Vec::new(); processes.len()],
+            overwritten: Vec::new(),
+            traffic: Traffic::new(plan, recording, &processes),
+            processes,
+        };
+        for seen in &recording.observations {
+            let (at, process) = (seen.at, seen.process);
+            match seen.what {
+                _ if !appends.processes.contains(&process) => {}
+                Observed::Appended {
+                    index, term, value, ..
+                } => {
+                    let (by_index, request) = (&mut appends.by_index, writer_of(value));
+                    by_index.resize(by_index.len().max(index as usize + 1), Vec::new());
+                    by_index[index as usize].push(Append {
+                        index,
+                        term,
+                        at,
+                        process,
+                        request,
+                    });
+                }
+                Observed::Applied { index } => {
+                    appends.applied[(process - appends.processes.start) as usize].push((at, index));
+                }
+                Observed::Truncated { after } => {
+                    let removed = appends.latest(process, after + 1, at);
+                    appends
+                        .overwritten
+                        .extend(removed.map(|entry| Append { at, ..entry }));
+                }
+                _ => {}
+            }
+        }
+        appends
+    }
+
+    fn copies(&self, index: u32) -> &[Append] {
+        self.by_index.get(index as usize).map_or(&[], Vec::as_slice)
+    }
+
+    /// The last entry that a process has appended at an index. Its log may have become shorter since.
+    pub(super) fn latest(&self, process: u32, index: u32, at: Instant) -> Option<Append> {
+        let mut copies = self.copies(index).iter();
+        copies
+            .rfind(|copy| copy.process == process && copy.at <= at)
+            .copied()
+    }
+
+    /// The path of a request's write. If retries have appended it several times, this is the latest entry by `at`, or else the first.
+    pub(super) fn path(
+        &self,
+        recording: &Recording,
+        request: u32,
+        at: Instant,
+    ) -> Option<WritePath> {
+        let originals = self
+            .by_index
+            .iter()
+            .filter_map(|copies| copies.iter().find(|copy| copy.request == Some(request)));
+        let entry = *originals.min_by_key(|entry| (entry.at > at, entry.at.0.abs_diff(at.0)))?;
+        let applied = &self.applied[(entry.process - self.processes.start) as usize];
+        let mut later = applied[applied.partition_point(|(time, _)| *time < entry.at)..].iter();
+        let committed = later
+            .find(|(_, index)| *index >= entry.index)
+            .map(|(time, _)| *time);
+        let is_kept = |time: &Instant| {
+            self.latest(entry.process, entry.index, *time)
+                .is_some_and(|kept| kept.term == entry.term)
+        };
+        let mut path = WritePath {
+            request,
+            entry,
+            committed: committed.filter(is_kept).unwrap_or(Instant::NEVER),
+            transits: self.traffic.of_request(recording, request),
+        };
+        for follower in self
+            .processes
+            .clone()
+            .filter(|process| *process != entry.process)
+        {
+            self.add_replication(&mut path, follower);
+        }
+        sort::by_key(&mut path.transits, |transit| transit.sent);
+        Some(path)
+    }
+
+    /// Adds the message that brought the entry to a follower, a first attempt that was lost, and the acknowledgement.
+    fn add_replication(&self, path: &mut WritePath, follower: u32) {
+        let (entry, traffic) = (path.entry, &self.traffic);
+        let (outward, back) = ([entry.process, follower], [follower, entry.process]);
+        let mut copies = self.copies(entry.index).iter();
+        let copy = copies.find(|copy| (copy.process, copy.term) == (follower, entry.term));
+        let first = traffic.first(
+            outward,
+            &APPENDS,
+            (entry.at, copy.map_or(path.committed, |copy| copy.at)),
+        );
+        path.transits.extend(first.filter(|first| first.is_lost));
+        if let Some(copy) = copy
+            && let Some(append) = traffic.last_arrived(outward, &APPENDS, (entry.at, copy.at))
+        {
+            let decisive = traffic.last_arrived(back, &ACKNOWLEDGEMENTS, (copy.at, path.committed));
+            let decisive = decisive.filter(|ack| ack.arrives == path.committed);
+            path.transits.push(append);
+            path.transits.extend(decisive.or(traffic.first(
+                back,
+                &ACKNOWLEDGEMENTS,
+                (copy.at, Instant::NEVER),
+            )));
+        }
+    }
+}
+
+impl WritePath {
+    /// One of the write's messages, with its meaning for the write.
+    pub(super) fn message(&self, plan: &Plan, transit: &Transit) -> Message {
+        let write = format!("write #{}", self.request);
+        let meaning = match transit.kind {
+            MessageKind::Write => return transit.message(plan, &write),
+            MessageKind::Success => format!("It confirms {write}."),
+            kind if APPENDS.contains(&kind) => format!(
+                "It carries {write}, which is log entry {}.",
+                self.entry.index
+            ),
+            kind if !ACKNOWLEDGEMENTS.contains(&kind) => String::new(),
+            _ if transit.arrives == self.committed => {
+                format!("It completes the quorum, so {write} commits.")
+            }
+            _ => format!("The follower has stored {write}."),
+        };
+        transit
+            .message(plan, message_label(transit.kind).0)
+            .meaning(meaning)
+    }
+
+    pub(super) fn messages(&self, plan: &Plan) -> Vec<Message> {
+        self.transits
+            .iter()
+            .map(|transit| self.message(plan, transit))
+            .collect()
+    }
+}

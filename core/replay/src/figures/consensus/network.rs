@@ -1,0 +1,184 @@
+//! Adds the network to the drawing of a cluster: its clients, links, partitions and messages in flight.
+
+use std::ops::Range;
+
+use netsplit_base::panel::Tone;
+use netsplit_engine::vocabulary::MessageKind;
+
+use super::{MAX_MESSAGES, fraction, message_label};
+use crate::figures::appends::WritePath;
+use crate::figures::cursor::Cursor;
+use crate::figures::drawing::{Card, Drawing, Message, Stop, Style, Token, Wire};
+
+/// The maximum number of calling nodes that are drawn.
+const MAX_CLIENTS: usize = 2;
+
+/// The drawing has a card for each of the `servers`. `votes` has the candidate of each during an election.
+pub(super) fn add(
+    drawing: &mut Drawing,
+    cursor: &Cursor<'_>,
+    servers: &Range<u32>,
+    votes: &[Option<u32>],
+    path: Option<&WritePath>,
+) {
+    let topology = &cursor.plan.shape.topology;
+    let store = topology.processes[servers.start as usize].node;
+    // By card: its processes.
+    let mut processes: Vec<_> = servers
+        .clone()
+        .map(|server| Range {
+            start: server,
+            end: server + 1,
+        })
+        .collect();
+    let calls = topology
+        .routes
+        .iter()
+        .filter(|route| route.to == store && route.from != store);
+    for route in calls.take(MAX_CLIENTS) {
+        let client = &topology.nodes[route.from as usize];
+        processes.push(client.processes());
+        drawing.cards.push(Card {
+            id: client.name.clone(),
+            name: Style::Plain.says(&client.label),
+            ..Card::default()
+        });
+    }
+    let cards_of = |link: u32| {
+        let link = &topology.links[link as usize];
+        let card = |process| processes.iter().position(|range| range.contains(&process));
+        Some([card(link.from)? as u32, card(link.to)? as u32])
+    };
+    let cut = (0..)
+        .zip(&cursor.conditions.links)
+        .filter(|(_, link)| link.cut);
+    let cut: Vec<_> = cut.filter_map(|(link, _)| cards_of(link)).collect();
+    let is_cut = |from: u32, to: u32| cut.contains(&[from, to]) || cut.contains(&[to, from]);
+    add_wires(drawing, votes, &is_cut);
+    assign_sides(&mut drawing.cards, votes.len() as u32, &is_cut);
+    add_messages(drawing, cursor, path, &cards_of);
+}
+
+/// A vote points at its candidate. A client's wires are idle, except that to a leader within its reach.
+fn add_wires(drawing: &mut Drawing, votes: &[Option<u32>], is_cut: &dyn Fn(u32, u32) -> bool) {
+    let servers = votes.len() as u32;
+    for high in 0..drawing.cards.len() as u32 {
+        for low in 0..high.min(servers) {
+            let leads = drawing.cards[low as usize].tag.style == Style::Good;
+            let (style, path) = match (high < servers, is_cut(low, high)) {
+                (false, false) if leads => (Style::Active, [high, low]),
+                (false, _) => (Style::Idle, [high, low]),
+                (true, true) => (Style::Bad, [low, high]),
+                _ if votes[high as usize] == Some(low) => (Style::Good, [high, low]),
+                _ if votes[low as usize] == Some(high) => (Style::Good, [low, high]),
+                _ => (Style::Plain, [low, high]),
+            };
+            drawing.wires.push(Wire {
+                path: path.to_vec(),
+                label: style.says(""),
+                ..Wire::default()
+            });
+        }
+    }
+}
+
+/// Numbers the connected groups of servers, the largest as side 1. A client joins the largest group that it reaches.
+fn assign_sides(cards: &mut [Card], servers: u32, is_cut: &dyn Fn(u32, u32) -> bool) {
+    // By card: the lowest card of its group.
+    let mut groups: Vec<u32> = (0..cards.len() as u32).collect();
+    for server in (0..servers).cycle().take((servers * servers) as usize) {
+        for peer in (0..servers).filter(|peer| !is_cut(server, *peer)) {
+            groups[server as usize] = groups[server as usize].min(groups[peer as usize]);
+        }
+    }
+    let (of_servers, of_clients) = groups.split_at_mut(servers as usize);
+    let size = |group: &u32| of_servers.iter().filter(|other| *other == group).count();
+    let largest = (0..servers).max_by_key(size);
+    for client in of_clients {
+        let reached = (0..servers).filter(|server| !is_cut(*client, *server));
+        *client = reached
+            .map(|server| of_servers[server as usize])
+            .max_by_key(size)
+            .unwrap_or(*client);
+    }
+    if groups.iter().any(|group| Some(*group) != largest) {
+        for (card, group) in cards.iter_mut().zip(groups) {
+            card.side = if Some(group) == largest {
+                1
+            } else {
+                group as u8 + 2
+            };
+        }
+    }
+}
+
+/// Messages are named if they belong to the followed write, or else while the figure is paused.
+fn add_messages(
+    drawing: &mut Drawing,
+    cursor: &Cursor<'_>,
+    path: Option<&WritePath>,
+    cards_of: &dyn Fn(u32) -> Option<[u32; 2]>,
+) {
+    let plan = cursor.plan;
+    for flight in cursor
+        .state
+        .flights
+        .iter()
+        .filter(|flight| cursor.at < flight.arrives)
+    {
+        let Some([from, to]) = cards_of(flight.link) else {
+            continue;
+        };
+        let joins = |wire: &Wire| wire.path == [from, to] || wire.path == [to, from];
+        let Some(wire) = drawing
+            .wires
+            .iter()
+            .position(joins)
+            .filter(|_| drawing.tokens.len() < MAX_MESSAGES)
+        else {
+            continue;
+        };
+        let link = &plan.shape.topology.links[flight.link as usize];
+        let (ends, (name, tone)) = ([link.from, link.to], message_label(flight.kind));
+        let followed = path.and_then(|path| {
+            let mut transits = path.transits.iter();
+            let transit = transits.find(|transit| {
+                (transit.ends, transit.sent, transit.kind) == (ends, flight.sent, flight.kind)
+            })?;
+            Some(path.message(plan, transit))
+        });
+        let style = match (flight.kind, tone) {
+            _ if path.is_some() && followed.is_none() => Style::Network,
+            (
+                MessageKind::Read | MessageKind::Write | MessageKind::Entries | MessageKind::Accept,
+                _,
+            ) => Style::Active,
+            (MessageKind::Failure, _) | (_, Tone::Bad) => Style::Bad,
+            (MessageKind::Success, _) | (_, Tone::Good) => Style::Good,
+            _ if followed.is_some() => Style::Good,
+            _ => Style::Network,
+        };
+        let is_named = followed.is_some() || path.is_none() && !cursor.is_playing;
+        drawing.tokens.push(Token {
+            serial: drawing.tokens.len() as u32,
+            is_on_wire: true,
+            place: wire as u32,
+            way: if drawing.wires[wire].path[0] == from {
+                [Stop::Exit, Stop::Entrance]
+            } else {
+                [Stop::Entrance, Stop::Exit]
+            },
+            progress: fraction(flight.sent, flight.arrives, cursor.at),
+            label: style.says(if is_named { name } else { "" }),
+            message: followed.or_else(|| {
+                Some(Message::new(
+                    plan,
+                    name,
+                    ends,
+                    (flight.sent, flight.arrives),
+                ))
+            }),
+            ..Token::default()
+        });
+    }
+}

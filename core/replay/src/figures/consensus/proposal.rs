@@ -1,0 +1,146 @@
+//! Reconstructs one Paxos ballot: its messages, its value and its fate.
+
+use netsplit_base::time::Instant;
+use netsplit_engine::vocabulary::{BallotId, DecreeChange, MessageKind};
+
+use super::ballots::{Ballots, Slot, Step};
+use crate::figures::traffic::Transit;
+
+/// A value is identified by the ballot that first proposed it.
+pub(super) type Value = BallotId;
+
+pub(super) struct Proposal {
+    pub start: Step,
+    /// The start of the proposer's next ballot; [`Instant::NEVER`] if there is none.
+    pub until: Instant,
+    /// The messages of both phases. A promise has the value that it reports.
+    pub transits: Vec<(Transit, Option<Value>)>,
+    /// The start of phase 2, and the value that it proposes.
+    pub proposed: Option<(Instant, Value)>,
+    /// The time from which no majority is left that could accept the ballot.
+    pub preempted: Option<Instant>,
+}
+
+impl Slot {
+    /// The last ballot that an acceptor has accepted by an instant, and its value.
+    pub(super) fn accepted(&self, acceptor: u32, at: Instant) -> Option<(BallotId, Value)> {
+        let past = self.steps[..self.steps.partition_point(|step| step.at <= at)].iter();
+        past.rev()
+            .filter(|step| step.member == acceptor)
+            .find_map(|step| Some((step.ballot, step.value()?)))
+    }
+}
+
+impl Step {
+    /// The value of an acceptance.
+    pub(super) fn value(&self) -> Option<Value> {
+        match self.change {
+            DecreeChange::Accepted(value) => Some(value.proposed),
+            _ => None,
+        }
+    }
+}
+
+impl Proposal {
+    /// The ballot that starts at this position among the steps of a slot.
+    pub(super) fn new(store: &Ballots, slot: &Slot, position: usize) -> Self {
+        let (start, later) = (slot.steps[position], &slot.steps[position..]);
+        let starts = &store.starts[start.member as usize];
+        let mut proposal = Self {
+            start,
+            until: starts
+                .get(starts.partition_point(|at| *at <= start.at))
+                .copied()
+                .unwrap_or(Instant::NEVER),
+            transits: Vec::new(),
+            proposed: None,
+            preempted: preemption(store, slot, start),
+        };
+        let steps: Vec<_> = later
+            .iter()
+            .filter(|step| step.ballot == start.ballot)
+            .collect();
+        // The arrival of each promise, and the acceptance that it reports.
+        let mut promises = vec![(start.at, slot.accepted(start.member, start.at))];
+        let mut phase_2 = None;
+        for acceptor in (0..store.acceptors).filter(|acceptor| *acceptor != start.member) {
+            let ends = [start.member, acceptor].map(|member| store.processes.start + member);
+            for (kind, consent) in [
+                (MessageKind::Prepare, MessageKind::Promise),
+                (MessageKind::Accept, MessageKind::Accepted),
+            ] {
+                let Some(request) = store
+                    .traffic
+                    .first(ends, &[kind], (start.at, proposal.until))
+                else {
+                    continue;
+                };
+                let is_accept = kind == MessageKind::Accept;
+                phase_2 = phase_2.or(is_accept.then_some(request.sent));
+                proposal.transits.push((request, None));
+                let vote = steps
+                    .iter()
+                    .find(|step| step.member == acceptor && step.value().is_some() == is_accept);
+                let reply = |kinds: &[MessageKind], from: Instant| {
+                    store
+                        .traffic
+                        .first([ends[1], ends[0]], kinds, (from, from + store.timeout))
+                };
+                let response = match vote {
+                    Some(vote) => reply(&[consent], vote.at),
+                    None => reply(
+                        &[MessageKind::Overtaken, MessageKind::Decided],
+                        request.arrives,
+                    )
+                    .filter(|_| request.is_delivered),
+                };
+                let promise = vote.filter(|_| !is_accept);
+                let reported = promise
+                    .and_then(|promise| slot.accepted(acceptor, promise.at))
+                    .filter(|(ballot, _)| *ballot < start.ballot);
+                if let Some(response) = response {
+                    promises.extend((!response.is_lost).then_some((response.arrives, reported)));
+                    proposal
+                        .transits
+                        .push((response, reported.map(|(_, value)| value)));
+                }
+            }
+        }
+        // If every acceptor rejects phase 2, its value is not recorded, but follows from the promises.
+        proposal.proposed = phase_2.map(|at| {
+            let reported = promises
+                .iter()
+                .filter(|(arrives, _)| *arrives <= at)
+                .filter_map(|(_, accepted)| *accepted);
+            let derived = reported.max().map_or(start.ballot, |(_, value)| value);
+            (
+                at,
+                steps
+                    .iter()
+                    .find_map(|step| step.value())
+                    .unwrap_or(derived),
+            )
+        });
+        proposal
+    }
+
+    /// True if the ballot proposes another proposer's value.
+    pub(super) fn adopts(&self) -> bool {
+        self.proposed
+            .is_some_and(|(_, value)| value.proposer() != self.start.member)
+    }
+}
+
+fn preemption(store: &Ballots, slot: &Slot, start: Step) -> Option<Instant> {
+    let (mut accepted, mut refusing) = (0_u32, 0_u32);
+    let mut votes = slot
+        .steps
+        .iter()
+        .filter(|step| step.member < store.acceptors);
+    let decisive = votes.find(|step| {
+        accepted |= u32::from(step.ballot == start.ballot && step.value().is_some()) << step.member;
+        refusing |= u32::from(step.ballot > start.ballot) << step.member;
+        (refusing & !accepted).count_ones() * 2 >= store.acceptors
+    });
+    decisive.map(|step| step.at.max(start.at))
+}

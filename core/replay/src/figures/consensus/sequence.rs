@@ -1,0 +1,375 @@
+//! Draws a Paxos ballot as a sequence diagram. Rival ballots appear without their messages.
+
+use netsplit_base::time::Instant;
+use netsplit_engine::internal::writer_of;
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Recording;
+use netsplit_engine::vocabulary::{DecreeChange, MessageKind};
+use netsplit_scenario::internal::cause::{Delay, Mechanism};
+
+use super::ballots::{Ballots, Slot, Step};
+use super::message_label;
+use super::proposal::{Proposal, Value};
+use crate::figures::axis::Axis;
+use crate::figures::cursor::{Cursor, Focus};
+use crate::figures::drawing::{Bar, Drawing, Label, Style};
+use crate::figures::victims::explained;
+
+/// The number of ballots that are searched for one that reaches phase 2, or for an earlier attempt.
+const NEARBY_BALLOTS: usize = 4;
+
+/// A slot with more ballots than this, which still get preempted, is in a livelock.
+const LIVELOCK_BALLOTS: usize = 12;
+
+/// The maximum number of states in a lane.
+const MAX_STATES: usize = 16;
+
+pub(super) struct Sequence<'a> {
+    store: &'a Ballots,
+    slot: &'a Slot,
+    ballot: Proposal,
+    /// The same proposer's previous ballot, if it failed for a lost message.
+    earlier: Option<Proposal>,
+    range: (Instant, Instant),
+    pub axis: Axis,
+}
+
+impl<'a> Sequence<'a> {
+    /// `number` is the ballot's position among those of its slot.
+    fn new(store: &'a Ballots, slot: &'a Slot, number: usize) -> Option<Self> {
+        let ballot = Proposal::new(store, slot, *slot.ballots.get(number)?);
+        let mut before = slot.ballots[..number].iter().rev().take(NEARBY_BALLOTS);
+        let earlier = before.find(|position| slot.steps[**position].member == ballot.start.member);
+        let earlier = earlier.map(|position| Proposal::new(store, slot, *position));
+        let earlier =
+            earlier.filter(|earlier| earlier.transits.iter().any(|(transit, _)| transit.is_lost));
+        let from = earlier.as_ref().unwrap_or(&ballot).start.at;
+        let mut times = vec![from];
+        for (transit, _) in earlier
+            .iter()
+            .chain([&ballot])
+            .flat_map(|ballot| &ballot.transits)
+        {
+            times.extend([transit.sent, transit.arrives]);
+        }
+        times.extend(
+            slot.chosen
+                .filter(|step| step.ballot == ballot.start.ballot)
+                .map(|step| step.at),
+        );
+        let range = (from, times.iter().copied().fold(from, Instant::max));
+        Some(Self {
+            store,
+            slot,
+            ballot,
+            earlier,
+            range,
+            axis: Axis::new(times, (0.06, 0.14)),
+        })
+    }
+
+    /// The ballot that chose the value of a request, or else the next ballot.
+    pub(super) fn of(store: &'a Ballots, recording: &Recording, focus: Focus) -> Option<Self> {
+        let Some(id) = focus
+            .request
+            .filter(|id| recording.operations[*id as usize].is_success())
+        else {
+            return Self::next(store, focus.at);
+        };
+        let open = focus.at..=recording.operations[id as usize].completed;
+        let decided = store
+            .slots
+            .iter()
+            .filter_map(|slot| Some((slot, slot.chosen.filter(|step| open.contains(&step.at))?)));
+        // Only the first write of a batch is recorded.
+        let has_write = |step: &Step| matches!(step.change, DecreeChange::Accepted(value) if writer_of(value.writes) == Some(id));
+        let (slot, chosen) = decided.max_by_key(|(_, chosen)| has_write(chosen))?;
+        let mut starts = slot.ballots.iter();
+        Self::new(
+            store,
+            slot,
+            starts.position(|start| slot.steps[*start].ballot == chosen.ballot)?,
+        )
+    }
+
+    /// The ballot that starts at an instant, or else the next one, preferably one that reaches phase 2.
+    fn next(store: &'a Ballots, at: Instant) -> Option<Self> {
+        let current = store
+            .slots
+            .partition_point(|slot| slot.started <= at)
+            .saturating_sub(1);
+        let later = store.slots[current..].iter().flat_map(|slot| {
+            let first = slot
+                .ballots
+                .partition_point(|start| slot.steps[*start].at < at);
+            (first..slot.ballots.len()).filter_map(move |number| Self::new(store, slot, number))
+        });
+        let best = later
+            .take(NEARBY_BALLOTS)
+            .min_by_key(|next| (next.ballot.start.at != at, next.ballot.proposed.is_none()));
+        best.or_else(|| Self::at(store, at))
+    }
+
+    /// The newest slot's winning ballot if it has started, or else a ballot in progress.
+    pub(super) fn at(store: &'a Ballots, at: Instant) -> Option<Self> {
+        let slot = store.slots[..store.slots.partition_point(|slot| slot.started <= at)].last()?;
+        let started = (0..slot.ballots_by(at)).rev().take(NEARBY_BALLOTS);
+        let recent = started.filter_map(|number| Self::new(store, slot, number));
+        recent.min_by_key(|recent| {
+            (
+                recent.chosen(&recent.ballot).is_none(),
+                recent.range.1 < at,
+                recent.ballot.proposed.is_none(),
+            )
+        })
+    }
+
+    /// True if another proposer competes for the slot.
+    pub(super) fn is_contested(&self) -> bool {
+        let mut starts = self.slot.ballots[..self.slot.ballots_by(self.range.1)].iter();
+        starts.any(|start| self.slot.steps[*start].member != self.ballot.start.member)
+    }
+
+    /// The time at which a ballot's value was chosen in that ballot.
+    fn chosen(&self, ballot: &Proposal) -> Option<Instant> {
+        self.slot
+            .chosen
+            .filter(|step| step.ballot == ballot.start.ballot)
+            .map(|step| step.at)
+    }
+
+    /// `A` for a value of proposer 1.
+    fn letter(&self, value: Value) -> char {
+        char::from(b'A' + self.store.proposer(value) as u8)
+    }
+
+    /// Fills the lanes, of which there is one for each process.
+    pub(super) fn draw(&self, cursor: &Cursor<'_>, drawing: &mut Drawing) {
+        for (lane, member) in drawing.lanes.iter_mut().zip(0..) {
+            lane.bars = self.states(member);
+            lane.rank =
+                u32::from(member >= self.store.acceptors && member != self.ballot.start.member);
+            lane.add_outages(
+                &self.store.process_states[(self.store.processes.start + member) as usize],
+                &self.axis,
+            );
+        }
+        for ballot in self.earlier.iter().chain([&self.ballot]) {
+            self.add_messages(cursor.plan, ballot, drawing);
+        }
+        let proposer = &drawing.lanes[self.ballot.start.member as usize].name.text;
+        drawing.callout = self.callout(
+            cursor.plan,
+            proposer,
+            cursor.at.clamp(self.range.0, self.range.1),
+        );
+        drawing.focus = cursor.focus.or(Some(Focus::instant(self.ballot.start.at)));
+        drawing.ticks = self.axis.ticks();
+        self.axis.place(cursor, drawing);
+    }
+
+    /// The bars of a process, from its state at the start of the axis.
+    fn states(&self, member: u32) -> Vec<Bar> {
+        let steps = self.slot.steps.iter().enumerate();
+        let steps: Vec<_> = steps
+            .filter(|(_, step)| step.member == member && step.at <= self.range.1)
+            .collect();
+        let first = steps
+            .partition_point(|(_, step)| step.at <= self.range.0)
+            .saturating_sub(1);
+        let mut bars = Vec::new();
+        for (index, &(position, step)) in steps.iter().enumerate().skip(first).take(MAX_STATES) {
+            let from = self.axis.x(step.at);
+            let to = steps
+                .get(index + 1)
+                .map_or(1.0, |(_, next)| self.axis.x(next.at));
+            let name = self.store.ballot(step.ballot);
+            let held = self
+                .slot
+                .accepted(member, step.at)
+                .map(|(_, value)| self.letter(value));
+            let (label, short) = match (step.change, held) {
+                (DecreeChange::Begun, _) => {
+                    self.add_ballot(
+                        &Proposal::new(self.store, self.slot, position),
+                        to,
+                        &mut bars,
+                    );
+                    continue;
+                }
+                (DecreeChange::Learned(value), _) => {
+                    let letter = self.letter(value.proposed);
+                    (
+                        Style::Good.says(format!("learned {letter}")),
+                        letter.to_string(),
+                    )
+                }
+                (DecreeChange::Accepted(_), Some(letter)) => (
+                    Style::Good.says(format!("accepted {letter} in {name}")),
+                    letter.to_string(),
+                ),
+                (_, Some(letter)) => (
+                    Style::Good.says(format!("holds {letter}, promised {name}")),
+                    format!("{letter}, {name}"),
+                ),
+                (_, None) => (Style::Plain.says(format!("promised {name}")), name),
+            };
+            bars.extend((from < to).then(|| Bar {
+                short,
+                ..label.during(from, to)
+            }));
+        }
+        bars
+    }
+
+    /// Adds the phases of a ballot, which end at position `to`, and marks its fate.
+    fn add_ballot(&self, ballot: &Proposal, to: f64, bars: &mut Vec<Bar>) {
+        let (axis, start) = (&self.axis, ballot.start);
+        let is_followed = start.member == self.ballot.start.member;
+        let style = if is_followed {
+            Style::Active
+        } else {
+            Style::Plain
+        };
+        let (name, wanted) = (self.store.ballot(start.ballot), self.letter(start.ballot));
+        let (from, middle) = (
+            axis.x(start.at),
+            ballot.proposed.map_or(to, |(at, _)| axis.x(at).min(to)),
+        );
+        let label = style.says(format!("ballot {name} for {wanted}"));
+        bars.extend((from < middle).then(|| Bar {
+            short: format!("{name}: {wanted}"),
+            ..label.during(from, middle)
+        }));
+        if let Some((_, value)) = ballot.proposed.filter(|_| middle < to) {
+            let letter = self.letter(value);
+            let label = if ballot.adopts() {
+                Style::Active.says(format!("adopts {letter}"))
+            } else {
+                style.says(format!("proposes {letter}"))
+            };
+            bars.push(Bar {
+                short: letter.to_string(),
+                ..label.during(middle, to)
+            });
+        }
+        let fate = match self.chosen(ballot) {
+            Some(at) => Some((at, Style::Good.says("chosen"))),
+            None => ballot
+                .preempted
+                .filter(|at| is_followed && *at < ballot.until)
+                .map(|at| (at, Style::Bad.says("preempted"))),
+        };
+        let fate = fate.filter(|(at, _)| (self.range.0..=self.range.1).contains(at));
+        bars.extend(fate.map(|(at, label)| label.at(axis.x(at))));
+    }
+
+    fn add_messages(&self, plan: &Plan, ballot: &Proposal, drawing: &mut Drawing) {
+        let number = self.store.ballot(ballot.start.ballot);
+        let value = self.letter(
+            ballot
+                .proposed
+                .map_or(ballot.start.ballot, |(_, value)| value),
+        );
+        let mut named = Vec::new();
+        for (transit, reported) in &ballot.transits {
+            let (style, meaning) = match (transit.kind, reported) {
+                (MessageKind::Prepare, _) => (
+                    Style::Network,
+                    format!("It asks for a promise to reject ballots below {number}."),
+                ),
+                (MessageKind::Promise, None) => (
+                    Style::Network,
+                    "The acceptor has accepted no value yet.".to_owned(),
+                ),
+                (MessageKind::Promise, Some(held)) => (
+                    Style::Good,
+                    format!(
+                        "It reports that the acceptor has accepted {}.",
+                        self.letter(*held)
+                    ),
+                ),
+                (MessageKind::Accept, _) => (
+                    Style::Active,
+                    format!("It proposes {value} in ballot {number}."),
+                ),
+                (MessageKind::Accepted, _) => {
+                    (Style::Good, format!("The acceptor has stored {value}."))
+                }
+                (MessageKind::Decided, _) => {
+                    (Style::Network, "A value is already chosen.".to_owned())
+                }
+                _ => (
+                    Style::Bad,
+                    format!("The acceptor has promised a ballot above {number}."),
+                ),
+            };
+            let name = message_label(transit.kind).0;
+            let label = style.says(if named.contains(&transit.kind) {
+                ""
+            } else {
+                name
+            });
+            named.push(transit.kind);
+            let arrow = transit.arrow(
+                &self.axis,
+                label,
+                transit.ends.map(|end| end - self.store.processes.start),
+            );
+            drawing
+                .arrows
+                .push(arrow.carrying(transit.message(plan, name).meaning(meaning)));
+        }
+    }
+
+    fn callout(&self, plan: &Plan, proposer: &str, now: Instant) -> Label {
+        let ballot = self
+            .earlier
+            .as_ref()
+            .filter(|_| now < self.ballot.start.at)
+            .unwrap_or(&self.ballot);
+        let (count, name) = (
+            self.slot.ballots_by(now),
+            self.store.ballot(ballot.start.ballot),
+        );
+        let proposed = ballot
+            .proposed
+            .filter(|(at, _)| *at <= now)
+            .map(|(_, value)| self.letter(value));
+        let chosen = self
+            .slot
+            .chosen
+            .filter(|step| step.at <= now)
+            .and_then(|step| step.value());
+        match (chosen.map(|value| self.letter(value)), proposed) {
+            (Some(value), Some(adopted)) if ballot.adopts() => Style::Good.says(format!(
+                "{proposer} has adopted {adopted}, and {value} is chosen"
+            )),
+            (Some(value), _) => {
+                Style::Good.says(format!("{value} is chosen: a majority has accepted it"))
+            }
+            _ if count > LIVELOCK_BALLOTS
+                && ballot.preempted.is_some_and(|at| at <= self.range.1) =>
+            {
+                Style::Bad.says(format!("Livelock: {count} ballots, no value chosen"))
+            }
+            _ if ballot.preempted.is_some_and(|at| at <= now) => {
+                let cause = Mechanism::Spent(Delay::Preempted).at(self.store.processes.start);
+                Style::Bad.says(explained(
+                    plan,
+                    &format!("Ballot {name} fails"),
+                    Some(cause),
+                ))
+            }
+            (_, Some(value)) if ballot.adopts() => Style::Active.says(format!(
+                "{proposer} adopts {value}, which a promise has reported"
+            )),
+            (_, Some(value)) => Style::Active.says(format!(
+                "Phase 2: {proposer} asks the acceptors to accept {value}"
+            )),
+            (_, None) => Style::Active.says(format!(
+                "Phase 1: {proposer} needs promises from a majority"
+            )),
+        }
+    }
+}

@@ -1,0 +1,152 @@
+//! The transactions of other coordinators that wait for a transaction's locks.
+
+use netsplit_base::time::Instant;
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Recording;
+use netsplit_engine::vocabulary::MessageKind;
+
+use super::Protocol;
+use super::index::{Change, Index, Message, Record};
+use super::state::State;
+use crate::figures::axis::Axis;
+use crate::figures::drawing::{self, Arrow, Bar, Style};
+
+/// The maximum number of other coordinators that get a lane.
+const MAX_PEERS: usize = 2;
+
+/// A transaction whose prepare request finds its account locked.
+pub(super) struct Waiter<'a> {
+    pub record: &'a Record,
+    pub prepare: Message,
+    /// The decision of its coordinator.
+    decision: Option<Change>,
+}
+
+impl Index {
+    /// The index of a node, with those of the other coordinators that always use one of its participants.
+    pub(super) fn with_peers(plan: &Plan, recording: &Recording, node: u32) -> Self {
+        let mut index = Self::new(plan, recording, node);
+        if index.protocol == Protocol::Choreography || index.is_sharded() {
+            return index;
+        }
+        let others = (0..plan.shape.topology.nodes.len() as u32)
+            .filter(|other| *other != node && Protocol::of(plan, *other).is_some());
+        let peers = others
+            .map(|other| Self::new(plan, recording, other))
+            .filter(|peer| {
+                let shares = peer
+                    .participants
+                    .iter()
+                    .any(|process| index.participants.contains(process));
+                shares && !peer.records.is_empty() && !peer.is_sharded()
+            });
+        index.peers = peers.take(MAX_PEERS).collect();
+        index
+    }
+
+    fn is_sharded(&self) -> bool {
+        self.records
+            .iter()
+            .any(|record| record.participants != self.participants)
+    }
+
+    /// By peer: the transaction of `preferred` if it waits for a lock of `holder`, or else the first that does.
+    pub(super) fn waiters(
+        &self,
+        holder: &Record,
+        preferred: Option<u32>,
+    ) -> Vec<Option<Waiter<'_>>> {
+        let waiters = self.peers.iter().map(|peer| {
+            let later = peer.records[peer
+                .records
+                .partition_point(|record| record.started < holder.started)..]
+                .iter();
+            let concurrent = later.take_while(|record| record.started < holder.ended);
+            concurrent
+                .filter_map(|record| Waiter::new(record, holder))
+                .min_by_key(|waiter| Some(waiter.record.request) != preferred)
+        });
+        waiters.collect()
+    }
+
+    /// The transaction for whose lock a request at another coordinator waits.
+    pub(super) fn blocker_of(&self, request: u32) -> Option<&Record> {
+        let waiting = self
+            .peers
+            .iter()
+            .flat_map(|peer| &peer.records)
+            .find(|record| record.request == request)?;
+        self.records.iter().find(|holder| {
+            holder.started <= waiting.started && Waiter::new(waiting, holder).is_some()
+        })
+    }
+}
+
+impl<'a> Waiter<'a> {
+    fn new(record: &'a Record, holder: &Record) -> Option<Self> {
+        record.key.filter(|key| holder.key == Some(*key))?;
+        let is_locked = |process, at| holder.state(process, at).is_some_and(State::holds_lock);
+        let prepare = *record.messages.iter().rfind(|message| {
+            message.kind == MessageKind::Prepare
+                && !message.is_lost
+                && is_locked(message.to, message.arrives)
+        })?;
+        // Transactions of a database can share a key without sharing a lock.
+        let mut changes = record.changes.iter();
+        let passes = changes.clone().any(|change| {
+            change.process == prepare.to
+                && change.state.holds_lock()
+                && is_locked(prepare.to, change.at)
+        });
+        let decision = changes
+            .find(|change| matches!(change.state, State::DecidedCommit | State::DecidedAbort));
+        (!passes).then_some(Self {
+            record,
+            prepare,
+            decision: decision.copied(),
+        })
+    }
+
+    pub(super) fn bars(&self, axis: &Axis) -> Vec<Bar> {
+        let end = self.decision.map_or(1.0, |decision| axis.x(decision.at));
+        let wait = Style::Waiting
+            .says("waits for the lock")
+            .during(axis.x(self.prepare.sent), end);
+        let mut bars = vec![Bar {
+            short: "waits".to_owned(),
+            ..wait
+        }];
+        bars.extend(self.decision.map(|decision| match decision.state {
+            State::DecidedCommit => Style::Good.says("commits").at(end),
+            _ => Style::Bad.says("aborts").at(end),
+        }));
+        bars
+    }
+
+    pub(super) fn arrow(&self, plan: &Plan, axis: &Axis, lanes: [u32; 2]) -> Arrow {
+        let Message {
+            from,
+            to,
+            sent,
+            arrives,
+            kind,
+            ..
+        } = self.prepare;
+        let message = drawing::Message::new(plan, kind.word(), [from, to], (sent, arrives));
+        let bar = Style::Network
+            .says(kind.word())
+            .during(axis.x(sent), axis.x(arrives));
+        bar.between(lanes[0], lanes[1])
+            .carrying(message.meaning("This other transaction needs the locked account."))
+    }
+}
+
+/// The time axis of a whole transaction, and of those that wait for it.
+pub(super) fn axis(record: &Record, waiters: &[Option<Waiter<'_>>]) -> Axis {
+    let mut times = Vec::new();
+    for waiter in waiters.iter().flatten() {
+        times.extend([waiter.prepare.sent, waiter.prepare.arrives]);
+        times.extend(waiter.decision.map(|decision| decision.at));
+    }
+    record.axis(Instant::NEVER, times)
+}

@@ -1,0 +1,72 @@
+//! Keeps lines from crossing labels.
+
+use netsplit_model::internal::drawing::Style;
+
+use super::canvas::{Canvas, Paint};
+use crate::geometry::{Point, Rect};
+
+impl Canvas {
+    /// Makes later labels avoid a straight line.
+    pub(super) fn keep_clear(&mut self, ends: [Point; 2]) {
+        self.segments.push(ends);
+    }
+
+    pub(super) fn is_crossed(&self, rect: Rect) -> bool {
+        self.segments
+            .iter()
+            .any(|ends| crosses(*ends, rect.grown(1.0)))
+    }
+
+    /// Places a non-empty label with `place`. If only lines are in its way, they pass behind a patch of the background,
+    /// which has the `tint` of the shape that the label is on.
+    pub(super) fn over_lines(
+        &mut self,
+        tint: Option<Style>,
+        place: &mut dyn FnMut(&mut Self) -> bool,
+    ) -> bool {
+        if place(self) {
+            return true;
+        }
+        let segments = std::mem::take(&mut self.segments);
+        let before = self.element_count();
+        let is_placed = !segments.is_empty() && place(self);
+        self.segments = segments;
+        if let Some(text) = self.taken.last().filter(|_| is_placed) {
+            let (patch, written) = (
+                Rect::around(text.center(), text.width + 3.0, text.height),
+                self.element_count() - before,
+            );
+            for paint in [Paint::Class("p-ground")]
+                .into_iter()
+                .chain(tint.map(Paint::Wash))
+            {
+                self.rect(paint, patch, 2.0);
+            }
+            self.raise(before, written);
+        }
+        is_placed
+    }
+}
+
+/// True if a segment meets a rectangle: their bounds overlap, and the corners are not all on one side of the segment.
+fn crosses([from, to]: [Point; 2], rect: Rect) -> bool {
+    let (dx, dy, center) = (to.x - from.x, to.y - from.y, rect.center());
+    let distance = (center.x - from.x) * dy - (center.y - from.y) * dx;
+    Rect::around(from.towards(to, 0.5), dx.abs(), dy.abs()).overlaps(&rect)
+        && 2.0 * distance.abs() < rect.width * dy.abs() + rect.height * dx.abs()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_segment_crosses_only_the_rectangles_on_its_way() {
+        let diagonal = [Point::new(0.0, 0.0), Point::new(100.0, 100.0)];
+        assert!(crosses(diagonal, Rect::new(45.0, 50.0, 10.0, 10.0)));
+        assert!(!crosses(diagonal, Rect::new(61.0, 50.0, 10.0, 10.0)));
+        assert!(!crosses(diagonal, Rect::new(101.0, 101.0, 10.0, 10.0)));
+        let vertical = [Point::new(50.0, 100.0), Point::new(50.0, 0.0)];
+        assert!(crosses(vertical, Rect::new(45.0, 50.0, 10.0, 10.0)));
+    }
+}

@@ -1,0 +1,262 @@
+//! Draws replicated logs. An entry has the colour of its term, and a dashed outline until it is committed.
+
+use netsplit_model::internal::drawing::{Card, Label, LogTable, Row, Style};
+
+use super::canvas::{Canvas, Paint, Path};
+use super::text;
+use crate::geometry::{Point, Rect};
+use crate::scene::{Anchor, Element};
+
+/// The number of term colours in the style sheet.
+const TERM_COLOURS: u32 = 5;
+
+fn entry(canvas: &mut Canvas, rect: Rect, (style, term): (Style, u32), text: &str) {
+    let corner = (rect.height * 0.2).round();
+    let state = match style {
+        Style::Plain => return canvas.rect(Paint::Class("f-slot"), rect, corner),
+        Style::Waiting => " is-pending",
+        Style::Bad => " is-lost",
+        _ => "",
+    };
+    let [x, y, width, height] = [rect.x, rect.y, rect.width, rect.height].map(f64::round);
+    let class = format!("f-term-{} f-entry{state}", term % TERM_COLOURS);
+    canvas.push(Element::rect(class, Rect::new(x, y, width, height), corner));
+    let font = canvas.font(Style::Plain);
+    if font.size <= rect.height + 1.0 {
+        let class = if style == Style::Bad {
+            text::class(style)
+        } else {
+            "p-live"
+        };
+        canvas.write(
+            font,
+            class,
+            (rect.center(), Anchor::Middle),
+            rect.width,
+            text,
+        );
+    }
+    if style == Style::Bad {
+        let (corner, radius) = (
+            Point::new(rect.right() - 2.0, rect.y + 1.0),
+            canvas.em * 0.36,
+        );
+        super::symbols::disc(canvas, style, corner, radius);
+    }
+}
+
+/// Draws a log inside a card. If its entries do not fit on one line, they wrap, and the oldest are left out.
+pub(super) fn in_card(canvas: &mut Canvas, row: &Row, rect: Rect) {
+    let (font, count) = (canvas.font(Style::Plain), row.chips.len().max(1));
+    let columns = ((rect.width / (font.width("#0000") + 5.0)) as usize).clamp(1, count);
+    let lines = ((rect.height / (canvas.em * 1.5)) as usize).clamp(1, count.div_ceil(columns));
+    let (width, height) = (
+        rect.width / columns as f64,
+        (rect.height / lines as f64).min(canvas.em * 2.2),
+    );
+    let top = rect.center().y - height * lines as f64 / 2.0;
+    let shown = row
+        .chips
+        .iter()
+        .zip(&row.terms)
+        .skip(count.saturating_sub(columns * lines));
+    for (index, (chip, term)) in shown.enumerate() {
+        let cell = Rect::new(
+            rect.x + (index % columns) as f64 * width,
+            top + (index / columns) as f64 * height,
+            width,
+            height,
+        );
+        canvas.taken.push(cell);
+        entry(
+            canvas,
+            cell.grown(-canvas.em * 0.13),
+            (chip.style, *term),
+            &chip.text,
+        );
+    }
+}
+
+/// The geometry of a table of logs.
+struct Grid {
+    /// The cells, without the names and the indexes.
+    rect: Rect,
+    columns: u32,
+    pitch: f64,
+}
+
+impl Grid {
+    fn column(&self, column: u32) -> Rect {
+        let width = self.rect.width / f64::from(self.columns);
+        Rect {
+            x: self.rect.x + f64::from(column) * width,
+            width,
+            ..self.rect
+        }
+    }
+}
+
+/// Draws the logs of a cluster's servers below their indexes.
+pub(super) fn table(canvas: &mut Canvas, servers: &[Card], table: &LogTable, area: Rect) {
+    let (em, count) = (canvas.em, servers.len() as f64);
+    let line = (area.height / (count + 3.0))
+        .clamp(em * 1.2, em * if canvas.is_narrow() { 1.3 } else { 1.9 });
+    let has_legend = area.height >= (count + 3.0) * em * 1.25;
+    let margins = line * if has_legend { 3.0 } else { 1.0 };
+    let pitch = ((area.height - margins) / count).min(em * 3.6);
+    let top =
+        area.center().y - f64::midpoint(pitch * count, margins) + line * f64::from(has_legend);
+    let gutter = em * 3.7;
+    let grid = Grid {
+        rect: Rect::new(
+            area.x + gutter,
+            top + line,
+            area.width - gutter - 2.0,
+            pitch * count,
+        ),
+        columns: servers[0].rows[0].chips.len() as u32,
+        pitch,
+    };
+    indexes(canvas, table, &grid, Rect::new(area.x, top, gutter, line));
+    for (card, number) in servers.iter().zip(1..) {
+        let y = grid.rect.y + f64::from(number - 1) * pitch;
+        if pitch >= em {
+            let name = Label {
+                style: card.name.style,
+                text: format!("Log {number}"),
+            };
+            canvas.name(&name, (Rect::new(area.x, y, gutter, pitch), Anchor::Start));
+        }
+        log(canvas, card, &grid, y + pitch / 2.0);
+    }
+    if has_legend {
+        legend(
+            canvas,
+            servers,
+            table,
+            Rect::new(area.x, top - line, area.width, line),
+        );
+    }
+}
+
+/// Writes the log indexes to the right of `corner`, and highlights the marked one.
+fn indexes(canvas: &mut Canvas, table: &LogTable, grid: &Grid, corner: Rect) {
+    let (font, y) = (canvas.font(Style::Plain), corner.center().y);
+    canvas.write(
+        font,
+        "p-faint",
+        (Point::new(corner.x, y), Anchor::Start),
+        corner.width,
+        "index",
+    );
+    let width = font.width(&(table.first + grid.columns).to_string());
+    let stride = ((width + 3.0) / grid.column(0).width).ceil().max(1.0) as u32;
+    for column in 0..grid.columns {
+        let (index, rect) = (table.first + column, grid.column(column));
+        if column.is_multiple_of(stride) {
+            canvas.write(
+                font,
+                "p-faint",
+                (Point::new(rect.center().x, y), Anchor::Middle),
+                width + 2.0,
+                &index.to_string(),
+            );
+        }
+        if let Some((_, copies)) = table.marked.as_ref().filter(|(marked, _)| *marked == index) {
+            let frame = rect.united(Rect {
+                y: corner.y,
+                ..rect
+            });
+            canvas.rect(Paint::Class("f-band"), frame, canvas.em * 0.4);
+            let foot = [frame.x + 2.0, frame.right() - 2.0].map(|x| Point::new(x, frame.bottom()));
+            canvas.stroke(
+                Paint::Line(copies.style),
+                Path::through(&foot),
+                canvas.em * 0.16,
+            );
+            canvas.beside(copies, frame, &[(0.0, 1.0)]);
+        }
+    }
+}
+
+/// Draws the entries of a server. Its note takes the place of missing entries, or else stands below.
+fn log(canvas: &mut Canvas, card: &Card, grid: &Grid, y: f64) {
+    let (row, note, em) = (&card.rows[0], &card.notes[2], canvas.em);
+    let height = (grid.pitch * 0.84).min(em * 1.9);
+    let cell = |column| {
+        Rect::around(
+            Point::new(grid.column(column).center().x, y),
+            grid.column(0).width - em * 0.3,
+            height,
+        )
+    };
+    let filled = row
+        .chips
+        .iter()
+        .filter(|chip| chip.style != Style::Plain)
+        .count() as u32;
+    let rest = Rect {
+        width: grid.rect.right() - cell(filled).x - em * 0.4,
+        ..cell(filled)
+    }
+    .shifted(em * 0.4, 0.0);
+    let is_inline = !note.text.is_empty() && canvas.label(note, (rest.grown(1.0), Anchor::Start));
+    for ((chip, term), column) in row
+        .chips
+        .iter()
+        .zip(&row.terms)
+        .zip(0..if is_inline { filled } else { grid.columns })
+    {
+        entry(canvas, cell(column), (chip.style, *term), &chip.text);
+    }
+    if !is_inline {
+        let below = Rect {
+            y: y + height / 2.0,
+            height: grid.pitch - height,
+            ..grid.rect
+        };
+        canvas.label(note, (below, Anchor::Start));
+    }
+}
+
+/// Explains the number in an entry, and its outlines as far as there is room.
+fn legend(canvas: &mut Canvas, servers: &[Card], table: &LogTable, area: Rect) {
+    let (font, em, y) = (canvas.font(Style::Plain), canvas.em, area.center().y);
+    let title = format!("Entries by {}", table.epoch);
+    canvas.write(
+        font,
+        "f-text",
+        (Point::new(area.x, y), Anchor::Start),
+        area.width,
+        &title,
+    );
+    let has_conflict = servers
+        .iter()
+        .flat_map(|card| &card.rows[0].chips)
+        .any(|chip| chip.style == Style::Bad);
+    let other = if has_conflict {
+        (Style::Bad, "conflicting")
+    } else {
+        (Style::Waiting, "uncommitted")
+    };
+    let mut right = area.right();
+    for (style, word) in [other, (Style::Good, "committed")] {
+        let x = right - font.width(word) - em * 1.5;
+        if x > area.x + font.width(&title) + em * 0.5 {
+            entry(
+                canvas,
+                Rect::new(x, y - em * 0.45, em, em * 0.9),
+                (style, 0),
+                "",
+            );
+            canvas.write(
+                font,
+                "p-faint",
+                (Point::new(x + em * 1.4, y), Anchor::Start),
+                area.width,
+                word,
+            );
+        }
+        right = x - em * 0.8;
+    }
+}

@@ -1,0 +1,263 @@
+//! The figures of Raft, Paxos, quorums, failover and two-phase commit show what their protocols did.
+
+use netsplit_core::experiment::Run;
+use netsplit_core::internal::drawing::{Delivery, Drawing, Lane, Style};
+use netsplit_core::internal::{Focus, Query, episode};
+use netsplit_core::replay::Replay;
+use netsplit_core::scenario::Document;
+use netsplit_tests::labs;
+use serde_json::{Value, json};
+
+use super::drawings::{drawn, lab};
+
+/// Three seconds of requests to a store whose replicas are `latency` apart.
+fn store(replication: &Value, latency: &str, reads: &str, faults: &Value) -> (Run, Replay) {
+    let scenario = json!({
+        "v": 1, "duration": "3s", "warm_up": "0s", "cool_down": "0s", "faults": faults,
+        "nodes": { "users": { "kind": "client" }, "db": { "kind": "store", "replication": replication } },
+        "network": { "latency": "1ms", "links": { "db->db": { "latency": latency, "transport": "datagram" } } },
+        "workload": { "users": { "loop": "open", "to": "db", "rate": "30/s", "mix": { "reads": reads, "keys": 1 } } },
+    });
+    let run = labs::run(&Document::from_value(scenario).expect("valid"), 1);
+    let replay = Replay::new(run.plan.clone(), run.recording.clone());
+    (run, replay)
+}
+
+/// The still frame of each request that a figure can follow. All its messages are in the trace.
+fn stills((run, replay): &(Run, Replay), id: &str) -> Vec<Drawing> {
+    let still = |request| {
+        let focus = Focus::request(&run.recording, request);
+        let at = episode(replay, id, focus?)?.still.as_secs();
+        let drawing = drawn(
+            replay,
+            &Query {
+                id,
+                is_playing: false,
+                focus,
+            }
+            .to_string(),
+            at,
+        );
+        for message in drawing.all_messages() {
+            assert_ne!(message.delivery, Delivery::Untraced, "{message:?}");
+        }
+        Some(drawing)
+    };
+    (0..run.recording.operations.len() as u32)
+        .filter_map(still)
+        .collect()
+}
+
+fn says(lane: &Lane, start: &str) -> bool {
+    lane.bars
+        .iter()
+        .any(|bar| bar.label.text.starts_with(start))
+}
+
+#[test]
+fn a_write_commits_with_the_second_of_four_acknowledgements() {
+    for (mode, append, ack) in [
+        ("raft", "AppendEntries", "ack"),
+        ("multi-paxos", "accept", "accepted"),
+    ] {
+        let run = store(
+            &json!({ "mode": mode, "replicas": 5 }),
+            "uniform(1ms, 2ms)",
+            "0%",
+            &json!([]),
+        );
+        let is_textbook = |drawing: &&Drawing| {
+            let named = |name| {
+                drawing
+                    .messages
+                    .iter()
+                    .filter(move |message| message.name == name)
+            };
+            let mut acks: Vec<_> = named(ack).collect();
+            acks.sort_by_key(|ack| ack.arrives);
+            let decisive = acks
+                .iter()
+                .position(|ack| ack.sentence().contains("completes the quorum"));
+            (
+                named(append).count(),
+                acks.len(),
+                decisive,
+                named("success").count(),
+            ) == (4, 4, Some(1), 1)
+        };
+        let stills = stills(&run, "consensus");
+        // Writes that overlap share messages.
+        let count = stills[30..60].iter().filter(is_textbook).count();
+        assert!(count >= 24, "{mode}: {count}");
+        assert_eq!(stills[30].cards[5].id, "users");
+    }
+}
+
+#[test]
+fn servers_keep_their_places_in_a_partition() {
+    let cut = json!([{ "fault": "cut", "at": "1s", "from": ["db/2", "db/4"] }]);
+    let (_, replay) = store(&json!({ "mode": "raft", "replicas": 5 }), "2ms", "0%", &cut);
+    let cards = drawn(&replay, "consensus", 2.0).cards;
+    let cut_off: Vec<_> = cards
+        .iter()
+        .map(|card| (&*card.id, card.side > 1))
+        .collect();
+    assert_eq!(
+        cut_off,
+        [
+            ("db/1", false),
+            ("db/2", true),
+            ("db/3", false),
+            ("db/4", true),
+            ("db/5", false),
+            ("users", false)
+        ]
+    );
+}
+
+#[test]
+fn a_leader_without_followers_names_the_measured_cause() {
+    let crashes = json!([{ "fault": "crash", "at": "1s", "target": "db/1" }, { "fault": "crash", "at": "1s", "target": "db/2" }]);
+    let cuts = json!([{ "fault": "cut", "at": "1s", "from": ["db/1"] }, { "fault": "cut", "at": "1s", "from": ["db/2"] }]);
+    for (faults, text) in [
+        (crashes, "Too few replicas are up for a quorum"),
+        (cuts, "No side of the partition has a quorum"),
+    ] {
+        let (_, replay) = store(
+            &json!({ "mode": "raft", "replicas": 3 }),
+            "2ms",
+            "0%",
+            &faults,
+        );
+        let callout = drawn(&replay, "consensus", 2.0).callout;
+        assert_eq!((callout.style, &*callout.text), (Style::Bad, text));
+    }
+}
+
+#[test]
+fn a_proposer_adopts_only_a_value_that_a_promise_reported() {
+    let replication = json!({ "mode": "paxos", "replicas": 3, "proposers": 3, "backoff": "20ms" });
+    let mut adoptions = 0;
+    for drawing in stills(
+        &store(&replication, "exp(8ms)", "0%", &json!([])),
+        "consensus",
+    ) {
+        if let Some((_, rest)) = drawing.callout.text.split_once(" has adopted ") {
+            let value = &rest[..1];
+            let report = format!("has accepted {value}.");
+            assert!(
+                drawing
+                    .messages
+                    .iter()
+                    .any(|message| message.sentence().ends_with(&report)),
+                "{drawing:?}"
+            );
+            assert!(
+                drawing
+                    .lanes
+                    .iter()
+                    .any(|lane| says(lane, &format!("adopts {value}")))
+            );
+            adoptions += 1;
+        }
+    }
+    assert!(adoptions > 0);
+}
+
+#[test]
+fn a_read_is_stale_only_if_its_set_misses_the_write_set() {
+    for (nodes, write, read) in [(3, 1, 1), (3, 2, 2), (6, 1, 1), (6, 2, 2)] {
+        let replication = json!({ "mode": "quorum", "nodes": nodes, "replicas": 3, "write": write, "read": read });
+        let (mut reads, mut stale) = (0, 0);
+        for drawing in stills(
+            &store(&replication, "exp(40ms)", "60%", &json!([])),
+            "replicas",
+        ) {
+            if let [writers, readers] = &drawing.quorums[..]
+                && readers.is_complete
+            {
+                assert_eq!((writers.lanes.len(), readers.lanes.len()), (write, read));
+                let overlaps = writers
+                    .lanes
+                    .iter()
+                    .any(|lane| readers.lanes.contains(lane));
+                let is_stale =
+                    drawing.callout.text == "Stale read: the read set misses the write set";
+                assert!(
+                    if overlaps {
+                        !is_stale
+                    } else {
+                        write + read <= 3
+                    },
+                    "{drawing:?}"
+                );
+                (reads, stale) = (reads + 1, stale + u32::from(is_stale));
+            }
+        }
+        assert!(
+            reads > 20 && (stale > 0) == (write == 1),
+            "{replication}: {stale} of {reads}"
+        );
+    }
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn lost_writes_differ_from_the_new_writes_at_their_positions() {
+    let (run, replay) = lab("leader-follower", &[]);
+    let drawing = drawn(&replay, "replicas", 12.0);
+    let log = |tag| {
+        &drawing
+            .cards
+            .iter()
+            .find(|card| card.tag.text == tag)
+            .unwrap()
+            .rows[0]
+    };
+    let (old, new) = (log("was leader"), log("leader"));
+    for (index, chip) in old.chips.iter().enumerate() {
+        let is_shared = index < 2;
+        assert_eq!(chip.text == new.chips[index].text, is_shared);
+        assert_eq!(old.terms[index] == new.terms[index], is_shared);
+    }
+    assert_eq!(old.chips[2].style, Style::Bad);
+    let lost = run.summary.metric("writes_lost").unwrap().value.unwrap();
+    assert_eq!(
+        drawing.callout.text,
+        format!("{lost} writes lost: missing on the new leader")
+    );
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn the_healthy_coordinator_waits_for_the_locks_of_the_crashed_one() {
+    let drawing = drawn(
+        &lab("two-phase-commit", &[]).1,
+        "transaction:transfer",
+        15.0,
+    );
+    let names: Vec<_> = drawing.lanes.iter().map(|lane| &lane.name.text).collect();
+    assert_eq!(
+        names,
+        ["Coordinator 1", "Service A", "Service B", "Coordinator 2"]
+    );
+    assert!(says(&drawing.lanes[0], "down") && says(&drawing.lanes[3], "waits for the lock"));
+    assert!(
+        drawing
+            .callout
+            .text
+            .ends_with("Coordinator 2 needs the same lock")
+    );
+
+    let (run, _) = lab(
+        "two-phase-commit",
+        &[("protocol", "the same, three coordinators")],
+    );
+    assert!(
+        run.summary
+            .topology
+            .processes
+            .iter()
+            .any(|process| process.label == "Coordinator 1b")
+    );
+}
