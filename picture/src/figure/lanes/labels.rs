@@ -52,16 +52,14 @@ pub(super) fn draw<'a>(
         symbols::label_partition(writer.canvas, &[plot.bar(band, whole.center().y).center()]);
     }
     writer.marks_and_bars(false);
-    let labels = writer.canvas.taken.len();
     if is_roomy && !tracks.is_empty() {
         let bars = plot.all(false).map(|(bar, y)| plot.bar(bar, y).grown(-2.0));
         writer.canvas.taken.extend(bars);
     }
-    let bars = labels..writer.canvas.taken.len();
     for (bar, ends) in tracks {
         writer.arrow(&bar.label, *ends);
     }
-    writer.canvas.taken.drain(bars);
+
     writer.strands();
 }
 

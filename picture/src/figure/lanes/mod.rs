@@ -427,7 +427,7 @@ fn cursor_line(canvas: &mut Canvas, x: f64, whole: Rect) {
     let (mut path, mut y) = (Path::default(), whole.y);
     while y < whole.bottom() {
         let below = canvas
-            .taken
+            .texts
             .iter()
             .filter(|rect| rect.x < x && x < rect.right() && y < rect.bottom());
         let next = below.min_by(|left, right| left.y.total_cmp(&right.y));

@@ -28,6 +28,9 @@ use netsplit_engine::kernel::Effect;
 /// The maximum number of in-flight messages to draw.
 const MAX_MESSAGES: usize = 40;
 
+/// A network partition of at most this length stands for the loss of one message.
+const MESSAGE_LOSS: Span = Span(2000);
+
 pub(super) const FAMILY: Family = Family {
     word: "replicas",
     subjects,
@@ -230,6 +233,7 @@ impl Store {
         };
         let cuts = plan.faults.iter().filter(|fault| {
             matches!(fault.effect, Some(Effect::Cut))
+                && fault.to.since(fault.from) > MESSAGE_LOSS
                 && fault.from < to
                 && from < fault.to
                 && fault.links.iter().any(is_inside)
