@@ -1185,6 +1185,8 @@ export type ScenarioFields<Short> = {
   cool_down?: string | Shorthand<Short, 0>;
   /** Alias of `cool_down`. Default: `"1s"`. */
   cooldown?: string | Shorthand<Short, 0>;
+  /** Names of up to two sliders that the page shows beside the control of each step. By default, they are latency and packet loss. */
+  default_sliders?: string[];
   /** Simulated duration of the run. Range: 1ms to 86400s. Default: `"30s"`. */
   duration?: string | Shorthand<Short, 0>;
   /** The category under which the lab gallery lists this scenario. Default: `"own"`. */
@@ -3801,8 +3803,6 @@ export type ScenarioFields<Short> = {
     /** Relative weight of this request type in a client's traffic. Range: 0 to 1000000. Default: `1.0`. */
     weight?: number;
   }>;
-  /** Names of up to two sliders that the page shows beside the control of each step. By default, they are latency and packet loss. */
-  sliders?: string[];
   /** SLOs (service level objectives) that the run must meet. */
   slos?: ({
     /** The SLO to check, such as `availability >= 99.9%`, `p99 <= 250ms` or the id of a correctness check (verdict). */
@@ -4204,6 +4204,7 @@ export type CanonicalScenario = {
     when?: Record<string, unknown>;
   }[];
   cool_down?: string;
+  default_sliders?: string[];
   duration?: string;
   family?: string;
   faults?: ({
@@ -5342,7 +5343,6 @@ export type CanonicalScenario = {
     skew?: number;
     stale_cost?: string;
   }>;
-  sliders?: string[];
   story?: {
     claim?: string;
     cues?: {

@@ -86,7 +86,7 @@ fn an_idle_slider_and_a_false_immunity_are_found() {
     let mut document = presets::find("partitioning").expect("a lab").document();
     for (path, value) in [
         ("story.tiles", json!(["keys_moved", "cost"])),
-        ("sliders", json!(["global.latency", "pace"])),
+        ("default_sliders", json!(["global.latency", "pace"])),
         ("immune_to", json!(["pace"])),
     ] {
         document.set(path, value).expect("the path is there");

@@ -183,8 +183,12 @@ fn a_story_names_only_what_exists() {
             json!([{ "says": "Try.", "figure": "ring" }]),
             "story.tries.0.figure",
         ),
-        ("sliders", json!(["rate", "joy"]), "sliders"),
-        ("sliders", json!(["rate", "work", "latency"]), "sliders"),
+        ("default_sliders", json!(["rate", "joy"]), "default_sliders"),
+        (
+            "default_sliders",
+            json!(["rate", "work", "latency"]),
+            "default_sliders",
+        ),
         ("immune_to", json!(["joy"]), "immune_to"),
         ("story.tiles", json!(["p99", "joy"]), "story.tiles"),
         (

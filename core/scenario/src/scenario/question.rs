@@ -8,7 +8,7 @@ use super::Document;
 const KEY: &str = "question";
 
 /// The key that lists the sliders of the simple view.
-pub const SLIDERS: &str = "sliders";
+pub const SLIDERS: &str = "default_sliders";
 
 /// The key that lists the sliders that are meant to have no effect.
 pub const IMMUNE_TO: &str = "immune_to";
@@ -20,7 +20,7 @@ declare! {
         /// `story.claim` is its answer.
         question: String = String::new(), @fixed;
         /// Names of up to two sliders that the page shows beside the control of each step. By default, they are latency and packet loss.
-        sliders: Vec<String> = Vec::new(), @fixed;
+        default_sliders: Vec<String> = Vec::new(), @fixed;
         /// Names of sliders that hardly change the first two `story.tiles`, if that is the lesson. The page says so below each.
         immune_to: Vec<String> = Vec::new(), @fixed;
     }

@@ -69,7 +69,7 @@ pub fn is_immune(design: &Design, control: &ControlState) -> bool {
     listed.iter().any(|slider| slider.name == control.name)
 }
 
-/// Adds the scenario's `sliders` to fewer than three controls. The default is latency and packet loss, and the error rate stands in
+/// Adds the scenario's `default_sliders` to fewer than three controls. The default is latency and packet loss, and the error rate stands in
 /// for either if it is there already.
 pub fn default_controls<'a>(
     design: &'a Design,

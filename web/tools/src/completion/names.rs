@@ -63,7 +63,9 @@ pub(super) fn values(document: &Value, path: &[String]) -> Names {
         [.., "requests" | "everywhere" | "neighbours" | "pairs"] => {
             defined(&document["requests"], "request type")
         }
-        [.., "at_most" | "embed_controls"] | ["sliders" | "immune_to"] => controls(document),
+        [.., "at_most" | "embed_controls"] | ["default_sliders" | "immune_to"] => {
+            controls(document)
+        }
         ["nodes" | "workload", owner, .., key] if names_callee(key) => {
             let mut callees = nodes(document, |kind| kind != "client");
             callees.retain(|(name, _)| name != owner);
