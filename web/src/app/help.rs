@@ -92,7 +92,7 @@ fn changes() -> Html {
             <h3>{ "See what a change did" }</h3>
             <p>
                 { "After a change, each number shows its old and new value, one sentence says why, and the earlier run stays as a dashed line. \
-                   The curve behind a slider is the first number at each position. The track is dashed where an SLO or check fails. \
+                   The curve behind a slider is the first number that it changes, at each position. The track is dashed where an SLO or check fails. \
                    Explore opens every control, chart and tool on the same run." }
             </p>
         </>
