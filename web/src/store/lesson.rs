@@ -206,9 +206,14 @@ impl Lesson {
             .and_then(|index| self.outline.tries.get(index as usize))
             .cloned();
         self.highlight(step.as_ref());
+        let is_plain = index.is_some() && !position.step.has_settings(&design);
         let before = preparation(&design, position.step).filter(|_| *design == *position.described);
         let mut effects = effects![SettingsMessage::EnterStep(position, design)];
         effects.extend(before.map(|before| ComparisonMessage::StepDone(before).into()));
+        // The return to the defaults is not what a step without settings asks about.
+        if !is_linked && !view.is_embed() && is_plain {
+            effects.push(ComparisonMessage::ForgetEarlier.into());
+        }
         if !is_linked {
             effects.extend(self.close_views(view));
         }
