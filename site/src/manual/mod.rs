@@ -12,7 +12,7 @@ mod render;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use crate::markup::{PageInfo, document, escaped, first_sentence};
+use crate::markup::{PageInfo, document, first_sentence};
 use crate::search::{self, Entry};
 use contents::Contents;
 use links::Target;

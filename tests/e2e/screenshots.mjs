@@ -1,0 +1,105 @@
+// Retakes the manual's pictures and the README's animation from the site in `dist/` or `NETSPLIT_DIST`. Needs ImageMagick.
+
+import { execFileSync } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { fileURLToPath } from "node:url";
+import { PREFIX, launch, serve } from "./harness.mjs";
+import { BUTTON, afterRun, button, dialog, settled, slider } from "./page.mjs";
+import { write } from "./workspace.mjs";
+
+/** @typedef {import("playwright-core").Page} Page */
+
+const DOCS = fileURLToPath(new URL("../../docs/", import.meta.url));
+const FRAMES_PER_SCENE = 22;
+
+/**
+ * Saves a screenshot with a palette, which is about a third of the size.
+ * @param {Page | import("playwright-core").Locator} subject
+ * @param {string} name
+ */
+async function still(subject, name) {
+  execFileSync("convert", ["png:-", "+dither", "-strip", `png8:${DOCS}images/${name}.png`], { input: await subject.screenshot() });
+}
+
+/**
+ * Waits for the sentence of the last change, and gives the sliders' curves time to fill.
+ * @param {Page} page
+ */
+async function explained(page) {
+  await page.locator(".because:not(.is-idle, .is-pending)").waitFor();
+  await page.mouse.move(0, 0);
+  await page.waitForTimeout(5000);
+}
+
+/**
+ * Follows docs/start.md, and returns the frames of the animation.
+ * @param {Page} page
+ */
+async function firstSteps(page) {
+  /** @type {Buffer[]} */
+  const frames = [];
+  const film = async (count = FRAMES_PER_SCENE) => {
+    for (let frame = 0; frame < count; frame++) frames.push(await page.screenshot());
+  };
+  await page.locator(".is-goal").first().waitFor();
+  await settled(page);
+  await film(FRAMES_PER_SCENE / 2);
+  await afterRun(page, () => page.locator("[data-go=do]").click());
+  await explained(page);
+  await still(page, "crash");
+  await film();
+  await button(page, /^next$/i).click();
+  await page.locator('.step[data-step="1"] [data-go=do]').waitFor();
+  await settled(page);
+  await afterRun(page, () => slider(page, "attempts").press("ArrowRight"));
+  await explained(page);
+  await still(page, "retry");
+  await film();
+  return frames;
+}
+
+/** @param {Buffer[]} frames */
+function animate(frames) {
+  const folder = mkdtempSync(path.join(tmpdir(), "netsplit-frames-"));
+  const files = frames.map((_, index) => path.join(folder, `${index}.png`));
+  frames.forEach((frame, index) => writeFileSync(files[index], frame));
+  execFileSync("convert", ["-delay", "16", ...files, "+dither", "+remap", "-layers", "optimize", `${DOCS}slider.gif`]);
+  rmSync(folder, { recursive: true });
+}
+
+/** @param {Page} page */
+async function shareDialog(page) {
+  await button(page, BUTTON.share).click();
+  await dialog(page).frameLocator("iframe").locator('html[data-state="ready"]').waitFor();
+  await page.waitForTimeout(3000);
+  await still(dialog(page), "share");
+  await page.keyboard.press("Escape");
+}
+
+/** @param {Page} page */
+async function tutorial(page) {
+  const [[, healthy], [, fault]] = readFileSync(`${DOCS}tutorial.md`, "utf8").matchAll(/```yaml\n(.*?)```/gs);
+  await button(page, /^explore$/i).click();
+  await write(page, healthy + fault);
+  await page.waitForTimeout(3000);
+  await still(page, "workspace");
+}
+
+const [site, browser] = await Promise.all([serve(), launch()]);
+try {
+  const page = await browser.newPage({ viewport: { width: 960, height: 600 }, serviceWorkers: "block" });
+  await page.goto(site.origin + PREFIX);
+  const frames = await firstSteps(page);
+  await page.setViewportSize({ width: 1280, height: 800 });
+  await shareDialog(page);
+  await page.goto(`${site.origin}${PREFIX}?lab=start&t=12s`);
+  await settled(page);
+  await tutorial(page);
+  await page.close();
+  animate(frames);
+} finally {
+  await browser.close();
+  site.close();
+}
