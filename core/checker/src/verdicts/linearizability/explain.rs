@@ -38,7 +38,8 @@ pub(super) fn sentence(
     };
     let saw = case.describe_result();
     let against = case.describe_conflict();
-    format!("{on}{saw}{against}{more}.")
+    let start = case.describe_start().unwrap_or_default();
+    format!("{on}{saw}{against}{more}.{start}")
 }
 
 /// Source of an operation: the line of a file, or the number of a request.
@@ -82,6 +83,17 @@ impl Explanation<'_> {
             }
             (call, _) => format!("the {} by {client} completed {at}", action(call)),
         }
+    }
+
+    /// The start of a read whose end would more than double its apparent staleness. Only the start proves the violation.
+    fn describe_start(&self) -> Option<String> {
+        if self.never_written(self.required_value()?).is_some() {
+            return None;
+        }
+        let (superseded, began) = (self.blocker()?.known()?, self.last.invoked);
+        let is_slow = self.completed.at.abs_diff(began.at) > began.at.abs_diff(superseded.at);
+        (self.last.call == Call::Read && self.history.clock == Clock::Nanoseconds && is_slow)
+            .then(|| format!(" The stale read began {}.", self.at(began)))
     }
 
     /// Names the operation that contradicts the last operation's result.

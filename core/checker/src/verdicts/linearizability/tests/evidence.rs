@@ -102,7 +102,7 @@ fn a_stale_read_names_the_write() {
         + &event_pair(2, "read", "7", "ok", 12400, 12431);
     assert_eq!(
         verdict_message(&text),
-        "Not linearizable: the read by client 2 at 12.431 s returned value 7, but the write of value 9 by client 1 had completed at 12.390 s."
+        "Not linearizable: the read by client 2 at 12.431 s returned value 7, but the write of value 9 by client 1 had completed at 12.390 s. The stale read began at 12.400 s."
     );
 }
 
