@@ -150,7 +150,8 @@ Getting started:
   netsplit completions bash                      print a shell completion script
 
 Exit codes: 0 if all checks passed, 1 if a check failed, 2 if the input is invalid,
-3 if the result is inconclusive. `run` and `claims` exit with 1 for an inconclusive result too.";
+3 if the result is inconclusive. `run` and `claims` exit with 1 for an inconclusive result too.
+`run` checks the scenario's `slos`; a failed verdict counts only if they list it.";
 
 const SOURCES: &str = "\
 A lab (\"start\"), a JSON or YAML file (\"mine.json\", or \"./start\" if it has a lab's name), \

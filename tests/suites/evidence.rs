@@ -2,8 +2,7 @@
 
 use netsplit_core::experiment;
 use netsplit_core::internal::tested::confidence;
-use netsplit_core::internal::{CaveatCode, evaluate, slo_warnings};
-use netsplit_core::observer::Facts;
+use netsplit_core::internal::{Caveat, CaveatCode, Diagnosis, slo_warnings};
 use netsplit_core::summary::{Holds, Summary};
 use netsplit_tests::dice::Dice;
 use netsplit_tests::labs;
@@ -35,9 +34,10 @@ fn value(summary: &Summary, id: &str) -> f64 {
     value.unwrap_or_else(|| panic!("{id} has no value"))
 }
 
-fn warnings(summary: &Summary) -> Vec<&str> {
+fn warnings(summary: &Summary) -> Vec<String> {
     let slos = summary.objectives.iter();
     slos.flat_map(|slo| slo_warnings(summary, &slo.want))
+        .map(|warning| warning.text)
         .collect()
 }
 
@@ -293,11 +293,11 @@ fn terse_design(seed: u32) -> Value {
 
 fn at_most_two_percent_of_healthy_designs_get_a_notice_about_defaults(sample: Sample) {
     let caveat = |seed| {
-        let plan = experiment::plan(&labs::document(terse_design(seed)))
-            .expect("a valid scenario")
-            .into();
-        let recording = experiment::simulation(&plan, seed, None).run();
-        let mut caveats = evaluate(&Facts::new(&plan, &recording)).1.into_iter();
+        let run =
+            experiment::run(&labs::document(terse_design(seed)), seed).expect("a valid scenario");
+        let mut caveats = Caveat::all_of(&run.summary)
+            .into_iter()
+            .chain(Diagnosis::of(&run, seed).caveats);
         caveats.find(|caveat| {
             matches!(
                 caveat.code,

@@ -89,7 +89,7 @@ fn is_cure(name: &str, summary: &Summary) -> bool {
 fn check_warnings(name: &str, summary: &Summary, tries: &[Try]) {
     let is_lesson = tries.iter().any(|step| step.answer.contains("warning"));
     for slo in &summary.objectives {
-        let warning = slo_warnings(summary, &slo.want).next();
+        let warning = slo_warnings(summary, &slo.want).pop();
         assert!(is_lesson || warning.is_none(), "{name}: {warning:?}");
     }
 }

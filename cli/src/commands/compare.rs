@@ -9,7 +9,7 @@ use netsplit_core::summary::Holds;
 use rayon::prelude::*;
 use serde::Serialize;
 
-use super::study::{conclude, note_assumptions, note_notices, note_unused_seed, print};
+use super::study::{conclude, note_assumptions, note_notices, note_runs, note_unused_seed, print};
 use crate::arguments::Compare;
 use crate::output;
 use crate::progress::Progress;
@@ -72,6 +72,9 @@ pub(super) fn compare(compare: &Compare) -> Result<Holds, Issues> {
         .each_ref()
         .map(|design| run_seeds(design, compare, &progress));
     drop(progress);
+    if !a.iter().chain(&b).any(Answers::is_truncated) {
+        note_runs(named());
+    }
     let rows = seeds::compare(&a, &b);
     if compare.json {
         output::print_json(&rows.iter().map(row).collect::<Vec<_>>())?;

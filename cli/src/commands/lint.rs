@@ -3,7 +3,7 @@
 use netsplit_core::experiment;
 use netsplit_core::guidance::advisor::{self, Advice};
 use netsplit_core::guidance::{self, Assessment, Failure, Fixed, Job, Rating, Simulator};
-use netsplit_core::internal::{notice_text, standard_path};
+use netsplit_core::internal::{Caveat, CaveatCode, notice_text, standard_path};
 use netsplit_core::params::Issues;
 use netsplit_core::params::counted;
 use netsplit_core::plan::{Notice, Plan};
@@ -12,6 +12,7 @@ use netsplit_core::scenario::Document;
 use rayon::prelude::*;
 use serde_json::{Value, json};
 
+use super::study::{assumption_caveats, note_run, run_caveats};
 use crate::arguments::Lint;
 use crate::progress::Progress;
 use crate::{output, source};
@@ -30,7 +31,7 @@ pub(super) fn lint(lint: &Lint) -> Result<bool, Issues> {
     let (link, original) = source::open_with_text(&lint.source)?;
     let mut document = link.document;
     products::apply_settings(&mut document, &lint.set)?;
-    let assumptions = advisor::assumptions(&document)?;
+    let assumptions = assumption_caveats(&advisor::assumptions(&document)?);
     let (plan, notices) = experiment::lint(&document)?;
     let is_clean = notices.is_empty() && (!lint.strict || advisor::advise(&document)?.is_empty());
     let seeds = lint
@@ -61,17 +62,22 @@ pub(super) fn lint(lint: &Lint) -> Result<bool, Issues> {
             ));
         }
         fix_notes(&fixed)
-            .chain(assumptions)
+            .chain(assumptions.iter().map(ToString::to_string))
             .for_each(|note| output::note(&note));
         return Ok(is_clean);
     }
     let failures = guidance::diagnose(&document, &simulator)?;
     let print = |text: &str| progress.suspend(|| output::print(&output::sanitize(text)));
-    if !lint.json {
+    let measured = if seeds == 0 {
+        Vec::new()
+    } else {
+        progress.suspend(|| run_caveats(&plan))
+    };
+    if lint.json {
+        note_run(&plan, &measured);
+    } else {
         print(&headline(&plan, &notices, &failures, not_run))?;
-        if !assumptions.is_empty() {
-            print(&format!("\nAssumptions:\n  {}\n", assumptions.join("\n  ")))?;
-        }
+        print(&(section("Assumptions", &assumptions) + &section("Notices", &measured)))?;
         print(&failures.iter().map(failure_text).collect::<String>())?;
     }
     let groups = measure(&document, lint.all, &simulator, &progress)?;
@@ -119,9 +125,12 @@ fn all_json(
     notices: &[Notice],
     failures: &[Failure],
     groups: &[Group],
-    assumptions: &[String],
+    assumptions: &[Caveat],
 ) -> Value {
-    let mut entries: Vec<_> = notices.iter().map(|notice| json!(notice)).collect();
+    let mut entries: Vec<_> = notices
+        .iter()
+        .map(|notice| with_code(json!(notice), CaveatCode::Setting))
+        .collect();
     entries.extend(failures.iter().map(failure_json));
     for (first, alike) in groups {
         entries.push(advice_json(first));
@@ -131,13 +140,30 @@ fn all_json(
                 .map(|advice| advice_json(&Assessment::unmeasured(advice))),
         );
     }
-    let remedy = Some("Supply the real values");
-    entries.extend(
-        assumptions
-            .iter()
-            .map(|text| without_fix("assumption", "provenance", text, remedy)),
-    );
+    for Caveat { code, text, .. } in assumptions {
+        let entry = without_fix(
+            "assumption",
+            "provenance",
+            text,
+            Some("Supply the real values"),
+        );
+        entries.push(with_code(entry, *code));
+    }
     entries.into()
+}
+
+fn with_code(mut entry: Value, code: CaveatCode) -> Value {
+    entry["code"] = json!(code);
+    entry
+}
+
+/// A titled list of caveats; empty if there are none.
+fn section(title: &str, caveats: &[Caveat]) -> String {
+    if caveats.is_empty() {
+        return String::new();
+    }
+    let lines: Vec<_> = caveats.iter().map(ToString::to_string).collect();
+    format!("\n{title}:\n  {}\n", lines.join("\n  "))
 }
 
 /// An entry with every field of advice, and an empty `fix`.
@@ -156,7 +182,10 @@ fn headline(
     not_run: Option<&str>,
 ) -> String {
     if !notices.is_empty() {
-        let line = |notice: &Notice| format!("{}; {}\n", notice_text(notice), notice.advice);
+        let line = |notice: &Notice| {
+            let text = format!("{}; {}", notice_text(notice), notice.advice);
+            CaveatCode::Setting.with(text).to_string() + "\n"
+        };
         return notices.iter().map(line).collect();
     }
     let topology = &plan.shape.topology;

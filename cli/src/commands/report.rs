@@ -2,7 +2,9 @@
 
 use std::fmt::Write as _;
 
+use netsplit_core::experiment;
 use netsplit_core::guidance::{self, Assessment, Finding, Job, Simulator, StressReport, Weakness};
+use netsplit_core::internal::{Caveat, CaveatCode, plan_caveats, without_incidents};
 use netsplit_core::link::Link;
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::run_export::markdown_text;
@@ -10,6 +12,7 @@ use netsplit_core::summary::Holds;
 use rayon::prelude::*;
 use serde_json::{Value, json};
 
+use super::study::{assumption_caveats, run_caveats};
 use crate::arguments::Report;
 use crate::output;
 use crate::progress::Progress;
@@ -51,6 +54,10 @@ pub(super) fn report(options: &Report) -> Result<Holds, Issues> {
     let simulator = Simulator::for_stress_test(&run);
     let announce = |finding: &Finding| progress.announce(&format!("Harm: {}", finding.title));
     let report = guidance::stress_test_with(&link.document, &simulator, &announce)?;
+    let mut caveats = assumption_caveats(&report.assumptions);
+    let baseline = experiment::plan(&without_incidents(&link.document)?.0)?;
+    caveats.extend(plan_caveats(&baseline));
+    caveats.extend(progress.suspend(|| run_caveats(&baseline)));
     let entries = report.findings.iter().enumerate().map(|(rank, finding)| {
         let is_searched = options
             .fixes
@@ -68,10 +75,11 @@ pub(super) fn report(options: &Report) -> Result<Holds, Issues> {
     if options.json {
         let mut value = json!(report);
         value["findings"] = entries.map(|entry| entry.json()).collect();
+        value["caveats"] = json!(caveats);
         progress.clear();
         output::print_json(&value)?;
     } else {
-        print_text(&report, entries, options, &progress)?;
+        print_text(&report, &caveats, entries, options, &progress)?;
     }
     Ok(options
         .fail_on_harm
@@ -102,6 +110,7 @@ fn gate(report: &StressReport, kinds: &[Weakness]) -> Holds {
 /// Prints each entry as soon as the search for its fix has ended.
 fn print_text<'a>(
     report: &StressReport,
+    caveats: &[Caveat],
     entries: impl Iterator<Item = Entry<'a>>,
     options: &Report,
     progress: &Progress,
@@ -110,7 +119,16 @@ fn print_text<'a>(
     let print_section =
         |title: &str, lines: &[String], link| print(section(title, lines, link, options.markdown));
     print(format!("{}.\n", report.headline()))?;
-    print_section("Assumptions", &report.assumptions, None)?;
+    for (title, is_assumption) in [("Assumptions", true), ("Notices", false)] {
+        let listed = caveats
+            .iter()
+            .filter(|caveat| (caveat.code == CaveatCode::Assumption) == is_assumption);
+        print_section(
+            title,
+            &listed.map(ToString::to_string).collect::<Vec<_>>(),
+            None,
+        )?;
+    }
     let (mut notes, mut omitted) = (report.notes.clone(), None);
     for (rank, entry) in (1..).zip(entries) {
         let title = format!(

@@ -4,14 +4,14 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use netsplit_core::experiment;
-use netsplit_core::internal::{Caveat, evaluate};
+use netsplit_core::internal::{Caveat, Diagnosis, evaluate};
 use netsplit_core::link::Link;
 use netsplit_core::observer::Facts;
 use netsplit_core::params::Issues;
 use netsplit_core::plan::Plan;
-use netsplit_core::recording::{Digest, Recording};
+use netsplit_core::recording::Recording;
 use netsplit_core::simulation::{self, Simulation};
-use netsplit_core::summary::{Holds, Summary};
+use netsplit_core::summary::Holds;
 
 use crate::arguments::{Run, max_events};
 use crate::files;
@@ -40,13 +40,14 @@ pub(super) fn run(run: &Run) -> Result<bool, Issues> {
     if let Some(events) = max_events() {
         simulation = simulation.with_budget(events);
     }
-    let ((summary, caveats), digest) = simulate(&plan, simulation, limit);
+    let (finished, Diagnosis { causes, caveats }) = simulate(plan, simulation, link.seed, limit);
     let report = Report {
         title: scenario.title.clone(),
         tiles: scenario.story.tiles.clone(),
         seed: link.seed,
-        summary,
-        digest,
+        summary: finished.summary,
+        digest: finished.recording.digest(),
+        causes,
         caveats,
     };
     let written = [
@@ -72,28 +73,32 @@ pub(super) fn run(run: &Run) -> Result<bool, Issues> {
 /// If the scenario is invalid.
 pub(super) fn with_progress(link: &Link) -> Result<(experiment::Run, Vec<Caveat>), Issues> {
     let plan = Arc::new(experiment::plan(&link.document)?);
-    let recording = record(experiment::simulation(&plan, link.seed, None), None);
-    let _progress = Progress::spinner("checking the run");
-    let (summary, caveats) = evaluate(&Facts::new(&plan, &recording));
-    let recording = Arc::new(recording);
-    Ok((
-        experiment::Run {
-            plan,
-            recording,
-            summary,
-        },
-        caveats,
-    ))
+    let simulation = experiment::simulation(&plan, link.seed, None);
+    let (run, diagnosis) = simulate(plan, simulation, link.seed, None);
+    Ok((run, diagnosis.caveats))
 }
 
-fn simulate(
-    plan: &Plan,
+/// Simulates and explains a run. Both results have all its caveats.
+pub(super) fn simulate(
+    plan: Arc<Plan>,
     simulation: Simulation,
+    seed: u32,
     limit: Option<Duration>,
-) -> ((Summary, Vec<Caveat>), Digest) {
-    let recording = record(simulation, limit);
+) -> (experiment::Run, Diagnosis) {
+    let recording = Arc::new(record(simulation, limit));
     let _progress = Progress::spinner("checking the run");
-    (evaluate(&Facts::new(plan, &recording)), recording.digest())
+    let (summary, caveats) = evaluate(&Facts::new(&plan, &recording));
+    let mut run = experiment::Run {
+        plan,
+        recording,
+        summary,
+    };
+    let mut diagnosis = Diagnosis::of(&run, seed);
+    for caveat in &diagnosis.caveats {
+        caveat.add_to(&mut run.summary);
+    }
+    diagnosis.caveats.splice(0..0, caveats);
+    (run, diagnosis)
 }
 
 /// Simulates in slices, which do not affect the run, to show progress and to end it at the limit.
@@ -154,13 +159,15 @@ fn stopwatch(limit: Option<Duration>) -> impl Fn() -> bool {
 mod tests {
     use super::*;
     use netsplit_core::presets;
+    use netsplit_core::recording::Digest;
     use netsplit_core::scenario::Document;
+    use netsplit_core::summary::Summary;
 
     fn simulated(document: &Document, seed: u32, limit: Option<Duration>) -> (Summary, Digest) {
         let plan = Arc::new(experiment::plan(document).unwrap());
-        let ((summary, _), digest) =
-            simulate(&plan, experiment::simulation(&plan, seed, None), limit);
-        (summary, digest)
+        let simulation = experiment::simulation(&plan, seed, None);
+        let (run, _) = simulate(plan, simulation, seed, limit);
+        (run.summary, run.recording.digest())
     }
 
     #[test]

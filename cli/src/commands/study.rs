@@ -1,8 +1,10 @@
 //! Output that the studies over many runs share: `compare`, `sweep` and `optimize`.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use netsplit_core::assumptions::Assumptions;
+use netsplit_core::experiment;
 use netsplit_core::experiment::seeds::{Answers, Design, Domain, Estimate};
 use netsplit_core::internal::{Caveat, CaveatCode, plan_caveats};
 use netsplit_core::link::DEFAULT_SEED;
@@ -79,16 +81,62 @@ pub(super) fn note_caveats(document: &Document) {
     note_assumptions(design.iter().map(|design| (String::new(), design)), false);
 }
 
-/// Prints the notices of a run that [`note_caveats`] has not printed. The command itself reports a truncation.
-pub(super) fn note_run(plan: &Plan, caveats: &[Caveat]) {
-    let known = plan_caveats(plan);
+/// The caveats of a run that its plan does not show, each once. The command itself reports a truncation, and may run more seeds.
+fn measured(plan: &Plan, caveats: &[Caveat]) -> Vec<Caveat> {
+    let (known, mut found) = (plan_caveats(plan), Vec::new());
     for caveat in caveats {
-        let is_known = known.contains(caveat)
-            || matches!(caveat.code, CaveatCode::Assumption | CaveatCode::Truncated);
-        if caveat.slo.is_none() && !is_known {
-            output::note(&format!("Notice: {caveat}"));
+        let notice = caveat.code.with(caveat.text.clone());
+        let is_reported = matches!(
+            notice.code,
+            CaveatCode::Assumption | CaveatCode::Truncated | CaveatCode::SmallSample
+        );
+        if !is_reported && !known.contains(&notice) && !found.contains(&notice) {
+            found.push(notice);
         }
     }
+    found
+}
+
+/// Prints the caveats of a run that [`note_caveats`] has not printed.
+pub(super) fn note_run(plan: &Plan, caveats: &[Caveat]) {
+    for caveat in measured(plan, caveats) {
+        output::note(&format!("Notice: {caveat}"));
+    }
+}
+
+/// Runs a plan on the first seed, and returns the caveats that only a run shows.
+pub(super) fn run_caveats(plan: &Plan) -> Vec<Caveat> {
+    let plan = Arc::new(plan.clone());
+    let simulation = experiment::simulation(&plan, DEFAULT_SEED, None);
+    let (run, diagnosis) = super::run::simulate(plan, simulation, DEFAULT_SEED, None);
+    measured(&run.plan, &diagnosis.caveats)
+}
+
+/// Prints the [`run_caveats`] of the first and the last design, which are the extremes of a sweep.
+pub(super) fn note_runs<'a>(mut designs: impl DoubleEndedIterator<Item = (String, &'a Design)>) {
+    let ends = [designs.next(), designs.next_back()].into_iter().flatten();
+    let runs: Vec<_> = ends
+        .map(|(name, design)| (name, run_caveats(design.plan())))
+        .collect();
+    for (index, (name, caveats)) in runs.iter().enumerate() {
+        for caveat in caveats {
+            if runs.iter().any(|(_, others)| !others.contains(caveat)) {
+                output::note(&format!(
+                    "Notice for {name} on seed {DEFAULT_SEED}: {caveat}"
+                ));
+            } else if index == 0 {
+                output::note(&format!("Notice on seed {DEFAULT_SEED}: {caveat}"));
+            }
+        }
+    }
+}
+
+/// The caveats for the texts of assumptions.
+pub(super) fn assumption_caveats(texts: &[String]) -> Vec<Caveat> {
+    texts
+        .iter()
+        .map(|text| CaveatCode::Assumption.with(text.clone()))
+        .collect()
 }
 
 /// The result of a study over many runs. If it is inconclusive, a note says why.

@@ -12,7 +12,7 @@ use netsplit_core::summary::{Holds, Metric};
 use rayon::prelude::*;
 use serde_json::{Map, Value, json};
 
-use super::study::{conclude, note_assumptions, note_notices, note_unused_seed, print};
+use super::study::{conclude, note_assumptions, note_notices, note_runs, note_unused_seed, print};
 use crate::arguments::{Output, Sweep};
 use crate::output;
 use crate::progress::Progress;
@@ -101,6 +101,13 @@ pub(super) fn sweep(sweep: &Sweep) -> Result<Holds, Issues> {
         if sweep.describe {
             let plan = json!({ "axes": space.axes(), "seeds": sweep.seeds, "metrics": ids });
             return output::print_json(&plan).map(|_| Holds::Yes);
+        }
+        if !runs.iter().any(|run| run.answers.is_truncated()) {
+            note_runs(
+                designs
+                    .iter()
+                    .map(|(settings, design)| (label(settings), design)),
+            );
         }
         output::print(&output::sanitize(&match sweep.output {
             Output::Text => text(space.axes(), &combinations, &metrics, &runs),

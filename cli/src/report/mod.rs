@@ -25,6 +25,8 @@ pub(crate) struct Report {
     pub(crate) summary: Summary,
     /// Digest of the recording.
     pub(crate) digest: Digest,
+    /// The id of each bad result, with its main cause.
+    pub(crate) causes: Vec<(String, String)>,
     /// The warnings and notices of the run.
     pub(crate) caveats: Vec<Caveat>,
 }
@@ -40,10 +42,5 @@ impl Report {
 
 /// The run as a one-page Markdown report.
 pub(crate) fn markdown(report: &Report) -> String {
-    let with_code = |caveat: &Caveat| Some(format!("{} ({})", caveat.notice()?, caveat.code));
-    let summary = Summary {
-        notices: report.caveats.iter().filter_map(with_code).collect(),
-        ..report.summary.clone()
-    };
-    run_export::report(&report.title, report.seed, &summary)
+    run_export::report(&report.title, report.seed, &report.summary)
 }

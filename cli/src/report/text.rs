@@ -2,6 +2,7 @@
 
 use std::fmt::Write as _;
 
+use netsplit_core::internal::names_verdict;
 use netsplit_core::summary::{
     Evidence, Holds, Metric, NodeSummary, RouteSummary, Summary, Verdict,
 };
@@ -20,7 +21,11 @@ pub(crate) fn text(report: &Report, verbose: bool) -> String {
     let (failed, rest): (Vec<_>, Vec<_>) = summary.verdicts.iter().partition(failed);
     let sections = [
         ("SLOs", objectives(report)),
-        ("Failed verdicts", verdicts(summary, &failed)),
+        (
+            "Failed verdicts",
+            verdicts(summary, &failed) + &exit_hint(summary, &failed),
+        ),
+        ("Main causes", causes(&report.causes)),
         ("Key metrics", metrics(&key, verbose)),
         ("Incident", incident(summary)),
         ("Notices", notices(report)),
@@ -28,6 +33,7 @@ pub(crate) fn text(report: &Report, verbose: bool) -> String {
         ("Other metrics", metrics(&other, verbose)),
         ("Nodes", nodes(summary)),
         ("Routes", routes(&summary.routes)),
+        ("Measurement", measurement(summary)),
     ];
     let filled = sections.iter().filter(|(_, section)| !section.is_empty());
     let body: Vec<_> = filled
@@ -236,6 +242,43 @@ fn objectives(report: &Report) -> String {
     text
 }
 
+/// Says how to make a failed verdict fail the command.
+fn exit_hint(summary: &Summary, failed: &[&Verdict]) -> String {
+    let is_slo = |id: &str| {
+        summary
+            .objectives
+            .iter()
+            .any(|slo| names_verdict(&slo.want, id))
+    };
+    let unlisted = failed.iter().find(|verdict| !is_slo(&verdict.id));
+    unlisted.map_or_else(String::new, |Verdict { id, .. }| {
+        format!("  A verdict decides the exit code only as an SLO: add `{id}` to `slos`.\n")
+    })
+}
+
+fn causes(causes: &[(String, String)]) -> String {
+    let mut text = String::new();
+    for (id, clause) in causes {
+        let _ = writeln!(text, "  {id}: {}.", one_line(clause));
+    }
+    text
+}
+
+/// The scope and precision of the numbers.
+fn measurement(summary: &Summary) -> String {
+    let (from, to) = summary.window;
+    let Some(rate) = summary.metric("offered").and_then(|metric| metric.value) else {
+        return String::new();
+    };
+    let requests = Unit::Count.print((rate * (to - from)).round());
+    let [from, to] = [from, to].map(|time| Unit::Seconds.print(time));
+    format!(
+        "  Metrics cover {from} to {to}, with {requests} requests. The counts in verdicts and routes cover the whole run.\n  \
+         One seed is a random sample, also of the arrivals; a longer `duration` reduces the noise.\n  \
+         `--verbose` defines each metric, and `netsplit why` splits the latency into its parts.\n"
+    )
+}
+
 /// The cost of the run's faults, with its assumption.
 fn incident(summary: &Summary) -> String {
     let note = summary
@@ -292,6 +335,7 @@ mod tests {
         let document = netsplit_core::presets::first().document();
         let report = Report {
             caveats: Vec::new(),
+            causes: Vec::new(),
             title: String::new(),
             tiles: vec!["p99".to_owned(), "cost".to_owned()],
             seed: 1,
@@ -324,6 +368,7 @@ mod tests {
     fn a_title_cannot_inject_terminal_escapes() {
         let report = Report {
             caveats: Vec::new(),
+            causes: Vec::new(),
             title: "\x1b[2Jgone\nObjectives\n  holds \u{202e}".to_owned(),
             tiles: Vec::new(),
             seed: 1,

@@ -115,6 +115,86 @@ fn only_an_implicit_default_is_named_as_a_cause() {
 }
 
 #[test]
+fn the_main_cause_selects_the_default() {
+    let store =
+        |replication: &str| format!("app: {{ kind: store, replication: {{ {replication} }} }}");
+    for (nodes, rest, setting) in [
+        (
+            store("mode: leader-follower, lag: 1s"),
+            "slos: [nothing-lost]\nfaults: [{ fault: crash, target: leader:app, at: 5s }]",
+            "nodes.app.replication.acknowledge=async",
+        ),
+        (
+            store("mode: multi-leader, lag: 8s"),
+            "slos: [writes_lost = 0]",
+            "nodes.app.replication.conflicts=last-write-wins",
+        ),
+        (
+            SERVICE.replace("5ms", "10us"),
+            "slos: [p50 < 100us]",
+            "network.latency=1ms",
+        ),
+        (
+            SERVICE.to_owned(),
+            "slos: [p99 < 20ms]\nglobal: { errors: 20% }\ncalls: { users->app: { retry: { attempts: 5, backoff: exponential } } }",
+            "calls.users->app.retry.base=100ms",
+        ),
+    ] {
+        let (text, (path, _)) = (design(&nodes, rest), setting.split_once('=').unwrap());
+        let (owner, key) = path.rsplit_once('.').unwrap();
+        let notice = messages(&run(&text, &["--json"]).json(), "unset-default");
+        assert!(
+            notice.contains(&format!("`{owner}`; the default is `{key}: ")),
+            "{text}{notice}"
+        );
+        let written = run(&text, &["--set", setting]).out;
+        assert!(
+            written.contains("Main causes") && !written.contains("unset-default"),
+            "{written}"
+        );
+    }
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn every_study_prints_the_caveats_that_need_a_run() {
+    let text = design(
+        &SAGA.replace("steps", "zone: eu/a, steps"),
+        "slos: [p50 < 30ms]",
+    );
+    for line in [
+        "compare - --with global.load=2 --seeds 2",
+        "sweep - --over global.load=1,2 --seeds 1",
+        "lint - --seeds 1",
+        "report - --fixes 0",
+        "report - --fixes 0 --json",
+        "why -",
+    ] {
+        let output = with_input(&line.split(' ').collect::<Vec<_>>(), text.as_bytes());
+        let printed = output.out + &output.err;
+        for code in ["unset-default", "not-exercised"] {
+            assert!(printed.contains(code), "{line}: {code}: {printed}");
+        }
+    }
+}
+
+#[test]
+fn a_run_without_slos_names_the_cause_of_its_failures_and_its_window() {
+    let faults = "warm_up: 5s\nfaults: [{ fault: crash, target: leader:app+1, at: 2s }]";
+    let text = design(
+        "app: { kind: store, replication: { mode: raft, replicas: 4 } }",
+        faults,
+    );
+    let output = run(&text, &[]).out;
+    for words in [
+        "too few replicas are up for a quorum",
+        "Metrics cover 5.00 s to 19.0 s",
+    ] {
+        assert!(output.contains(words), "{output}");
+    }
+}
+
+#[test]
 fn a_pass_says_what_it_did_not_exercise() {
     let commit = SAGA.replace("steps", "protocol: two-phase, steps");
     let typed = design(&commit, "requests: { pay: {} }")

@@ -32,6 +32,7 @@
 #[doc(hidden)]
 mod deprecated;
 
+mod caveat;
 mod collections;
 mod csv;
 pub mod frame;
@@ -48,4 +49,3 @@ pub mod summary;
 pub mod time;
 pub mod topology;
 pub mod unit;
-mod warnings;

@@ -1,11 +1,11 @@
 //! Notices about the run, and the reasons why a scenario is invalid.
 
-use netsplit_base::internal::other_notices;
+use netsplit_base::internal::run_notices;
 use netsplit_base::params::Issue;
 use netsplit_model::internal::standard_path;
 use yew::prelude::*;
 
-use crate::store::State;
+use crate::store::{State, finding};
 
 pub(crate) const STALE_RESULTS_NOTICE: &str = "The current settings are invalid. The results shown are from the last run with valid settings.";
 
@@ -62,17 +62,19 @@ pub(crate) fn notices(state: &State) -> Html {
     let Some(summary) = state.runs.summary() else {
         return Html::default();
     };
+    let caveats = [finding::caveats(state), run_notices(summary)].concat();
     let text: Vec<_> = summary
         .truncated
         .iter()
-        .chain(other_notices(summary))
+        .cloned()
+        .chain(caveats.iter().map(ToString::to_string))
         .collect();
     if text.is_empty() {
         return Html::default();
     }
     let (first, more) = text.split_at(text.len().min(VISIBLE_NOTICES));
-    let list = |text: &[&String]| {
-        html! { <ul>{ for text.iter().map(|text| html! { <li key={(*text).clone()}>{ crate::ui::notice(text) }</li> }) }</ul> }
+    let list = |text: &[String]| {
+        html! { <ul>{ for text.iter().map(|text| html! { <li key={text.clone()}>{ crate::ui::notice(text) }</li> }) }</ul> }
     };
     html! {
         <div class="notices" role="status">

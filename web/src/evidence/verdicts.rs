@@ -1,5 +1,6 @@
 //! SLOs and verdicts as badges that open their evidence.
 
+use netsplit_base::internal::Caveat;
 use netsplit_base::summary::{Evidence, Holds, Summary};
 use netsplit_model::scenario::Editor;
 use netsplit_session::internal::{checks, outcome_word};
@@ -42,7 +43,7 @@ struct Badge<'a> {
     name: String,
     holds: Holds,
     outcome: &'static str,
-    warnings: Vec<&'a str>,
+    warnings: Vec<Caveat>,
     /// The baseline's outcome, if it differs.
     before: Option<Holds>,
     is_highlighted: bool,
@@ -194,8 +195,8 @@ fn details(badge: &Badge<'_>, props: &VerdictsProps) -> Html {
 }
 
 /// The warnings of an SLO, to show below its result.
-pub(crate) fn warnings(messages: &[&str]) -> Html {
-    html! { { for messages.iter().map(|text| html! { <p class="caution">{ crate::ui::notice(text) }</p> }) } }
+pub(crate) fn warnings(caveats: &[Caveat]) -> Html {
+    html! { { for caveats.iter().map(|caveat| html! { <p class="caution">{ crate::ui::notice(&caveat.to_string()) }</p> }) } }
 }
 
 fn slo_editor(badge: &Badge<'_>, props: &VerdictsProps) -> Option<Html> {

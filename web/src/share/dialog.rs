@@ -200,7 +200,11 @@ fn report(props: &ShareProps, link: &str) -> Callback<MouseEvent> {
     let (state, link) = (Rc::clone(&props.state), link.to_owned());
     Callback::from(move |_| {
         if let Some(summary) = state.runs.summary() {
-            let text = run_export::report(&state.outline().title, state.seed(), summary);
+            let mut summary = (**summary).clone();
+            for caveat in crate::store::finding::caveats(&state) {
+                caveat.add_to(&mut summary);
+            }
+            let text = run_export::report(&state.outline().title, state.seed(), &summary);
             let text = format!("{text}\n[Open this run]({link})\n");
             browser::save("report.md", "text/markdown", &text);
         }

@@ -1,6 +1,6 @@
 //! The numbers of the simple view, its sentence, and the outcome of all checks in one line.
 
-use netsplit_base::internal::other_notices;
+use netsplit_base::internal::run_notices;
 use netsplit_base::summary::{Holds, Metric, Summary};
 use netsplit_base::time::Span;
 use netsplit_model::scenario::Editor;
@@ -173,7 +173,7 @@ pub(super) fn outcome(
     is_open: bool,
 ) -> Html {
     let (current_checks, before) = (checks(summary), baseline.map(checks).unwrap_or_default());
-    let notices: Vec<_> = other_notices(summary).collect();
+    let notices = [crate::store::finding::caveats(state), run_notices(summary)].concat();
     let due: Vec<_> = current_checks
         .iter()
         .filter(|check| !is_later(state, summary, check))
@@ -218,7 +218,7 @@ pub(super) fn outcome(
             <summary {class}>{ icon.draw() }<span><b>{ count }</b>{ " " }<span>{ text }</span>{ (!notices.is_empty()).then_some(", see notes") }</span></summary>
             <ul tabindex="0" aria-label="Checks and notes">
                 { for current_checks.iter().map(line) }
-                { for notices.iter().map(|notice| html! { <li><b>{ "Note" }</b>{ crate::ui::notice(notice) }</li> }) }
+                { for notices.iter().map(|notice| html! { <li><b>{ "Note" }</b>{ crate::ui::notice(&notice.to_string()) }</li> }) }
             </ul>
         </details>
     }

@@ -1,5 +1,7 @@
 //! The finding of the run on screen. The worker computes it, and the page takes its numbers, sentence, figure and loop from it.
 
+use netsplit_base::internal::{Caveat, CaveatCode};
+use netsplit_base::summary::Holds;
 use netsplit_session::internal::{
     Brief, Finding, FindingKey, FindingRequest, opening_metrics, worst_run,
 };
@@ -100,6 +102,27 @@ fn is_of_step(answer: &Answer, settings: &Settings) -> bool {
     answer.0.brief.step == settings.position().step.try_index()
 }
 
+/// The notices of the run on screen that need its measured causes, once they have arrived.
+pub(crate) fn caveats(state: &State) -> Vec<Caveat> {
+    let latest = state.findings.latest.as_deref();
+    let current = latest.filter(|(key, _)| key.run == state.runs.shown() && key.variant.is_none());
+    let texts = current
+        .into_iter()
+        .flat_map(|(_, finding)| &finding.defaults);
+    texts
+        .map(|text| CaveatCode::UnsetDefault.with(text.clone()))
+        .collect()
+}
+
+/// True if a custom design misses an SLO, perhaps because of an unwritten default.
+fn may_have_caveats(state: &State) -> bool {
+    let summary = state
+        .runs
+        .summary()
+        .filter(|_| state.settings.lab().is_none());
+    summary.is_some_and(|summary| summary.objectives.iter().any(|slo| slo.holds == Holds::No))
+}
+
 /// The reference, if it is another run than the one on screen.
 pub(crate) fn compared(state: &State) -> Option<&Baseline> {
     let before = state.comparison.reference()?;
@@ -165,7 +188,7 @@ pub(crate) fn wanted(state: &State) -> Option<FindingKey> {
     let is_in_step = settings.position().step.try_index().is_some() && !state.workspace.is_open();
     let is_used =
         before.is_some() || is_in_step || state.view.is_simple() || state.stage().shows_figure();
-    if !is_final || !is_used {
+    if !is_final || !(is_used || may_have_caveats(state)) {
         return None;
     }
     let (mut run, mut variant) = (runs.shown(), None);

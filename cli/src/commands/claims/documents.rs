@@ -1,7 +1,7 @@
 //! Runs the `netsplit` blocks of Markdown files and checks their expectations.
 
 use netsplit_core::block::{Case, Resolved};
-use netsplit_core::internal::{Caveats, page_truncation, run_case};
+use netsplit_core::internal::{Caveats, Diagnosis, page_truncation, run_case};
 use netsplit_core::params::{Issues, unknown};
 use netsplit_core::scenario::RunLimits;
 use netsplit_core::summary::{Holds, ObjectiveResult, Summary};
@@ -108,6 +108,8 @@ fn check_case<'a>(
 ) -> Vec<ExpectationReport<'a>> {
     let (first, mut notices, caveats) = run_case(case, block.link.seed, limits);
     notices.retain(|caveat| caveat.slo.is_none());
+    notices.extend(Diagnosis::of(&first, block.link.seed).caveats);
+    let first = first.summary;
     notices.extend(page_truncation(case, block.link.seed, &first));
     let results = |summary: &Summary| -> Vec<_> {
         case.expectations
@@ -118,9 +120,8 @@ fn check_case<'a>(
     let mut runs = vec![(results(&first), caveats)];
     if !case.expectations.is_empty() {
         let run = |offset| {
-            let (summary, _, caveats) =
-                run_case(case, block.link.seed.wrapping_add(offset), limits);
-            (results(&summary), caveats)
+            let (run, _, caveats) = run_case(case, block.link.seed.wrapping_add(offset), limits);
+            (results(&run.summary), caveats)
         };
         runs.par_extend((1..seeds).into_par_iter().map(run));
     }

@@ -12,8 +12,9 @@ use netsplit_model::runner::objective_of;
 use netsplit_model::scenario::{Claim, Document, changed};
 use serde_json::{Value, json};
 
+use super::diagnosis::Diagnosis;
 use super::improvement::{Improvement, Results};
-use super::{catalogue, plan, record};
+use super::{Run, catalogue, plan, record};
 
 /// Seed on which a violation must show, because a reader sees it first.
 const DEFAULT_SEED: u32 = netsplit_model::link::DEFAULT_SEED;
@@ -161,11 +162,17 @@ impl ClaimGroup {
 
 /// Like [`ClaimGroup::run`], with the caveats of each claim, by the claim's index. Only the first seed gives notices.
 pub fn run_claims(group: &ClaimGroup, seed: u32) -> (Vec<ClaimRun>, Vec<(usize, Caveats)>) {
-    let recording = record(&group.plan, seed, Level::Totals);
+    let recording = Arc::new(record(&group.plan, seed, Level::Totals));
     let facts = Facts::new(&group.plan, &recording);
     let (runs, of_run) = (group.check(&facts, seed), RunCaveats::of(&facts));
     let slo_caveats = if seed == 1 {
-        evaluate(&facts).1
+        let (summary, caveats) = evaluate(&facts);
+        let run = Run {
+            plan: Arc::clone(&group.plan),
+            recording: Arc::clone(&recording),
+            summary,
+        };
+        [caveats, Diagnosis::of(&run, seed).caveats].concat()
     } else {
         Vec::new()
     };

@@ -15,6 +15,7 @@ mod applicable_faults;
 pub mod challenge;
 mod chance;
 pub(crate) mod claims;
+pub(crate) mod diagnosis;
 mod improvement;
 mod inconclusive;
 pub mod inevitable;

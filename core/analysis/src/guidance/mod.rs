@@ -12,7 +12,7 @@ pub mod guide;
 mod measurements;
 mod needs;
 mod simulator;
-mod stress;
+pub(crate) mod stress;
 
 pub use advisor::diagnosis::{Failure, diagnose};
 pub use assessment::{Assessment, Rating, assess, ranked};

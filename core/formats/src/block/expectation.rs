@@ -2,12 +2,13 @@
 
 use std::sync::Arc;
 
+use netsplit_base::internal::{Caveat, CaveatCode};
 use netsplit_base::params::{self, Issues, Path, unknown};
 use netsplit_base::summary::{Holds, ObjectiveResult, Summary};
 use netsplit_engine::observer::Facts;
 use netsplit_engine::plan::{Goal, Plan, RunLimits, check_type};
 use netsplit_engine::recording::{Level, Recording};
-use netsplit_model::internal::{Caveat, CaveatCode, Caveats, evaluate, skip_fault_free_run};
+use netsplit_model::internal::{Caveats, evaluate, skip_fault_free_run};
 use netsplit_model::runner;
 use netsplit_model::scenario::Document;
 use serde_json::{Value, json};
@@ -196,7 +197,11 @@ impl Case {
 }
 
 /// Like [`Case::run`], with the caveats of the run and of each expectation. An expectation that an SLO fails has none.
-pub fn run_case(case: &Case, seed: u32, limits: RunLimits) -> (Summary, Vec<Caveat>, Vec<Caveats>) {
+pub fn run_case(
+    case: &Case,
+    seed: u32,
+    limits: RunLimits,
+) -> (runner::Run, Vec<Caveat>, Vec<Caveats>) {
     let (plan, recording) = case.record(seed, limits);
     let facts = Facts::new(&plan, &recording);
     skip_fault_free_run(&facts);
@@ -210,7 +215,18 @@ pub fn run_case(case: &Case, seed: u32, limits: RunLimits) -> (Summary, Vec<Cave
             .map(|index| slo_caveats[index].clone())
             .unwrap_or_default()
     });
-    (summary, of_run, caveats.collect())
+    let caveats = caveats.collect();
+    drop(facts);
+    let recording = Arc::new(recording);
+    (
+        runner::Run {
+            plan,
+            recording,
+            summary,
+        },
+        of_run,
+        caveats,
+    )
 }
 
 /// A caveat if the limits of a browser tab truncate a case, which has run to its end with this summary.

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use netsplit_base::internal::{other_notices, slo_warnings};
+use netsplit_base::internal::{Caveat, run_notices, slo_warnings};
 use netsplit_base::summary::{Holds, Summary};
 
 use super::account;
@@ -21,13 +21,13 @@ pub fn report(title: &str, seed: u32, summary: &Summary) -> String {
         let (mut mark, mut says) = (mark(slo.holds), markdown_text(&slo.says));
         for warning in slo_warnings(summary, &slo.want) {
             mark = "passed, with a **warning**";
-            let _ = write!(says, " **Warning:** {}", markdown_text(warning));
+            let _ = write!(says, " **Warning:** {}", with_code(&warning));
         }
         let want = markdown_text(&slo.want);
         let _ = writeln!(text, "| {mark} | {want} | {says} |");
     }
-    for notice in other_notices(summary) {
-        let _ = writeln!(text, "\n**Notice:** {}", markdown_text(notice));
+    for notice in run_notices(summary) {
+        let _ = writeln!(text, "\n**Notice:** {}", with_code(&notice));
     }
     text += "\n| Metric | Value |\n|---|---|\n";
     for metric in &summary.metrics {
@@ -49,6 +49,10 @@ pub fn report(title: &str, seed: u32, summary: &Summary) -> String {
     }
     let _ = writeln!(text, "\nSeed {seed}, engine {}.", summary.engine);
     text
+}
+
+fn with_code(caveat: &Caveat) -> String {
+    format!("{} ({})", markdown_text(&caveat.text), caveat.code)
 }
 
 fn mark(holds: Holds) -> &'static str {

@@ -6,6 +6,7 @@ mod capacity;
 
 use std::sync::Arc;
 
+use netsplit_base::internal::{Caveat, CaveatCode};
 use netsplit_base::params::listed;
 use netsplit_base::summary::{Holds, Metric, ObjectiveResult};
 pub use netsplit_engine::internal::Assumptions;
@@ -18,25 +19,28 @@ use crate::scenario::{Document, Scenario};
 
 const FAILED_FIT: &str = "This model failed its fit: it does not match the traces that it was built from, so its results may be wrong. See the fit report of `netsplit model`.";
 
-const ASSUMED_CAPACITY: &str = "The result depends on assumed capacity";
-
-/// True if [`qualify`] has withheld a pass.
-pub(crate) fn is_qualified(result: &ObjectiveResult) -> bool {
-    result.says.starts_with(ASSUMED_CAPACITY)
-}
-
-/// Makes a pass on assumed capacity inconclusive, and marks an assumed SLO.
-pub(crate) fn qualify(assumptions: &Assumptions, goal: &Goal, result: &mut ObjectiveResult) {
-    if prevents_pass(assumptions, goal) && result.holds == Holds::Yes {
+/// Makes a pass on assumed capacity inconclusive, and returns the caveat that records it. Also marks an assumed SLO.
+pub(crate) fn qualify(
+    assumptions: &Assumptions,
+    goal: &Goal,
+    result: &mut ObjectiveResult,
+) -> Option<Caveat> {
+    let is_withheld = prevents_pass(assumptions, goal) && result.holds == Holds::Yes;
+    if is_withheld {
         result.holds = Holds::Undecided;
-        result.says = format!("{ASSUMED_CAPACITY}: {}", result.says);
+        result.says = format!("The result depends on assumed capacity: {}", result.says);
     }
     if assumptions.is_assumed_slo(&result.want) {
         result.says += " This SLO is assumed; replace it with your own.";
     }
+    is_withheld.then(|| Caveat {
+        code: CaveatCode::Assumption,
+        slo: Some(result.want.clone()),
+        text: "The run meets this SLO. Set or measure the capacity to confirm it.".to_owned(),
+    })
 }
 
-pub(crate) fn prevents_pass(assumptions: &Assumptions, goal: &Goal) -> bool {
+fn prevents_pass(assumptions: &Assumptions, goal: &Goal) -> bool {
     assumptions.capacity.is_some() && matches!(goal, Goal::Metric { id, .. } if id != "cost")
 }
 

@@ -3,7 +3,6 @@
 
 pub(crate) mod accounting;
 pub(crate) mod backlog;
-pub(crate) mod caveat;
 pub(crate) mod confidence;
 mod cost;
 pub(crate) mod defaults;

@@ -1,5 +1,6 @@
 //! The parts of a scenario that a run did not exercise, so that a pass says nothing about them.
 
+use netsplit_base::internal::{Caveat, CaveatCode};
 use netsplit_base::params::listed;
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
@@ -8,7 +9,6 @@ use netsplit_engine::observer::{Facts, share};
 use netsplit_engine::plan::{Plan, PlannedFault, ResolvedTarget, Shape, Turns};
 use netsplit_engine::vocabulary::Outcome;
 
-use super::caveat::{Caveat, CaveatCode};
 use crate::assumptions::document_of;
 use crate::node_kinds::transaction_counts;
 use crate::scenario::{Document, FaultKind};

@@ -2,6 +2,7 @@
 //! threshold without a unit, or a part of the scenario that the run did not exercise.
 
 use netsplit_base::internal::COMPARISON_SIGNS;
+use netsplit_base::internal::{Caveat, CaveatCode};
 use netsplit_base::params::{Share, capital, shorten};
 use netsplit_base::summary::{Chart, Holds, ObjectiveResult};
 use netsplit_base::time::Span;
@@ -9,7 +10,6 @@ use netsplit_base::unit::Unit;
 use netsplit_engine::observer::Facts;
 use netsplit_engine::plan::{Goal, Load};
 
-use super::caveat::{Caveat, CaveatCode};
 use super::proportion::{Proportion, round_up};
 use super::requests::{Counts, Totals, UsualLatency};
 use super::{backlog, unexercised};

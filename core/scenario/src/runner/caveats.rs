@@ -1,11 +1,11 @@
 //! Collects the caveats that do not depend on the results of SLOs, and gives each source its code.
 
+use netsplit_base::internal::{Caveat, CaveatCode};
 use netsplit_engine::plan::{Notice, Plan};
 use netsplit_engine::recording::{Budget, Recording};
 
 use super::{hidden_causes, model_limits};
 use crate::assumptions::Assumptions;
-use crate::evaluation::caveat::{Caveat, CaveatCode};
 use crate::evaluation::{self, unexercised, warnings};
 use crate::scenario::aliases::standard::standard_path;
 
@@ -96,7 +96,7 @@ pub(super) fn truncation(plan: &Plan, recording: &Recording) -> Option<String> {
 fn sampling(recording: &Recording) -> Option<String> {
     (recording.sampled > 0).then(|| {
         format!(
-            "Only one request in {} was recorded (sampling). Request metrics still count every request, and percentiles are at most 1.6 % too high. Correctness checks and the metrics of node kinds are skipped, because they need the record of every request. So are the caveats that rely on them: this run cannot see a growing replication lag, consumer lag or outbox backlog, elections, or reads that skip a transaction.",
+            "Only one request in {} was recorded (sampling). Request metrics still count every request, and percentiles are at most 1.6 % too high. Correctness checks and the metrics of node kinds are skipped, because they need the record of every request. So are the caveats that rely on them: this run cannot see a growing replication lag, consumer lag or outbox backlog, unwritten defaults, or reads that skip a transaction.",
             recording.sampled
         )
     })

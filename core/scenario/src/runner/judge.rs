@@ -1,6 +1,6 @@
 //! Evaluates recordings: metrics, charts, verdicts and objectives.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::internal::{Caveat, CaveatCode, SortedMap};
 use netsplit_base::summary::{FaultSpan, Holds, Metric, ObjectiveResult, Summary, Verdict};
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
@@ -13,7 +13,6 @@ use netsplit_engine::vocabulary::{DeploymentChange, Observed};
 use super::caveats;
 use crate::assumptions::{self, Assumptions};
 use crate::censoring::in_worst_case;
-use crate::evaluation::caveat::Caveat;
 use crate::evaluation::{self, InFlight, requests::Latencies};
 
 /// Evaluates a recording: computes its metrics, charts, verdicts (built-in checks) and SLO results.
@@ -27,16 +26,20 @@ pub fn evaluate(facts: &Facts<'_>) -> (Summary, Vec<Caveat>) {
     let (plan, recording) = (facts.plan, facts.recording);
     let metrics = evaluation::measure(facts);
     let verdicts = evaluation::check(facts);
-    let objectives: Vec<_> = plan
-        .goals
-        .iter()
-        .map(|(want, goal)| objective_of(facts, want, goal, &metrics, &verdicts))
-        .collect();
+    let (mut objectives, mut caveats) = (Vec::new(), caveats::of_run(plan, recording));
+    for (want, goal) in &plan.goals {
+        let (result, caveat) = qualified(
+            facts,
+            goal,
+            &metrics,
+            objective(want, goal, &metrics, &verdicts),
+        );
+        objectives.push(result);
+        caveats.extend(caveat);
+    }
     let charts = evaluation::charts(facts);
-    let mut caveats = caveats::of_run(plan, recording);
-    caveats.extend(evaluation::defaults::of_run(facts, &metrics, &objectives));
     caveats.extend(evaluation::warnings::of_run(facts, &charts, &objectives));
-    let summary = Summary {
+    let mut summary = Summary {
         engine: ENGINE.to_owned(),
         topology: plan.shape.topology.clone(),
         duration: plan.duration.as_secs(),
@@ -51,12 +54,15 @@ pub fn evaluate(facts: &Facts<'_>) -> (Summary, Vec<Caveat>) {
         verdicts,
         objectives,
         faults: fault_spans(plan, recording),
-        notices: caveats.iter().filter_map(Caveat::notice).collect(),
+        notices: Vec::new(),
         truncated: caveats::truncation(plan, recording),
         events: recording.events,
         // The digest costs more than the rest of the summary, and is seldom needed.
         digest: None,
     };
+    for caveat in &caveats {
+        caveat.add_to(&mut summary);
+    }
     (summary, caveats)
 }
 
@@ -136,14 +142,25 @@ pub fn objective_of(
     metrics: &[Metric],
     verdicts: &[Verdict],
 ) -> ObjectiveResult {
-    let mut result = require_evidence(
+    qualified(
         facts,
         goal,
         metrics,
         objective(want, goal, metrics, verdicts),
-    );
-    assumptions::qualify(Assumptions::of(facts.plan), goal, &mut result);
-    result
+    )
+    .0
+}
+
+/// A result in the light of the run's evidence and assumptions, with the caveat that withholds its pass.
+fn qualified(
+    facts: &Facts<'_>,
+    goal: &Goal,
+    metrics: &[Metric],
+    result: ObjectiveResult,
+) -> (ObjectiveResult, Option<Caveat>) {
+    let mut result = require_evidence(facts, goal, metrics, result);
+    let caveat = assumptions::qualify(Assumptions::of(facts.plan), goal, &mut result);
+    (result, caveat)
 }
 
 /// Makes a result inconclusive if the run does not support it, and says why.
@@ -260,11 +277,10 @@ pub fn objective(
 /// True if `run` met the SLO `plan.goals[index]`, which is inconclusive only because of [`Assumptions::capacity`].
 pub fn is_unconfirmed_pass(plan: &Plan, run: &Summary, index: usize) -> bool {
     let has_successes = || run.metric("availability").and_then(|metric| metric.value) > Some(0.0);
-    let goal = plan.goals.get(index);
-    goal.is_some_and(|(_, goal)| assumptions::prevents_pass(Assumptions::of(plan), goal))
-        && run
-            .objectives
-            .get(index)
-            .is_some_and(assumptions::is_qualified)
-        && has_successes()
+    plan.goals.get(index).is_some_and(|(want, _)| {
+        let withholds_pass = |caveat: &Caveat| {
+            caveat.code == CaveatCode::Assumption && caveat.slo.as_ref() == Some(want)
+        };
+        Caveat::all_of(run).iter().any(withholds_pass) && has_successes()
+    })
 }

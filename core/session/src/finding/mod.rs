@@ -84,6 +84,8 @@ pub struct Finding {
     pub figure: String,
     /// The path of the setting at the place of the cause.
     pub setting: Option<String>,
+    /// The notices of the unwritten defaults that the run's causes rest on.
+    pub defaults: Vec<String>,
     /// The playback loop.
     pub clip: Clip,
 }

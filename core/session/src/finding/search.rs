@@ -1,6 +1,6 @@
 //! Selects the cause that a screen shows, among the causes of the change and of the screen's metrics.
 
-use netsplit_analysis::internal::{Attribution, Change, Profile};
+use netsplit_analysis::internal::{Attribution, Change, Profile, unset_defaults};
 use netsplit_base::params::capital;
 use netsplit_base::sort;
 use netsplit_base::summary::{Better, Holds, Summary};
@@ -112,6 +112,7 @@ impl<'a> Search<'a> {
         Finding {
             metrics,
             says,
+            defaults: self.defaults(),
             is_better: change.is_better,
             cause: selected
                 .map(|(attribution, _)| attribution.cause.mechanism)
@@ -122,6 +123,17 @@ impl<'a> Search<'a> {
             figure,
             clip,
         }
+    }
+
+    fn defaults(&self) -> Vec<String> {
+        let caveats = self
+            .shown
+            .map(|profile| unset_defaults(profile, self.replay.recording()));
+        caveats
+            .into_iter()
+            .flatten()
+            .map(|caveat| caveat.text)
+            .collect()
     }
 
     /// True unless the design is a lab, whose story chooses what to show.

@@ -1,7 +1,7 @@
 //! The SLOs and verdicts of a run in one list, with the names that readers see.
 
 use netsplit_base::internal::{
-    COMPARISON_SIGNS, names_verdict, result_id, result_names, slo_warnings,
+    COMPARISON_SIGNS, Caveat, names_verdict, result_id, result_names, slo_warnings,
 };
 use netsplit_base::summary::{Evidence, Holds, Summary, Verdict};
 use netsplit_model::internal::is_accounting;
@@ -24,7 +24,7 @@ pub struct Check<'a> {
     /// The violation, if the verdict has found one.
     pub evidence: Option<&'a Evidence>,
     /// The reasons why the pass of an SLO may mislead.
-    pub warnings: Vec<&'a str>,
+    pub warnings: Vec<Caveat>,
 }
 
 /// The SLOs, then the other verdicts. A self-check is listed only if it fails, or leaves an SLO inconclusive.
@@ -45,7 +45,7 @@ pub fn checks(summary: &Summary) -> Vec<Check<'_>> {
             holds: slo.holds,
             says: &slo.says,
             evidence: verdict.and_then(|verdict| verdict.evidence.as_ref()),
-            warnings: slo_warnings(summary, &slo.want).collect(),
+            warnings: slo_warnings(summary, &slo.want),
         });
     }
     for verdict in &summary.verdicts {

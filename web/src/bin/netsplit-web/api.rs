@@ -2,6 +2,7 @@
 
 use js_sys::{Array, Error, JSON, Map, Object, Reflect};
 use netsplit_analysis::experiment;
+use netsplit_analysis::internal::Diagnosis;
 use netsplit_base::params::{Issue, Issues};
 use netsplit_base::summary::{Line, Summary};
 use netsplit_model::internal::with_units;
@@ -127,7 +128,11 @@ fn summary(scenario: &JsValue, options: &JsValue, catalog: Catalog<'_>) -> Resul
         scenario::change(&mut link.document, &settings(&options)?)?;
     }
     let run = experiment::run_sampled(&link.document, link.seed, sample)?;
+    let diagnosis = Diagnosis::of(&run, link.seed);
     let mut summary = run.summary;
+    for caveat in &diagnosis.caveats {
+        caveat.add_to(&mut summary);
+    }
     summary.digest = Some(run.recording.digest().to_string());
     summary.notices.splice(0..0, link.notices());
     Ok(summary)

@@ -35,7 +35,10 @@ pub(super) struct Experiment {
 }
 
 /// The scenario without its incidents, and their number. Background error rates stay.
-pub(super) fn without_incidents(document: &Document) -> Result<(Document, usize), Issues> {
+///
+/// # Errors
+/// If the document is invalid.
+pub fn without_incidents(document: &Document) -> Result<(Document, usize), Issues> {
     let (faults, mut fault_free) = (document.scenario()?.faults.clone(), document.clone());
     let total = faults.len();
     let is_background = |fault: &&netsplit_model::scenario::Fault| {

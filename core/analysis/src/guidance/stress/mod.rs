@@ -3,7 +3,7 @@
 //! Every experiment runs on seed 1, like its baseline and its link, so that differences come from the fault.
 
 mod caveats;
-mod experiments;
+pub(crate) mod experiments;
 mod finding;
 mod harm;
 mod load;

@@ -1,7 +1,6 @@
 //! Default limits that a run has reached.
 
 use netsplit_base::unit::Unit;
-use netsplit_engine::vocabulary::Outcome;
 
 use super::symptom::{Family, Symptom};
 use super::{Context, Finding};
@@ -9,57 +8,6 @@ use crate::node_kinds::{self, longest_wait};
 
 /// The partitions of a log are unevenly loaded, so a subscription is saturated from this ratio of its limit.
 const SATURATED: f64 = 0.7;
-
-/// The outcomes of admission control, each with the key of a call or callee that sets its limit.
-const LIMITS: [(Outcome, &str); 5] = [
-    (Outcome::TooManyRequests, "limit.rate"),
-    (Outcome::TooManyRequests, "limit.limit"),
-    (Outcome::BulkheadFull, "bulkhead.permits"),
-    (Outcome::NoConnection, "connections.size"),
-    (Outcome::BreakerOpen, "breaker.open"),
-];
-
-/// Finds a default limit whose rejections explain most of a call's failures and most failed requests.
-pub(super) fn rejections(context: &Context<'_>, symptom: &Symptom<'_>) -> Option<Finding> {
-    let (shape, recording) = (&context.facts.plan.shape, context.facts.recording);
-    let failed = symptom.requests.len() as u64 * recording.times();
-    if symptom.family != Family::Failures || failed == 0 {
-        return None;
-    }
-    recording
-        .routes
-        .iter()
-        .enumerate()
-        .find_map(|(route, series)| {
-            let (call, callee) = (
-                &shape.topology.routes[route].name,
-                context.name(shape.routes[route].to),
-            );
-            // A fallback hides the rejections from the clients.
-            context.unset(format!("calls.{call}.fallback"))?;
-            let failures =
-                series.outcomes.iter().sum::<u64>() - series.outcomes[Outcome::Success as usize];
-            LIMITS.iter().find_map(|(outcome, key)| {
-                let count = Some(series.outcomes[*outcome as usize])
-                    .filter(|count| 2 * count > failed.max(failures))?;
-                let mut paths = [
-                    format!("calls.{call}.{key}"),
-                    format!("nodes.{callee}.{key}"),
-                ]
-                .into_iter();
-                let mut path = context.unset(paths.find(|path| context.value(path).is_some())?)?;
-                // A key of an omitted object cannot be added alone.
-                path = context
-                    .unset(path.rsplit_once('.')?.0.to_owned())
-                    .unwrap_or(path);
-                Some(Finding {
-                    evidence: format!("{count} attempts on {call} ended as \"{}\"", outcome.word()),
-                    path,
-                    value: None,
-                })
-            })
-        })
-}
 
 /// A topic that keeps fewer events in flight than its subscriber has threads.
 pub(super) fn events_in_flight(context: &Context<'_>, symptom: &Symptom<'_>) -> Option<Finding> {
@@ -98,56 +46,18 @@ pub(super) fn events_in_flight(context: &Context<'_>, symptom: &Symptom<'_>) -> 
     })
 }
 
-/// A node whose queue delays or rejects requests, although no fault, CPU limit or queue of a callee holds its threads.
-pub(super) fn threads(context: &Context<'_>, symptom: &Symptom<'_>) -> Option<Finding> {
-    let (shape, recording) = (&context.facts.plan.shape, context.facts.recording);
-    if context
-        .facts
-        .plan
+/// True if more threads would shorten a node's queue: no fault, CPU limit or queue of a callee holds those that it has.
+pub(super) fn lacks_threads(context: &Context<'_>, node: u16) -> bool {
+    let (plan, recording) = (context.facts.plan, context.facts.recording);
+    let window = |node: u16| &recording.windows[usize::from(node)];
+    let has_fault = plan
         .faults
         .iter()
-        .any(|fault| fault.effect.is_some() && fault.does_something())
-    {
-        return None;
-    }
-    (0_u16..)
-        .zip(&recording.windows)
-        .find_map(|(node, window)| {
-            let (name, mut rejected) = (context.name(node), 0);
-            let limit = shape.topology.nodes[usize::from(node)].concurrency?;
-            let busy = window.slot_area as f64 / 1e9 / context.facts.seconds();
-            if window.queue_max == 0
-                || busy < 0.5 * f64::from(limit)
-                || recording.cpus.contains_key(&node)
-            {
-                return None;
-            }
-            for (route, series) in shape.routes.iter().zip(&recording.routes) {
-                if route.to == node {
-                    rejected += series.outcomes[Outcome::Rejected as usize];
-                } else if route.from == node
-                    && 4 * recording.windows[usize::from(route.to)].queue_area > window.slot_area
-                {
-                    return None;
-                }
-            }
-            let wait = window.queue_area as f64 / 1e9 / window.left.max(1) as f64;
-            let failed = symptom.requests.len() as u64 * recording.times();
-            let evidence =
-                if symptom.family == Family::Failures && (1..2 * rejected).contains(&failed) {
-                    format!("The full queue of {name} rejected {rejected} attempts")
-                } else if symptom.is_explained_by(wait) {
-                    format!(
-                        "Up to {} requests queued for a thread of {name}",
-                        window.queue_max
-                    )
-                } else {
-                    return None;
-                };
-            Some(Finding {
-                evidence,
-                path: context.unset(format!("nodes.{name}.concurrency"))?,
-                value: None,
-            })
-        })
+        .any(|fault| fault.effect.is_some() && fault.does_something());
+    let waits_for_callee = plan.shape.routes.iter().any(|route| {
+        route.from == node
+            && route.to != node
+            && 4 * window(route.to).queue_area > window(node).slot_area
+    });
+    !has_fault && !waits_for_callee && !recording.cpus.contains_key(&node)
 }

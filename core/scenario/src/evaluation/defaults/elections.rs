@@ -84,7 +84,7 @@ pub(super) fn first_election(context: &Context<'_>, symptom: &Symptom<'_>) -> Op
                 "time without a leader",
             )
         }
-        Family::Backlog => return None,
+        Family::Backlog | Family::Other => return None,
     };
     Some(Finding {
         evidence: format!(

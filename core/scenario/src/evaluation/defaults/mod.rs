@@ -1,20 +1,22 @@
 //! Notices of defaults that decide a result.
 //!
-//! Each rule pairs a key that the document omits with a measurement of the mechanism that the key controls. It applies only if that
-//! mechanism accounts for a [`Symptom`].
+//! The main measured cause of each [`Symptom`] selects the settings that it rests on (`settings`). Where the right value follows from
+//! the run, as for elections and placement, the notice gives it.
 
 mod capacity;
 mod elections;
 mod placement;
+mod settings;
 mod symptom;
 
+use netsplit_base::internal::{Caveat, CaveatCode};
 use netsplit_base::params::Field;
-use netsplit_base::summary::{Metric, ObjectiveResult};
+use netsplit_base::summary::Summary;
 use netsplit_engine::observer::Facts;
 use serde_json::Value;
 
-use super::caveat::{Caveat, CaveatCode};
 use crate::assumptions::document_of;
+use crate::cause::Cause;
 use crate::scenario::aliases::standard::standard_path;
 use crate::scenario::document::get;
 use crate::scenario::typed::typed;
@@ -22,19 +24,8 @@ use crate::scenario::{Document, Scenario};
 pub(super) use elections::start_up;
 use symptom::Symptom;
 
-type Rule = fn(&Context<'_>, &Symptom<'_>) -> Option<Finding>;
-
-/// The first rule that applies explains a symptom.
-const RULES: [Rule; 8] = [
-    elections::first_election,
-    elections::timers,
-    capacity::rejections,
-    capacity::events_in_flight,
-    placement::unplaced_nodes,
-    placement::remote_instances,
-    capacity::threads,
-    placement::region_latency,
-];
+/// The main cause of a metric or verdict by its id, with the clause that states it.
+type MainCause<'a> = &'a dyn Fn(&str) -> Option<(Cause, String)>;
 
 /// A default that accounts for a symptom.
 struct Finding {
@@ -86,30 +77,52 @@ impl Context<'_> {
     }
 }
 
+/// The unwritten default behind a symptom. Elections and deliveries are timed in the recording itself, and need no trace.
+fn find(
+    context: &Context<'_>,
+    symptom: &Symptom<'_>,
+    main_cause: MainCause<'_>,
+) -> Option<Finding> {
+    elections::first_election(context, symptom)
+        .or_else(|| elections::timers(context, symptom))
+        .or_else(|| capacity::events_in_flight(context, symptom))
+        .or_else(|| {
+            let (cause, clause) = main_cause(&symptom.id)?;
+            placement::of_cause(context, symptom, cause.mechanism, &clause)
+                .or_else(|| settings::of_cause(context, symptom, cause, &clause))
+        })
+}
+
+/// The ids of the metrics and verdicts that need an explanation.
+pub fn symptom_ids(facts: &Facts<'_>, summary: &Summary) -> Vec<String> {
+    Symptom::all(facts, summary)
+        .into_iter()
+        .map(|symptom| symptom.id)
+        .collect()
+}
+
 /// The notices of a run, at most one for each key.
-pub(crate) fn of_run(
+pub fn default_notices(
     facts: &Facts<'_>,
-    metrics: &[Metric],
-    results: &[ObjectiveResult],
+    summary: &Summary,
+    main_cause: MainCause<'_>,
 ) -> Vec<Caveat> {
     let (mut caveats, mut paths) = (Vec::new(), Vec::new());
     if let Some(document) = document_of(facts.plan)
         && let Ok(scenario) = &document.scenario()
-        && facts.recording.truncated.is_none()
     {
         let context = Context {
             facts,
             document,
             scenario,
         };
-        for symptom in Symptom::all(facts, metrics, results) {
-            let explanation = RULES.iter().find_map(|rule| {
-                let finding = rule(&context, &symptom)?;
-                Some((context.describe(&finding)?, finding.path))
-            });
-            if let Some((text, path)) = explanation.filter(|(_, path)| !paths.contains(path)) {
+        for symptom in Symptom::all(facts, summary) {
+            if let Some(finding) = find(&context, &symptom, main_cause)
+                && !paths.contains(&finding.path)
+                && let Some(text) = context.describe(&finding)
+            {
                 caveats.push(CaveatCode::UnsetDefault.with(text));
-                paths.push(path);
+                paths.push(finding.path);
             }
         }
     }

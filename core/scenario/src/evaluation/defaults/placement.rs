@@ -1,11 +1,12 @@
-//! Defaults that send calls to another region.
+//! Defaults that place nodes, and set the distances between them.
 
-use netsplit_base::params::{listed, shorten};
+use netsplit_base::params::{capital, listed, shorten};
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::{Distance, PlannedFault, RoutePlan};
 
 use super::symptom::{Family, Symptom};
 use super::{Context, Finding};
+use crate::cause::{Delay, Mechanism};
 use crate::node_kinds::{self, shared::DEFAULT_ZONE};
 
 /// A route that crosses regions, as seen from one calling process.
@@ -73,8 +74,49 @@ fn crossings<'a>(context: &Context<'a>) -> impl Iterator<Item = Crossing<'a>> {
         })
 }
 
+/// The default of placement behind a symptom whose main cause is this mechanism.
+pub(super) fn of_cause(
+    context: &Context<'_>,
+    symptom: &Symptom<'_>,
+    mechanism: Mechanism,
+    clause: &str,
+) -> Option<Finding> {
+    let detour = || unplaced_nodes(context, symptom).or_else(|| remote_instances(context, symptom));
+    match (mechanism, mechanism.delay()) {
+        (_, Some(Delay::Network | Delay::Replication)) => detour()
+            .or_else(|| region_latency(context, symptom))
+            .or_else(|| zone_latency(context, symptom, clause)),
+        // Round trips hold threads and connections.
+        (_, Some(Delay::Queue | Delay::Connection | Delay::FailedAttempt)) => detour(),
+        (
+            Mechanism::Down | Mechanism::Crashed | Mechanism::Minority | Mechanism::ReplicaDown,
+            _,
+        )
+        | (_, Some(Delay::Partition | Delay::Downtime | Delay::Pause | Delay::NoQuorum)) => {
+            remote_instances(context, symptom)
+        }
+        _ => None,
+    }
+}
+
+/// The latency within a zone, if nothing else can delay a message.
+fn zone_latency(context: &Context<'_>, symptom: &Symptom<'_>, clause: &str) -> Option<Finding> {
+    let plan = context.facts.plan;
+    let processes = &plan.shape.topology.processes;
+    let has_one_zone = processes
+        .iter()
+        .all(|process| process.zone == processes[0].zone);
+    context.unset("network".to_owned())?;
+    context.unset("global.latency".to_owned())?;
+    (symptom.is_violation && has_one_zone && plan.faults.is_empty()).then(|| Finding {
+        evidence: capital(clause),
+        path: "network.latency".to_owned(),
+        value: None,
+    })
+}
+
 /// Nodes that stay in the default region, which the document never names.
-pub(super) fn unplaced_nodes(context: &Context<'_>, symptom: &Symptom<'_>) -> Option<Finding> {
+fn unplaced_nodes(context: &Context<'_>, symptom: &Symptom<'_>) -> Option<Finding> {
     let topology = &context.facts.plan.shape.topology;
     let zone =
         |node: u16| &topology.processes[topology.nodes[usize::from(node)].first as usize].zone;
@@ -142,7 +184,7 @@ pub(super) fn unplaced_nodes(context: &Context<'_>, symptom: &Symptom<'_>) -> Op
 }
 
 /// Round robin over the instances of all regions, although the caller's region has some.
-pub(super) fn remote_instances(context: &Context<'_>, symptom: &Symptom<'_>) -> Option<Finding> {
+fn remote_instances(context: &Context<'_>, symptom: &Symptom<'_>) -> Option<Finding> {
     let plan = context.facts.plan;
     crossings(context).find_map(|crossing| {
         let (route, callee) = (crossing.route, context.name(crossing.route.to));
@@ -174,7 +216,7 @@ pub(super) fn remote_instances(context: &Context<'_>, symptom: &Symptom<'_>) -> 
 }
 
 /// The latency between regions, if the document gives none at all.
-pub(super) fn region_latency(context: &Context<'_>, symptom: &Symptom<'_>) -> Option<Finding> {
+fn region_latency(context: &Context<'_>, symptom: &Symptom<'_>) -> Option<Finding> {
     let network = &context.scenario.network;
     if !(symptom.is_violation
         && symptom.family == Family::Latency

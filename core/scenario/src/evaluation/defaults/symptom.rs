@@ -1,11 +1,13 @@
-//! The results that need an explanation: failed SLOs, and sizeable harms that no SLO covers.
+//! The results that need an explanation: failed SLOs and verdicts, and sizeable harms that no SLO covers.
 
-use netsplit_base::summary::{Holds, Metric, ObjectiveResult};
+use netsplit_base::summary::{Holds, Summary};
 use netsplit_base::time::Instant;
 use netsplit_engine::observer::Facts;
 use netsplit_engine::plan::Goal;
 use netsplit_engine::recording::ClientRequest;
 use netsplit_engine::vocabulary::Outcome;
+
+use crate::assumptions::document_of;
 
 /// A family of metrics.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -14,6 +16,27 @@ pub(super) enum Family {
     Latency,
     Leaderless,
     Backlog,
+    /// Any other metric, or a verdict.
+    Other,
+}
+
+impl Family {
+    fn of(id: &str) -> Self {
+        let base = id.split(' ').next();
+        let entry = FAMILIES
+            .iter()
+            .find(|(_, ids, _)| ids.split(' ').any(|known| Some(known) == base));
+        entry.map_or(Self::Other, |(family, ..)| *family)
+    }
+
+    /// The metric whose measured parts explain the metric `id` of this family.
+    fn subject(self, id: &str) -> &str {
+        match self {
+            Self::Failures if id.split(' ').next() != Some("availability") => "availability",
+            Self::Backlog => "backlog",
+            _ => id,
+        }
+    }
 }
 
 /// Each family with its metrics, and the range of the first metric that needs no explanation without an SLO.
@@ -29,6 +52,8 @@ const FAMILIES: [(Family, &str, (f64, f64)); 4] = [
 const MIN_DELAY: f64 = 0.3;
 
 pub(super) struct Symptom<'a> {
+    /// The metric or verdict to explain.
+    pub(super) id: String,
     pub(super) family: Family,
     /// True if an SLO failed.
     pub(super) is_violation: bool,
@@ -39,40 +64,60 @@ pub(super) struct Symptom<'a> {
 }
 
 impl<'a> Symptom<'a> {
-    pub(super) fn all(
-        facts: &Facts<'a>,
-        metrics: &[Metric],
-        results: &[ObjectiveResult],
-    ) -> Vec<Self> {
-        let value = |id: &str| metrics.iter().find(|metric| metric.id == id)?.value;
-        let of_family = |&(family, ids, (min, max)): &(Family, &str, (f64, f64))| {
-            let mut is_covered = false;
-            for ((_, goal), result) in facts.plan.goals.iter().zip(results) {
-                if let Goal::Metric { id, .. } = goal
-                    && ids
-                        .split(' ')
-                        .any(|known| id.split(' ').next() == Some(known))
-                {
-                    if result.holds == Holds::No {
-                        return Some(Self::new(facts, family, value(id)?, true));
-                    }
-                    is_covered |= result.holds == Holds::Yes;
-                }
+    /// The symptoms of a run. A lab has none, nor has a run that lacks some of its requests.
+    pub(super) fn all(facts: &Facts<'a>, summary: &Summary) -> Vec<Self> {
+        let (mut symptoms, mut covered): (Vec<Self>, _) = (Vec::new(), Vec::new());
+        if document_of(facts.plan).is_none()
+            || summary.truncated.is_some()
+            || facts.recording.sampled > 0
+        {
+            return symptoms;
+        }
+        let value = |id: &str| summary.metric(id)?.value;
+        let mut add = |family, id: &str, is_violation| {
+            if symptoms.iter().all(|known| known.id != id) {
+                symptoms.push(Self::new(
+                    facts,
+                    family,
+                    id,
+                    value(id).unwrap_or(0.0),
+                    is_violation,
+                ));
             }
-            let value = value(ids.split(' ').next()?)?;
-            (!is_covered && !(min..=max).contains(&value))
-                .then(|| Self::new(facts, family, value, false))
         };
-        FAMILIES.iter().filter_map(of_family).collect()
+        for ((_, goal), result) in facts.plan.goals.iter().zip(&summary.objectives) {
+            let (Goal::Metric { id, .. } | Goal::Verdict(id)) = goal;
+            let family = Family::of(id);
+            if result.holds == Holds::No {
+                add(family, family.subject(id), true);
+            }
+            covered.extend((result.holds != Holds::Undecided).then_some(family));
+        }
+        for (family, ids, (min, max)) in FAMILIES {
+            let id = ids.split(' ').next().unwrap_or(ids);
+            if !covered.contains(&family)
+                && value(id).is_some_and(|value| !(min..=max).contains(&value))
+            {
+                add(family, family.subject(id), false);
+            }
+        }
+        for verdict in summary
+            .verdicts
+            .iter()
+            .filter(|verdict| verdict.holds == Holds::No)
+        {
+            add(Family::Other, &verdict.id, false);
+        }
+        symptoms
     }
 
-    fn new(facts: &Facts<'a>, family: Family, value: f64, is_violation: bool) -> Self {
+    fn new(facts: &Facts<'a>, family: Family, id: &str, value: f64, is_violation: bool) -> Self {
         let seconds =
             |request: &ClientRequest| request.latency_until(facts.recording.end).as_secs();
         let is_harmed = |request: &&ClientRequest| match family {
             Family::Failures => !request.is_success(),
             Family::Latency => seconds(request) >= value,
-            Family::Leaderless | Family::Backlog => false,
+            Family::Leaderless | Family::Backlog | Family::Other => false,
         };
         let requests: Vec<_> = facts.measured().iter().filter(is_harmed).collect();
         let late = requests
@@ -86,6 +131,7 @@ impl<'a> Symptom<'a> {
             _ => (2 * count > requests.len()).then(|| sum / count as f64),
         };
         Self {
+            id: id.to_owned(),
             family,
             is_violation,
             requests,
