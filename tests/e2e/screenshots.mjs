@@ -7,7 +7,7 @@ import path from "node:path";
 import { fileURLToPath } from "node:url";
 import { PREFIX, launch, serve } from "./harness.mjs";
 import { BUTTON, afterRun, button, dialog, settled, slider } from "./page.mjs";
-import { write } from "./workspace.mjs";
+import { replaceText, write } from "./workspace.mjs";
 
 /** @typedef {import("playwright-core").Page} Page */
 
@@ -20,7 +20,7 @@ const FRAMES_PER_SCENE = 22;
  * @param {string} name
  */
 async function still(subject, name) {
-  execFileSync("convert", ["png:-", "+dither", "-strip", `png8:${DOCS}images/${name}.png`], { input: await subject.screenshot() });
+  execFileSync("convert", ["png:-", "+dither", "-colors", "255", "-strip", `png8:${DOCS}images/${name}.png`], { input: await subject.screenshot() });
 }
 
 /**
@@ -82,14 +82,15 @@ async function shareDialog(page) {
 async function tutorial(page) {
   const [[, healthy], [, fault]] = readFileSync(`${DOCS}tutorial.md`, "utf8").matchAll(/```yaml\n(.*?)```/gs);
   await button(page, /^explore$/i).click();
-  await write(page, healthy + fault);
+  await write(page, healthy);
+  await afterRun(page, () => replaceText(page, healthy + fault));
   await page.waitForTimeout(3000);
   await still(page, "workspace");
 }
 
 const [site, browser] = await Promise.all([serve(), launch()]);
 try {
-  const page = await browser.newPage({ viewport: { width: 960, height: 600 }, serviceWorkers: "block" });
+  const page = await browser.newPage({ viewport: { width: 1120, height: 680 }, serviceWorkers: "block" });
   await page.goto(site.origin + PREFIX);
   const frames = await firstSteps(page);
   await page.setViewportSize({ width: 1280, height: 800 });
