@@ -32,7 +32,9 @@ macro_rules! revisions {
 const REVISIONS: &[Revision] = revisions![
     "layered-architecture" @ 1,
     "quorum" @ 4,
+    "double-spend" @ 4,
     "rolling-deployment" @ 1,
+    "two-phase-commit" @ 4,
 ];
 
 /// All archived versions of the labs (built-in example scenarios). They are kept so that older links still open.
