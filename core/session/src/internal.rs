@@ -15,6 +15,6 @@ pub use crate::session::moves::{Checkpoint, Move, PageSession, Update};
 pub use crate::session::race::differing_metric;
 pub use crate::session::scale::Scale;
 pub use crate::session::simple_view::{
-    all_controls, default_controls, default_metrics, is_immune, is_slider, named_controls,
-    opening_controls, question, simple_figure,
+    all_controls, default_controls, default_metrics, introduction, is_immune, is_slider,
+    named_controls, opening_controls, question, simple_figure,
 };

@@ -127,7 +127,9 @@ fn scenario(link: &Link, has_steps: bool) -> String {
         .and_then(|story| story.as_object().cloned())
         .unwrap_or_default();
     if link.lab.is_some() {
-        keys.retain(|key, _| !["id", "family", "claims", "question"].contains(&key.as_str()));
+        keys.retain(|key, _| {
+            !["id", "family", "claims", "introduction", "question"].contains(&key.as_str())
+        });
         story.retain(|key, _| {
             ["figure", "tiles", "embed_controls", "opens_at"].contains(&key.as_str())
         });

@@ -34,6 +34,14 @@ impl Focus {
         Self { at, request: None }
     }
 
+    /// The first request that arrives at or after a time. [`Self::within`] finds it in a run.
+    pub fn first_request_from(time: Span) -> Self {
+        Self {
+            at: Instant(time.0),
+            request: Some(u32::MAX),
+        }
+    }
+
     /// Focuses on a request of this run.
     pub fn request(recording: &Recording, request: u32) -> Option<Self> {
         Some(Self {

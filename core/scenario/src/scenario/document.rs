@@ -158,7 +158,8 @@ impl Document {
         get(&self.value, path).or_else(|| get(&self.value, &canonical_path(&self.value, path)))
     }
 
-    /// Sets the value at a dotted path, creating missing parent objects; `null` removes it.
+    /// Sets the value at a dotted path, creating missing parent objects; `null` removes it. An object whose `name` is the last part
+    /// of the path is appended to a list that lacks it.
     ///
     /// # Errors
     /// If the path leads through something that is neither an object nor a list with that index.
@@ -199,6 +200,9 @@ impl Document {
         match here {
             Value::Object(map) if value.is_null() => drop(map.remove(name)),
             Value::Object(map) => drop(map.insert(name.to_owned(), value)),
+            Value::Array(items) if value["name"] == name && place(items, name).is_none() => {
+                items.push(value)
+            }
             Value::Array(items) => {
                 let item = item_of(items, name);
                 *item.ok_or_else(|| {

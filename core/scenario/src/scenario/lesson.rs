@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use netsplit_base::params::{Issues, Object, declare};
+use netsplit_base::params::{self, Issues, Object, declare};
+use netsplit_base::time::Span;
 use serde_json::Value;
 
 use super::aliases::canonical_path;
@@ -19,6 +20,9 @@ declare! {
         /// The mechanism that this experiment teaches, such as `queue` or `split-vote`. If the results have several causes, the
         /// page shows this one.
         cause: Option<String> = None, @fixed;
+        /// A figure that shows one operation follows the first request that arrives at or after this time. By default, it follows
+        /// a request that the cause affects.
+        follow: Option<Span> = None, in 0.0..=86400.0;
     }
 }
 
@@ -50,6 +54,9 @@ impl Lesson {
                 .filter(|value| !value.is_null())
                 .cloned(),
             cause: text("cause"),
+            follow: written
+                .get("follow")
+                .and_then(|time| params::read(time).ok()),
         }
     }
 

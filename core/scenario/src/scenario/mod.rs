@@ -16,6 +16,7 @@ mod fault;
 mod fault_sentence;
 mod global;
 mod health;
+pub(crate) mod introduction;
 mod json;
 mod jsonc;
 pub(crate) mod lab;

@@ -1,7 +1,8 @@
 //! The playback loop of a screen: its time range, its speed, and the request or event (the witness) that the figure follows.
 
 use netsplit_base::time::Instant;
-use netsplit_model::internal::{Episode, Focus, Query};
+use netsplit_model::internal::{Episode, Focus, Introduction, Query};
+use netsplit_model::scenario::Document;
 use serde::{Deserialize, Serialize};
 
 use super::Brief;
@@ -19,6 +20,9 @@ const LEAD_IN: f64 = 0.5;
 /// The minimum length of a loop, and the maximum length of a wait within an operation, in seconds of playback.
 const MIN_LOOP: f64 = 2.5;
 const MAX_WAIT: f64 = 2.5;
+
+/// Seconds of playback for a page of an introduction.
+const PAGE_LOOP: f64 = 4.0;
 
 /// The part of a run that plays in a loop. Times are simulated seconds.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -41,6 +45,26 @@ impl Clip {
     /// The loop around the stated time, until the finding is known.
     pub fn provisional(design: &Design, brief: &Brief) -> Self {
         Timing::of(design, brief).without_witness()
+    }
+
+    /// The text and the loop of each page of a lab's introduction.
+    pub fn introduction(document: &Document) -> Vec<(String, Self)> {
+        let Some(introduction) = Introduction::of(document) else {
+            return Vec::new();
+        };
+        let pages = introduction.timed_pages().map(|(from, page)| {
+            let (from, to) = (from.as_secs(), page.until.as_secs());
+            let clip = Self {
+                range: (from, to),
+                still: from.midpoint(to),
+                focus: Some(Focus::first_request_from(introduction.follow)),
+                focus_range: (from, to),
+                is_excerpt: true,
+                pace: vec![(from, 0.0), (to, PAGE_LOOP)],
+            };
+            (page.text.clone(), clip)
+        });
+        pages.collect()
     }
 
     /// True if part of the clip plays in slow motion.

@@ -100,9 +100,9 @@ impl<'a> Search<'a> {
             Some(reason) => format!("{}.", capital(reason)),
             None => self.outcome().unwrap_or_default(),
         };
-        let followed = brief
-            .fault
-            .and_then(|(_, drawn)| picker.episode(drawn?))
+        let followed = self
+            .followed()
+            .and_then(|focus| picker.episode(focus))
             .filter(|episode| episode.is_excerpt);
         let followed = followed.map(|episode| timing.clip(&episode, episode.still));
         let clip = followed
@@ -134,6 +134,18 @@ impl<'a> Search<'a> {
             .flatten()
             .map(|caveat| caveat.text)
             .collect()
+    }
+
+    /// The request that was drawn at the reader's fault, or else the one that the step names.
+    fn followed(&self) -> Option<Focus> {
+        let Question {
+            document, brief, ..
+        } = self.question;
+        if let Some((_, drawn)) = brief.fault {
+            return drawn;
+        }
+        let time = Lesson::of(document, brief.step? as usize).follow?;
+        Some(Focus::first_request_from(time).within(self.replay.recording()))
     }
 
     /// True unless the design is a lab, whose story chooses what to show.

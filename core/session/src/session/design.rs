@@ -17,6 +17,7 @@ use serde_json::Value;
 use super::edit_command::as_linked_step;
 use super::steps::{self, TrySetting};
 use super::{Documents, Outline};
+use crate::finding::clip::Clip;
 
 /// A scenario's JSON text with the derived data that the UI displays. The UI thread stores it, so a Web Worker crash loses no edits.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -47,6 +48,7 @@ pub struct Design {
     pub(super) sliders: Vec<String>,
     pub(super) immune_to: Vec<String>,
     pub(crate) opening_figure: String,
+    pub(super) introduction: Vec<(String, Clip)>,
     pub(crate) fault_starts: Vec<f64>,
     pub(crate) first_moment: f64,
     /// True if the story sets the initial playback time.
@@ -99,6 +101,7 @@ impl Design {
             sliders: slider_names(document, SLIDERS),
             immune_to: slider_names(document, IMMUNE_TO),
             opening_figure: opening_figure(document).to_owned(),
+            introduction: Clip::introduction(document),
             fault_starts: fault_starts(&scenario).collect(),
             first_moment: scenario.first_moment(),
             has_opening_time: scenario.story.opens_at.is_some(),

@@ -4,6 +4,7 @@ use netsplit_base::summary::{Metric, Summary};
 use netsplit_model::scenario::{ControlState, Editor, StandardSlider};
 
 use super::Design;
+use crate::finding::clip::Clip;
 
 /// The sliders for latency and failures fill the list of controls up to this length.
 const DEFAULT_CONTROL_COUNT: usize = 3;
@@ -13,6 +14,11 @@ const DEFAULT_METRIC_COUNT: usize = 2;
 /// The scenario's `question`; empty if it has none.
 pub fn question(design: &Design) -> &str {
     &design.question
+}
+
+/// The text and the loop of each page of the scenario's `introduction`.
+pub fn introduction(design: &Design) -> &[(String, Clip)] {
+    &design.introduction
 }
 
 /// The id of the figure that the simple view opens with.

@@ -9,7 +9,8 @@ use super::storage::{self, Settings};
 use super::{GROUPS, Group, owners};
 use crate::scenario::document::get;
 use crate::scenario::{
-    Scenario, VERSION, challenge, pattern, positions, question, recorded, unknown_keys,
+    Scenario, VERSION, challenge, introduction, pattern, positions, question, recorded,
+    unknown_keys,
 };
 
 impl Scenario {
@@ -56,6 +57,7 @@ impl Field for Scenario {
         let settings = take(&GROUPS, &mut released, path, issues);
         let mut object = Object::open(&released, path, issues)?;
         let scenario = Self::read_fields(&mut object, issues);
+        introduction::check(&mut object, path, issues);
         positions::check(&mut object, &value["nodes"], path, issues);
         challenge::check(&mut object, value, scenario.as_ref(), path, issues);
         recorded::check(&mut object, issues);
@@ -84,6 +86,7 @@ impl Field for Scenario {
 
     fn schema() -> Value {
         let mut schema = Self::declared_schema();
+        introduction::describe(&mut schema);
         positions::describe(&mut schema);
         recorded::describe(&mut schema);
         question::describe(&mut schema);

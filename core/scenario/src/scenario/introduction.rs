@@ -1,0 +1,71 @@
+//! The introduction of a lab, which shows a protocol at work. It stays in the [`Document`], because it does not change a run.
+
+use netsplit_base::params::{self, Field, Issues, Object, Path, declare};
+use netsplit_base::time::Span;
+use serde_json::Value;
+
+use super::Document;
+
+const KEY: &str = "introduction";
+
+declare! {
+    /// Follows one request of a built-in lab's default run, before the lab asks its question.
+    pub struct Introduction {
+        /// The figure follows the first request that arrives at or after this time.
+        follow: Span, in 0.0..=86400.0;
+        /// The start of the first page.
+        from: Span, in 0.0..=86400.0;
+        /// The pages, in order of time. Each plays in a loop.
+        pages: Vec<IntroductionPage>;
+    }
+}
+
+declare! {
+    /// One message, or one round of messages.
+    pub struct IntroductionPage {
+        /// The end of this page, and the start of the next.
+        until: Span, in 0.0..=86400.0;
+        /// What happens in this time range.
+        text: String;
+    }
+}
+
+declare! {
+    /// The top-level key.
+    pub(super) struct Introduced {
+        /// Follows one request of a built-in lab's default run, before the lab asks its question.
+        introduction: Option<Introduction> = None, @fixed;
+    }
+}
+
+/// Validates the key in a scenario whose top level is being read.
+pub(super) fn check(object: &mut Object<'_>, path: &Path, issues: &mut Issues) {
+    let read = Introduced::read_fields(object, issues).and_then(|keys| keys.introduction);
+    for (index, (from, page)) in read.iter().flat_map(Introduction::timed_pages).enumerate() {
+        if page.until <= from {
+            let path = path.child(KEY).child("pages").child(&index.to_string());
+            issues.add(
+                &path.child("until"),
+                format!("expected a time after {from}, found {}", page.until),
+            );
+        }
+    }
+}
+
+/// Adds the key to the scenario's schema.
+pub(super) fn describe(schema: &mut Value) {
+    schema["properties"][KEY] = Introduced::schema()["properties"][KEY].take();
+}
+
+impl Introduction {
+    /// The scenario's `introduction`, if it has a valid one.
+    pub fn of(document: &Document) -> Option<Self> {
+        params::read(document.value().get(KEY)?).ok()
+    }
+
+    /// Each page with its start.
+    pub fn timed_pages(&self) -> impl Iterator<Item = (Span, &IntroductionPage)> {
+        let ends = self.pages.iter().map(|page| page.until);
+        [self.from].into_iter().chain(ends).zip(&self.pages)
+    }
+}
