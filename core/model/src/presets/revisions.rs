@@ -30,10 +30,12 @@ macro_rules! revisions {
 
 /// One line for each file, such as `"start" @ 1,` for `start.e1.json`.
 const REVISIONS: &[Revision] = revisions![
+    "consistency-spectrum" @ 4,
+    "double-spend" @ 4,
     "layered-architecture" @ 1,
     "quorum" @ 4,
-    "double-spend" @ 4,
     "rolling-deployment" @ 1,
+    "sync-or-events" @ 4,
     "two-phase-commit" @ 4,
 ];
 
