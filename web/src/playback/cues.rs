@@ -9,6 +9,20 @@ const MIN_CUE_FRACTION: f64 = 0.04;
 
 /// The time and text of the latest event at or before the cursor. A story's cue hides the events that it covers.
 pub(super) fn narrated(outline: &Outline, summary: &Summary, cursor: f64) -> Option<(f64, String)> {
+    story_cue(outline, summary, cursor).cloned().or_else(|| {
+        let event = narration::events(summary)
+            .iter()
+            .rfind(|event| event.from <= cursor)?;
+        Some((event.from, event.says.clone()))
+    })
+}
+
+/// The story's latest cue at or before the cursor, unless it is over and another event has followed.
+pub(crate) fn story_cue<'a>(
+    outline: &'a Outline,
+    summary: &Summary,
+    cursor: f64,
+) -> Option<&'a (f64, String)> {
     let events = narration::events(summary);
     let event = events.iter().rfind(|event| event.from <= cursor);
     let cues = outline.cues.iter().filter(|cue| cue.0 <= cursor);
@@ -25,8 +39,7 @@ pub(super) fn narrated(outline: &Outline, summary: &Summary, cursor: f64) -> Opt
             .any(|derived| derived.says == *says);
         !is_derived && (cursor <= until || event.is_none_or(|event| event.from <= *at))
     };
-    let cue = cue.filter(is_current).cloned();
-    cue.or_else(|| event.map(|event| (event.from, event.says.clone())))
+    cue.filter(is_current)
 }
 
 #[cfg(test)]

@@ -2,7 +2,7 @@
 
 pub(crate) mod action_bar;
 pub(crate) mod comparison;
-mod cues;
+pub(crate) mod cues;
 pub(crate) mod diagram;
 pub(crate) mod fault_buttons;
 mod fault_choices;
