@@ -5,7 +5,7 @@ use std::sync::Arc;
 use netsplit_core::experiment;
 use netsplit_core::figures::{DIAGRAM, Figure};
 use netsplit_core::frame::Frame;
-use netsplit_core::internal::{Brief, Finding, opening_figure, question};
+use netsplit_core::internal::{Brief, Clip, Finding, opening_figure, question};
 use netsplit_core::link::DEFAULT_SEED;
 use netsplit_core::presets::{Listed, Preset};
 use netsplit_core::replay::Replay;
@@ -37,11 +37,19 @@ pub(crate) struct Lab {
     frame: Frame,
     /// The figure that its story opens on, unless that is the architecture diagram.
     figure: Option<Figure>,
+    /// The text and the figure of the first page of its introduction.
+    introduction: Option<(String, Figure)>,
 }
 
 /// The parts of a [`Lab`] that take a simulation.
 #[derive(Serialize, Deserialize)]
-pub(crate) struct Snapshot(Listed, Topology, Frame, Option<Figure>);
+pub(crate) struct Snapshot(
+    Listed,
+    Topology,
+    Frame,
+    Option<Figure>,
+    Option<(String, Figure)>,
+);
 
 impl Snapshot {
     /// Runs a preset.
@@ -59,10 +67,19 @@ impl Snapshot {
         let at = Instant::from_secs(clip.still);
         let frame = Replay::first_frame(&run.plan, &run.recording, at);
         let wanted = opening_figure(&document);
-        let figure = (wanted != DIAGRAM)
+        let replay = (wanted != DIAGRAM)
             .then(|| Replay::new(Arc::clone(&run.plan), Arc::clone(&run.recording)))
-            .inspect(|replay| netsplit_core::internal::measure_causes(replay, &run))
-            .and_then(|replay| replay.figure(&clip.query(wanted, clip.still, true), at));
+            .inspect(|replay| netsplit_core::internal::measure_causes(replay, &run));
+        let still = |clip: &Clip| {
+            replay.as_ref()?.figure(
+                &clip.query(wanted, clip.still, true),
+                Instant::from_secs(clip.still),
+            )
+        };
+        let figure = still(&clip);
+        let introduction = Clip::introduction(&document)
+            .first()
+            .and_then(|(text, clip)| Some((text.clone(), still(clip)?)));
         if figure.is_none() && wanted != DIAGRAM {
             eprintln!(
                 "warning: lab {} has no figure \"{wanted}\"; using its architecture diagram",
@@ -85,7 +102,13 @@ impl Snapshot {
                 .collect(),
             metrics: measured.map(|metric| metric.name.clone()).collect(),
         };
-        Ok(Self(listed, run.summary.topology, frame, figure))
+        Ok(Self(
+            listed,
+            run.summary.topology,
+            frame,
+            figure,
+            introduction,
+        ))
     }
 }
 
@@ -96,7 +119,7 @@ impl Lab {
     }
 
     pub(crate) fn new(preset: &Preset, snapshot: Snapshot) -> Result<Self, String> {
-        let Snapshot(listed, topology, frame, figure) = snapshot;
+        let Snapshot(listed, topology, frame, figure, introduction) = snapshot;
         let document = preset.document();
         let scenario = document.scenario();
         Ok(Self {
@@ -108,6 +131,7 @@ impl Lab {
             positions: document.positions(),
             frame,
             figure,
+            introduction,
         })
     }
 
@@ -121,6 +145,21 @@ impl Lab {
     pub(crate) fn figure(&self, (width, height): (f64, f64)) -> Option<Scene> {
         let shown = self.figure.as_ref()?;
         Some(figure::draw(shown, width, height))
+    }
+
+    /// The figure that its page opens with, laid out for a size.
+    pub(crate) fn first_figure(&self, size: (f64, f64)) -> Option<Scene> {
+        match &self.introduction {
+            Some((_, shown)) => Some(figure::draw(shown, size.0, size.1)),
+            None => self.figure(size),
+        }
+    }
+
+    /// The text that its page opens with: the introduction, or else the question.
+    pub(crate) fn first_text(&self) -> &str {
+        self.introduction
+            .as_ref()
+            .map_or(&self.question, |(text, _)| text)
     }
 
     /// Its figure or diagram as an SVG file for both themes.

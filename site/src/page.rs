@@ -104,7 +104,7 @@ fn head(lab: &Lab) -> String {
 
 /// The title and the question, as the simple view has them.
 fn intro(lab: &Lab, is_home: bool) -> String {
-    let (title, text) = match lab.question.as_str() {
+    let (title, text) = match lab.first_text() {
         "" => (
             lab.listed.title.as_str(),
             introduction_pages(&lab.listed.claim)[0],
@@ -195,7 +195,9 @@ fn wrap_unless_empty(before: &str, text: &str, after: &str) -> String {
 /// The figure or diagram in a wide and a narrow layout. The style sheet shows the layout that fits.
 fn diagram(lab: &Lab) -> String {
     let drawn = |direction: Direction, size, class: &str| {
-        let scene = lab.figure(size).unwrap_or_else(|| lab.scene(direction));
+        let scene = lab
+            .first_figure(size)
+            .unwrap_or_else(|| lab.scene(direction));
         let (width, height) = (scene.width, scene.height);
         format!(
             "<div class=\"{class}\" style=\"--width:{width:.0};--height:{height:.0}\">{}</div>",
@@ -224,7 +226,7 @@ mod tests {
             let title = escaped(&lab.listed.title);
             assert!(page.contains(&format!("<title>{title} - Netsplit</title>")));
             assert!(
-                lab.question.ends_with('?') && page.contains(&escaped(&lab.question)),
+                lab.question.ends_with('?') && page.contains(&escaped(lab.first_text())),
                 "{}",
                 preset.id
             );
@@ -236,7 +238,7 @@ mod tests {
             assert!(page.contains(&format!("data-lab=\"{}\"", preset.id)));
             assert!(page.contains("at-wide") && page.contains("at-narrow"));
             let scene = lab
-                .figure(WIDE_FIGURE_SIZE)
+                .first_figure(WIDE_FIGURE_SIZE)
                 .unwrap_or_else(|| lab.scene(Direction::Across));
             assert!(page.contains(&svg::to_text(&scene)), "{}", preset.id);
             assert!(page.contains(&format!("content=\"labs/{}.png\"", preset.id)));

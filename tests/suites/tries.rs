@@ -2,6 +2,7 @@
 
 mod answers;
 mod findings;
+mod introductions;
 
 use netsplit_core::experiment::{lint, validate_tries};
 use netsplit_core::internal::slo_warnings;

@@ -42,6 +42,10 @@ fn keep_focus() {
     }
 }
 
+pub(super) fn keep_focus_after_render() {
+    Timeout::new(0, keep_focus).forget();
+}
+
 fn scroll_to(target: Reveal, is_stepping: bool) {
     // Each is brought into view in turn, so the last one wins where both do not fit.
     let selectors: &[&str] = match target {

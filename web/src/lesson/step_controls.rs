@@ -6,7 +6,7 @@ use netsplit_session::session::{Design, TrySetting};
 use yew::prelude::*;
 
 use crate::controls::field::Control;
-use crate::store::target::{find, settings};
+use crate::store::target::{clicked_part, find, settings};
 use crate::store::{FieldInput, Handle, State, Step};
 use crate::ui::setting_name::setting_name;
 
@@ -30,7 +30,7 @@ fn describe(design: &Design, setting: &TrySetting) -> String {
 pub(super) fn other_settings(state: &State, shown: &[ControlState]) -> Html {
     let position = state.settings.position();
     let others = settings(&position.described, position.step)
-        .filter(|setting| !setting.name.ends_with(".target"));
+        .filter(|setting| clicked_part(setting).is_none());
     let others = others.filter(|setting| shown.iter().all(|control| control.name != setting.name));
     let others: Vec<_> = others
         .map(|setting| describe(&position.described, setting))

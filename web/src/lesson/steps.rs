@@ -13,17 +13,71 @@ use crate::store::{Action, Handle, State, Step};
 use crate::ui::icon::Icon;
 use crate::ui::shared::Shared;
 
-/// The pages of the introduction: the scenario's question, or else its claim.
-fn introduction(state: &State) -> Vec<&str> {
+/// The pages before the first step: the scenario's question, or else its claim.
+fn opening_pages(state: &State) -> Vec<&str> {
     match question(state.design()) {
         "" => introduction_pages(&state.outline().claim),
         question => vec![question],
     }
 }
 
+/// The contents of the card. Every card has the same elements, so Back and Next keep the keyboard focus.
+struct Card {
+    title: String,
+    text: Html,
+    percent_done: u32,
+    back: Option<Callback<MouseEvent>>,
+    forward: Html,
+    details: Html,
+}
+
 /// The card of the current step. `heading` stands before its number.
 pub(crate) fn draw(state: &Handle, glossary: &Shared<Vec<Term>>, heading: Html) -> Html {
-    let pages = introduction(state);
+    let number = state.settings.try_index().map_or(0, |index| index + 1);
+    let card = introduction_card(state).unwrap_or_else(|| step_card(state, glossary, number));
+    html! {
+        <section class="step" aria-label="Steps" data-step={number.to_string()} style={format!("--progress:{}%", card.percent_done)}>
+            <div class="step-bar">
+                <button type="button" class="square" data-go="back" aria-label="Back" title="Back"
+                    aria-disabled={card.back.is_none().then_some("true")} onclick={card.back.clone()}>{ Icon::Earlier.draw() }</button>
+                <div class="step-title">{ heading }<span>{ card.title }</span></div>
+                { card.forward }
+            </div>
+            <p class="step-text" aria-live="polite" aria-atomic="true">{ card.text }</p>
+            if !state.view.is_simple() { { step_controls::draw(state) } }
+            { card.details }
+        </section>
+    }
+}
+
+fn introduction_card(state: &Handle) -> Option<Card> {
+    let (page, pages) = (state.playback.page()?, state.introduction());
+    let (text, _) = pages.get(page)?;
+    Some(Card {
+        title: "How it works".to_owned(),
+        text: html! { { text.clone() } },
+        percent_done: 0,
+        back: page.checked_sub(1).map(|page| introduce(state, page)),
+        forward: html! { <button type="button" class="onward" data-go="next" onclick={introduce(state, page + 1)}>{ "Next" }</button> },
+        details: html! {
+            <div class="step-details">
+                <button type="button" class="link" data-go="skip" aria-label="Skip the introduction" onclick={introduce(state, pages.len())}>{ "Skip" }</button>
+            </div>
+        },
+    })
+}
+
+fn introduce(state: &Handle, page: usize) -> Callback<MouseEvent> {
+    let dispatch = state.dispatcher();
+    Callback::from(move |_| {
+        // Skip, and Back on the first page, disappear with the focus.
+        super::reveal::keep_focus_after_render();
+        dispatch.dispatch(Action::Introduce(page));
+    })
+}
+
+fn step_card(state: &Handle, glossary: &Shared<Vec<Term>>, number: u32) -> Card {
+    let pages = opening_pages(state);
     let (first_try, tries) = (pages.len() as u32, state.outline().tries.len() as u32);
     let (index, title) = match state.settings.position().step {
         Step::Introduction(page) => (
@@ -51,31 +105,25 @@ pub(crate) fn draw(state: &Handle, glossary: &Shared<Vec<Term>>, heading: Html) 
         None => pages.get(index as usize).copied().unwrap_or_default(),
     };
     let count = (first_try + tries - first).max(1);
-    let progress = format!(
-        "--progress:{}%",
-        100 * (index + 1).saturating_sub(first) / count
-    );
     let names = state
         .stage()
         .drawn_figure()
         .map_or_else(Vec::new, |figure| colored_names(&figure));
-    let number = state.settings.try_index().map_or(0, |index| index + 1);
     let mut text = html! { <Explained text={text.to_owned()} place="step" glossary={glossary.clone()} {names} /> };
     if number == 0 && !question(state.design()).is_empty() {
         text = if_applicable(state, text);
     }
-    html! {
-        <section class="step" aria-label="Steps" data-step={number.to_string()} style={progress}>
-            <div class="step-bar">
-                <button type="button" class="square" data-go="back" aria-label="Back" title="Back"
-                    aria-disabled={back.is_none().then_some("true")} onclick={go(state, back, Action::Approach)}>{ Icon::Earlier.draw() }</button>
-                <div class="step-title">{ heading }<span>{ title }</span></div>
-                { forward(state, next) }
-            </div>
-            <p class="step-text" aria-live="polite" aria-atomic="true">{ text }</p>
-            if !state.view.is_simple() { { step_controls::draw(state) } }
-            { details(state, number) }
-        </section>
+    let last_page = state.introduction().len().checked_sub(1);
+    Card {
+        title,
+        text,
+        percent_done: 100 * (index + 1).saturating_sub(first) / count,
+        back: match back {
+            Some(_) => Some(go(state, back, Action::Approach)),
+            None => last_page.map(|page| introduce(state, page)),
+        },
+        forward: forward(state, next),
+        details: details(state, number),
     }
 }
 
@@ -166,14 +214,14 @@ fn details(state: &Handle, number: u32) -> Html {
         .prepared
         .as_ref()
         .is_some_and(|prepared| **prepared == **state.design());
-    // The key closes the answer when the step changes.
+    // The key closes the answer when the step changes. The answer follows its `details`, so that it can take a row of its own.
     html! {
         <div class="step-details" key={number}>
             if !answer.is_empty() {
                 <details class={(!is_true && is_untouched).then_some("other-run")}>
                     <summary>{ if state.view.is_simple() { "Answer" } else { "Show the answer" } }</summary>
-                    <div class="answer">if is_true { <p>{ super::inline::draw(answer, |text| html! { { text } }) }</p>{ inside } } else { { restore(state) } }</div>
                 </details>
+                <div class="answer">if is_true { <p>{ super::inline::draw(answer, |text| html! { { text } }) }</p>{ inside } } else { { restore(state) } }</div>
             }
             { beside }
         </div>

@@ -10,6 +10,7 @@ use yew::prelude::*;
 use crate::evidence::change;
 use crate::evidence::tiles::old_and_new;
 use crate::evidence::verdicts::warnings;
+use crate::playback::cues::story_cue;
 use crate::store::target::Target;
 use crate::store::{State, Tab};
 use crate::ui::icon::Icon;
@@ -112,7 +113,7 @@ pub(super) fn is_later(state: &State, summary: &Summary, check: &Check<'_>) -> b
     state.view.is_embed() && decided.is_some_and(|decided| now < decided)
 }
 
-/// The sentence before any change: what the step asks for, else the finding's cause, else the story's cue for this scene, else an invitation.
+/// The sentence before any change: what the step asks for, else the finding's cause, else the story's cue at the cursor, else an invitation.
 fn prompt(state: &State) -> Html {
     match state.target() {
         Some(Target::Control(control)) => {
@@ -139,6 +140,9 @@ fn prompt(state: &State) -> Html {
                 .map_or(node, |(_, label)| label);
             html! { <>{ "Your turn: click " }<b>{ format!("{label} {instance}").trim_end() }</b>{ " to make it fail." }</> }
         }
+        None if state.playback.page().is_some() => {
+            html! { "First, see it work. The numbers cover the whole run." }
+        }
         None => {
             let Some(finding) = state.findings.of(None, state.runs.shown(), &state.settings) else {
                 return Html::default();
@@ -146,14 +150,10 @@ fn prompt(state: &State) -> Html {
             if !finding.says.is_empty() {
                 return html! { &finding.says };
             }
-            let cues = state
-                .outline()
-                .cues
-                .iter()
-                .filter(|_| state.outline().cues == state.design().outline.cues);
-            let cue = cues
-                .filter(|(at, _)| *at <= state.playback.clip().still)
-                .max_by(|cue, other_cue| cue.0.total_cmp(&other_cue.0));
+            let cue = state
+                .runs
+                .summary()
+                .and_then(|summary| story_cue(state.outline(), summary, state.playback.cursor()));
             match cue {
                 Some((at, says)) => {
                     html! { <><time>{ Span::from_secs(*at).to_string() }</time>{ " " }{ says }</> }

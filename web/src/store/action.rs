@@ -75,6 +75,8 @@ pub enum Action {
     Step(Step),
     /// Goes to a step of the story, and leaves its target to the reader.
     Approach(Step),
+    /// Shows the page of the lab's introduction with this index, or the question after the last page.
+    Introduce(usize),
     /// Opens a view that a step refers to.
     Show(Shown),
     /// Opens Explore, or returns to the simple view.

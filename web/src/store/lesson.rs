@@ -17,7 +17,7 @@ use super::panel::Panel;
 use super::position::Position;
 use super::runs::Runs;
 use super::settings::Settings;
-use super::target::preparation;
+use super::target::{asks_for_click, preparation};
 use super::view::View;
 use super::{HistoryMode, Playback, Selection, Step, Tab};
 use crate::ui::shared::Shared;
@@ -61,7 +61,7 @@ pub(crate) struct Lesson {
 pub(super) enum LessonMessage {
     /// Queues the first step of a scenario that has just opened.
     Begin(Entry),
-    /// Goes to a step and leaves its target to the reader. An embed applies all settings.
+    /// Goes to a step and leaves its target to the reader. An embed waits only for a click.
     Approach(Step),
     /// Enters a step with this design. A step that waits for the reader describes a second design, its goal.
     Enter(Step, Shared<Design>, Option<Shared<Design>>),
@@ -114,7 +114,11 @@ impl Lesson {
                 Effects::from_iter(change.map(|change| EditsMessage::Prepend(change).into()))
             }
             LessonMessage::Approach(step) => {
-                let waits = step.has_settings(settings.design()) && !view.is_embed();
+                let waits = if view.is_embed() {
+                    view.options().allows_figure() && asks_for_click(settings.design(), step)
+                } else {
+                    step.has_settings(settings.design())
+                };
                 effects![EditsMessage::Enqueue(match step {
                     Step::Try(index) if waits => PendingChange::Approach(index),
                     _ => PendingChange::step(step, settings.design()),

@@ -16,6 +16,7 @@ mod figure;
 pub(crate) mod finding;
 mod history;
 mod inspector;
+mod introduction;
 mod lesson;
 mod link;
 mod message;

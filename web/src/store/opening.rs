@@ -114,10 +114,12 @@ impl State {
         let needs_panel = self.needs_panel();
         let needs_explore =
             needs_panel || view_param(link, "tab").is_some() || self.comparison.is_pinned();
-        effects![
+        let mut effects = effects![
             ViewMessage::Begin { needs_explore },
             PlaybackMessage::Begin { needs_panel },
             LessonMessage::Begin(entry)
-        ]
+        ];
+        effects.extend(super::introduction::opening(self, link).map(Into::into));
+        effects
     }
 }

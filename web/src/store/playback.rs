@@ -2,7 +2,7 @@
 
 use netsplit_base::frame::Frame;
 use netsplit_model::internal::{ACTED, FOLLOW, Focus, Query, read_acted, read_follow};
-use netsplit_session::internal::{Brief, Clip};
+use netsplit_session::internal::{Brief, Clip, introduction};
 use netsplit_session::session::{Design, Opened, Outline, SpeedProfile};
 
 use super::message::{Effects, PanelMessage, RunsMessage, effects};
@@ -34,6 +34,8 @@ pub struct Playback {
     /// The step that the loop was begun for.
     step: Step,
     progress: LoopState,
+    /// The page of the lab's introduction that `clip` belongs to.
+    page: Option<usize>,
     fault: ReaderFault,
     /// The value of `fault` for each earlier list of faults, for undo and redo.
     earlier_faults: Shared<Vec<(String, ReaderFault)>>,
@@ -61,6 +63,10 @@ pub(super) enum PlaybackMessage {
     },
     /// Shows a step: as a loop, or else as a still.
     Present(Step),
+    /// Shows a page of the introduction from its start, or the question after the last page.
+    Introduce(usize),
+    /// Changes the page of the introduction, or leaves it, without moving the cursor.
+    Page(Option<usize>),
     /// Adopts the playback loop of a finding.
     Loop {
         clip: Clip,
@@ -119,6 +125,7 @@ impl Playback {
             clip: Shared::new(Clip::provisional(&linked_run(link).0, &brief)),
             step: Step::Introduction(0),
             progress: LoopState::Provisional,
+            page: None,
             fault,
             earlier_faults: Shared::default(),
             followed: view_param(link, FOLLOW)
@@ -151,6 +158,9 @@ impl Playback {
                 self.step = step
             }
             PlaybackMessage::Present(step) => return self.present(step, design, view),
+            PlaybackMessage::Introduce(page) => return self.introduce(page, design, view),
+            PlaybackMessage::Page(page) => self.turn_to(page, design),
+            PlaybackMessage::Loop { .. } if self.page.is_some() => self.progress = LoopState::Found,
             PlaybackMessage::Loop { clip, moves_cursor } => {
                 return self.take_loop(clip, moves_cursor, design, view);
             }
@@ -232,7 +242,7 @@ impl Playback {
 
     fn present(&mut self, step: Step, design: &Design, view: &View) -> Effects {
         let start = self.first_time(step, design, view);
-        self.clip = self.clip_of(step, design);
+        (self.clip, self.page) = (self.clip_of(step, design), None);
         (self.step, self.fault, self.progress) = (step, None, LoopState::Provisional);
         (self.is_held, self.is_playing, self.seeks_at_rest) =
             (false, view.autoplays(), self.seeks + 1);
@@ -254,6 +264,27 @@ impl Playback {
     fn release_request(&mut self) {
         if self.is_playing && !self.awaits_consequence() {
             self.followed = None;
+        }
+    }
+
+    fn introduce(&mut self, page: usize, design: &Design, view: &View) -> Effects {
+        let effects = self.present(Step::Introduction(0), design, view);
+        if page < introduction(design).len() {
+            self.turn_to(Some(page), design);
+            self.cursor = if self.is_playing {
+                self.clip.range.0
+            } else {
+                self.clip.still
+            };
+        }
+        effects
+    }
+
+    /// After the introduction, its last loop stays until the finding replaces it.
+    fn turn_to(&mut self, page: Option<usize>, design: &Design) {
+        (self.page, self.progress) = (page, LoopState::Provisional);
+        if let Some((_, clip)) = page.and_then(|page| introduction(design).get(page)) {
+            self.clip = Shared::new(clip.clone());
         }
     }
 
@@ -341,6 +372,10 @@ impl Playback {
 
     pub(crate) fn event(&self) -> Option<&(f64, String)> {
         self.event.as_ref()
+    }
+
+    pub(crate) fn page(&self) -> Option<usize> {
+        self.page
     }
 
     pub(crate) fn seeks(&self) -> u32 {

@@ -90,9 +90,11 @@ impl State {
             || self.settings.is_challenge()
     }
 
-    /// The action that the step asks for. An embed's steps ask for nothing.
+    /// The action that the step asks for. An embed's steps ask only for clicks.
     pub(crate) fn target(&self) -> Option<Target> {
-        self.settings.target().filter(|_| !self.view.is_embed())
+        self.settings
+            .target()
+            .filter(|_| !self.view.is_embed() || self.settings.is_waiting())
     }
 
     /// The parameters that the simple view shows although the design has no control for them.

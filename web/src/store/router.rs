@@ -34,6 +34,9 @@ impl yew::Reducible for State {
         if state.needs_panel() {
             state.send(ViewMessage::RequireExplore.into());
         }
+        if let Some(message) = super::introduction::due(&state) {
+            state.send(message.into());
+        }
         if let Some(message) = super::finding::due(&state) {
             state.send(message.into());
         }
@@ -140,6 +143,7 @@ impl State {
             Action::SetOwnership(ownership) => queue(PendingChange::SetOwnership(ownership)),
             Action::Step(step) => queue(PendingChange::step(step, self.design())),
             Action::Approach(step) => effects![LessonMessage::Approach(step)],
+            Action::Introduce(page) => effects![PlaybackMessage::Introduce(page)],
             Action::Show(shown) => effects![LessonMessage::Show(shown)],
             Action::Explore(opens) => effects![ViewMessage::Explore(opens)],
             Action::InjectFault(fault) => {

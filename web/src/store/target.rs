@@ -1,6 +1,6 @@
 //! The controls of a step, and the one setting that it leaves to the reader.
 
-use netsplit_model::scenario::{ControlState, Editor};
+use netsplit_model::scenario::{ControlState, Editor, read_json};
 use netsplit_session::session::{Design, Intention, TrySetting};
 
 use super::settings::Settings;
@@ -47,11 +47,30 @@ pub(crate) fn settings(design: &Design, step: Step) -> impl Iterator<Item = &Try
         .filter(move |setting| Step::Try(setting.index) == step)
 }
 
+/// The process or node that a setting strikes, if it adds a fault or changes the target of one.
+pub(crate) fn clicked_part(setting: &TrySetting) -> Option<String> {
+    if setting.name.strip_prefix("faults.")?.ends_with(".target") {
+        return Some(setting.value.clone());
+    }
+    let fault = read_json(setting.value.as_bytes()).ok()?;
+    Some(
+        fault["target"]
+            .as_str()
+            .or(fault["from"][0].as_str())?
+            .to_owned(),
+    )
+}
+
+/// True if the step asks for a click in the figure.
+pub(super) fn asks_for_click(design: &Design, step: Step) -> bool {
+    matches!(target_setting(design, step), Some((_, Target::Part(_))))
+}
+
 /// The setting that a step leaves to the reader.
 fn target_setting(described: &Design, step: Step) -> Option<(&TrySetting, Target)> {
     let setting = settings(described, step).find(|setting| setting.is_control)?;
-    if setting.name.starts_with("faults.") && setting.name.ends_with(".target") {
-        return Some((setting, Target::Part(setting.value.clone())));
+    if let Some(part) = clicked_part(setting) {
+        return Some((setting, Target::Part(part)));
     }
     let control = find(described, &setting.name)
         .filter(|control| control.is_changed() || setting.from.is_some())?;

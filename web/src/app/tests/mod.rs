@@ -1,3 +1,4 @@
+mod introduction;
 mod links;
 mod playground;
 mod source;

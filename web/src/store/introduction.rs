@@ -1,0 +1,57 @@
+//! A lab's introduction. Each page describes a time range of the default run, so it is shown only with that run at that time.
+
+use netsplit_model::internal::FOLLOW;
+use netsplit_model::link::DEFAULT_SEED;
+use netsplit_session::internal::{Clip, introduction};
+use netsplit_session::session::Opened;
+
+use super::message::PlaybackMessage;
+use super::{State, Step};
+
+impl State {
+    /// The pages of the introduction, if the screen can show them.
+    pub(crate) fn introduction(&self) -> &[(String, Clip)] {
+        let (settings, view) = (&self.settings, &self.view);
+        let applies = settings.lab().is_some()
+            && settings.position().step == Step::Introduction(0)
+            && view.is_simple()
+            && !view.is_embed()
+            && self.figures.chosen().is_none()
+            && self.playback.fault().is_none()
+            && self.seed() == DEFAULT_SEED
+            && !settings.is_changed();
+        if applies {
+            introduction(self.design())
+        } else {
+            &[]
+        }
+    }
+}
+
+fn page_at_cursor(state: &State) -> Option<usize> {
+    let mut pages = state.introduction().iter();
+    pages.position(|(_, clip)| (clip.range.0..clip.range.1).contains(&state.playback.cursor()))
+}
+
+/// A link that names only a lab opens its first page. One that was paused in the introduction opens that page.
+pub(super) fn opening(state: &State, link: &Opened) -> Option<PlaybackMessage> {
+    let is_plain = link.second.is_none()
+        && link.window.is_none()
+        && link
+            .view
+            .iter()
+            .all(|(name, _)| name == FOLLOW || name == "theme");
+    if !is_plain || state.introduction().is_empty() {
+        return None;
+    }
+    Some(match link.at {
+        Some(_) => PlaybackMessage::Page(Some(page_at_cursor(state)?)),
+        None => PlaybackMessage::Introduce(0),
+    })
+}
+
+/// Turns the page if an action has moved the cursor, and ends the introduction if no page applies.
+pub(super) fn due(state: &State) -> Option<PlaybackMessage> {
+    let (shown, page) = (state.playback.page()?, page_at_cursor(state));
+    (page != Some(shown)).then_some(PlaybackMessage::Page(page))
+}
