@@ -24,7 +24,7 @@ function required(story, one = {}, previous = {}) {
   const figure = (one.figure ?? story.figure ?? "diagram") === "diagram" ? ".main .stage" : ".main .canvas";
   const shows = one.shows ?? [];
   const metrics = shows.filter(({ metric }) => metric).map(({ metric }) => `[data-metric="${metric}"] .value`);
-  const changed = Object.keys(one.set ?? {}).filter((name) => one.set[name] !== previous.set?.[name]);
+  const changed = Object.keys(one.set ?? {}).filter((name) => one.set[name] !== previous.set?.[name] && !one.set[name].fault);
   // Beyond three controls, and for the run's duration, the step lists its settings as text.
   // A control keeps its released name, which is `lasts` for a fault's `duration`.
   const control = (name) => (changed.length > 3 || name === "duration" ? ".step-controls .hint" : `[data-step-control="${name.replace(/\.duration$/, ".lasts")}"]`);
