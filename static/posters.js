@@ -1,49 +1,79 @@
-// <netsplit-posters>: the posters of a gallery take turns to move, because a browser redraws a moving SVG image in every frame.
+// <netsplit-poster> plays the still poster inside it. A poster that plays by itself restyles all of its shapes in every frame. This player
+// touches only the shapes that change, which a gallery of several posters needs. picture/src/svg/animation.rs defines the format.
 
 import { showPosterAs } from "./poster-fragment.js";
 
-/** The length of a poster's animation in milliseconds. */
-const TURN = 7500;
+const FRAME_MS = 125;
 
-const [dark, reducedMotion] = ["(prefers-color-scheme: dark)", "(prefers-reduced-motion: reduce)"].map((query) => matchMedia(query));
+/** The pause before the animation repeats, in frames. */
+const PAUSE = 12;
 
-/** @param {Element} image */
-function isInView(image) {
-  const { top, height } = image.getBoundingClientRect();
-  return top + height / 2 > 0 && top + height / 2 < innerHeight;
-}
+const STYLE = ":host > svg { display: block; width: 100%; height: auto; aspect-ratio: 680 / 300; font: initial; contain: strict; will-change: transform } svg .p-film { animation: none }";
 
-class Posters extends HTMLElement {
-  #timer = 0;
-  #playing = -1;
+const DARK = "(prefers-color-scheme: dark)";
+const [dark, reducedMotion] = [DARK, "(prefers-reduced-motion: reduce)"].map((query) => matchMedia(query));
 
-  constructor() {
-    super();
-    for (const type of ["pointerover", "focusin"]) this.addEventListener(type, () => this.#pointedAt() && this.#nextTurn());
-  }
+/** @type {Set<Poster>} */
+const inView = new Set();
+
+let timer = 0;
+
+// One timer for all posters, so that the browser paints once per frame.
+const observer = new IntersectionObserver((entries) => {
+  for (const { target, isIntersecting } of entries) inView[isIntersecting ? "add" : "delete"](/** @type {Poster} */ (target));
+  clearInterval(timer);
+  if (inView.size) timer = setInterval(() => document.hidden || reducedMotion.matches || inView.forEach((poster) => poster.advance()), FRAME_MS);
+});
+
+class Poster extends HTMLElement {
+  /** @type {{ group: Element, gap: Text, from: number, to: number }[]} */
+  #ranges = [];
+  #frames = 0;
+  #tick = 0;
 
   connectedCallback() {
-    // The children follow.
-    this.#timer = setTimeout(() => this.#nextTurn());
+    observer.observe(this);
+    // The image may be added after its parent. It stays if the download fails.
+    if (!this.shadowRoot) queueMicrotask(() => this.#load().catch(() => {}));
   }
 
   disconnectedCallback() {
-    clearTimeout(this.#timer);
+    observer.unobserve(this);
+    inView.delete(this);
+    if (!inView.size) clearInterval(timer);
   }
 
-  #pointedAt() {
-    return this.querySelector("a:is(:hover, :focus-visible) img");
+  async #load() {
+    const [image, { theme }] = [this.querySelector("img"), document.documentElement.dataset];
+    if (!image) return;
+    showPosterAs(image, { isDark: theme ? theme === "dark" : dark.matches, isStill: true });
+    if (reducedMotion.matches) return;
+    const file = await (await fetch(image.src)).text();
+    if (!file.includes('class="p-film"')) return;
+    // The page's Content Security Policy forbids inline styles.
+    const style = /<style>(.*?)<\/style>/s.exec(file)?.[1] ?? "";
+    const innerHTML = file.replace(/<style>.*?<\/style>/gs, "").replace(/<g style="--a:(\d+);--b:(\d+)"[^>]*>/g, '<g data-frames="$1 $2">');
+    const sheet = new CSSStyleSheet();
+    sheet.replaceSync((theme ? style.replace(DARK, theme === "dark" ? "screen" : "not all") : style) + STYLE);
+    const root = Object.assign(this.attachShadow({ mode: "open" }), { innerHTML, adoptedStyleSheets: [sheet] });
+    this.ariaHidden = "true";
+    for (const group of root.querySelectorAll("[data-frames]")) {
+      const [from, to] = String(group.getAttribute("data-frames")).split(" ").map(Number);
+      this.#ranges.push({ group, gap: new Text(), from, to });
+      this.#frames = Math.max(this.#frames, to);
+    }
+    this.advance();
   }
 
-  #nextTurn() {
-    const images = [...this.querySelectorAll("img")];
-    const next = this.#pointedAt() ?? [...images.slice(this.#playing + 1), ...images].find(isInView);
-    this.#playing = images.findIndex((image) => image === next);
-    const { theme } = document.documentElement.dataset;
-    for (const image of images) showPosterAs(image, { isDark: theme ? theme === "dark" : dark.matches, isStill: image !== next || reducedMotion.matches });
-    clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => this.#nextTurn(), TURN);
+  advance() {
+    if (!this.#frames) return;
+    const frame = Math.min(this.#tick++ % (this.#frames + PAUSE), this.#frames - 1);
+    for (const { group, gap, from, to } of this.#ranges) {
+      // A group with `display: none` would still be laid out.
+      const [shown, hidden] = from <= frame && frame < to ? [group, gap] : [gap, group];
+      if (!shown.parentNode) hidden.replaceWith(shown);
+    }
   }
 }
 
-customElements.define("netsplit-posters", Posters);
+customElements.define("netsplit-poster", Poster);

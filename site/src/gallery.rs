@@ -34,8 +34,8 @@ pub(crate) fn page(labs: &[Lab]) -> String {
     let featured: String = featured.map(feature).collect();
     let body = format!(
         r#"{search}    <div id="content">
-    <netsplit-posters><ul class="featured">
-{featured}    </ul></netsplit-posters>
+    <ul class="featured">
+{featured}    </ul>
     <h2>Learning paths</h2>
     <div class="paths">
 {paths}    </div>
@@ -66,7 +66,7 @@ pub(crate) fn index(labs: &[Lab]) -> Vec<Entry> {
 fn feature(lab: &Lab) -> String {
     let (id, question) = (&lab.listed.id, escaped(&lab.question));
     format!(
-        "      <li><a href=\"{id}/\">{question}<img src=\"../posters/{id}.svg#still\" alt=\"\"></a></li>\n"
+        "      <li><a href=\"{id}/\">{question}<netsplit-poster><img src=\"../posters/{id}.svg#still\" alt=\"\"></netsplit-poster></a></li>\n"
     )
 }
 

@@ -55,13 +55,14 @@ const PARTS = {
   async gallery(page) {
     await page.goto(`${home}labs/`);
     await delay(1000);
-    row("the gallery", await cpuUse(page, 30));
+    row("the gallery", await cpuUse(page, 15));
   },
 
   async blocks(page) {
-    await page.goto(`${home}labs/index.json`);
     const before = await megabytes(page);
-    await page.setContent(`<script src="${home}runtime/embed.js"></script>${BLOCKS.map((text) => block(text)).join("")}<p style="margin-top:5000px">End</p>`);
+    const body = `<!doctype html><script src="${home}runtime/embed.js"></script>${BLOCKS.map((text) => block(text)).join("")}<p style="margin-top:5000px">End</p>`;
+    await page.route(`${home}post`, (route) => route.fulfill({ contentType: "text/html", body }), { times: 1 });
+    await page.goto(`${home}post`);
     for (const index of BLOCKS.keys()) {
       await started(lab(page, index));
       await resultOf(page, () => inside(lab(page, index)).locator("[data-control] [type=range]").last().press("ArrowRight"));

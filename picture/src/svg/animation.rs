@@ -2,6 +2,7 @@
 //!
 //! A shape is written once for each range of frames in which it does not change. A single CSS animation counts the frames, and
 //! each range derives its opacity from that count. Print, reduced motion and viewers without CSS animation show one still frame.
+//! The gallery plays the same ranges with `static/posters.js`.
 
 use std::fmt::Write as _;
 use std::ops::Range;

@@ -54,6 +54,19 @@ async function enterEmbed() {
   await driver.switchTo().frame(await until(() => document.querySelector("netsplit-lab").shadowRoot.querySelector("iframe")));
 }
 
+/**
+ * The red component of a picture's background.
+ * @param {import("selenium-webdriver").WebElement} image
+ * @returns {Promise<number>}
+ */
+const groundOf = (image) =>
+  driver.executeScript(async (element) => {
+    while (!element.complete) await new Promise(requestAnimationFrame);
+    const canvas = document.createElement("canvas").getContext("2d");
+    canvas.drawImage(element, 0, 0, 680, 300);
+    return canvas.getImageData(170, 1, 1, 1).data[0];
+  }, image);
+
 test("open a lab, drag a slider, share the link and embed it", async () => {
   await driver.get(`${home}?lab=start`);
   const before = await headline();
@@ -81,15 +94,19 @@ test("a race runs from the runtime folder", async () => {
 test("a poster has the theme of its page", async () => {
   for (const [background, isDark] of [["#111", true], ["#fff", false]]) {
     await openPost(`<div style="background:${background};padding-top:5000px"><netsplit-lab lab="start"></netsplit-lab></div>`);
-    const [red] = await until(() => {
-      const image = document.querySelector("netsplit-lab").shadowRoot?.querySelector("img");
-      if (!image?.complete) return;
-      const canvas = document.createElement("canvas").getContext("2d");
-      canvas.drawImage(image, 0, 0, 680, 300);
-      return [...canvas.getImageData(170, 1, 1, 1).data];
-    });
-    assert.equal(red, isDark ? 0x16 : 0xff);
+    const image = await until(() => document.querySelector("netsplit-lab").shadowRoot?.querySelector("img"));
+    assert.equal(await groundOf(image), isDark ? 0x16 : 0xff);
   }
+});
+
+test("the gallery has the dark pictures of a dark page", async () => {
+  await driver.get(`${home}?lab=start&t=1s&theme=dark`);
+  await headline();
+  await driver.findElement({ xpath: "//*[self::a or self::button][normalize-space()='Labs']" }).click();
+  await until(() => document.querySelector("netsplit-poster img[src$='#dark-still']"));
+  const image = await find(".cards img");
+  await driver.executeScript((element) => element.scrollIntoView(), image);
+  assert.equal(await groundOf(image), 0x16);
 });
 
 test("labs have the digests that they have natively", async () => {

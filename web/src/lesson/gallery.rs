@@ -117,7 +117,7 @@ fn families(index: &loading::Index, query: &str, props: &GalleryProps) -> Html {
     };
     html! {
         <>
-            <netsplit-posters><ul class="g-featured">{ for index.featured.iter().map(|lab| feature(lab, &props.dispatch)) }</ul></netsplit-posters>
+            <ul class="g-featured">{ for index.featured.iter().map(|lab| feature(lab, &props.dispatch)) }</ul>
             <section class="family">
                 <h3>{ "Learning paths" }</h3>
                 <div class="g-paths">{ for LEARNING_PATHS.iter().map(|path| learning_path(path, all_labs, props)) }</div>
@@ -139,7 +139,7 @@ fn feature((id, question): &(String, String), dispatch: &Dispatch) -> Html {
         <li>
             <a href={format!("?lab={id}")} onclick={opens(id, dispatch)}>
                 { question }
-                <img src={format!("./posters/{id}.svg#still")} alt="" />
+                <netsplit-poster><img src={format!("./posters/{id}.svg#still")} alt="" /></netsplit-poster>
             </a>
         </li>
     }
