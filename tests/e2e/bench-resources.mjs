@@ -54,7 +54,7 @@ const PARTS = {
 
   async gallery(page) {
     await page.goto(`${home}labs/`);
-    await delay(1000);
+    await delay(3000);
     row("the gallery", await cpuUse(page, 15));
   },
 
