@@ -2,6 +2,7 @@
 
 mod clock;
 mod drawings;
+mod messages;
 mod protocols;
 mod request;
 mod system;

@@ -8,7 +8,7 @@ pub use crate::evaluation::defaults::{default_notices, symptom_ids};
 pub use crate::evaluation::fault_free::skip_fault_free_run;
 pub use crate::evaluation::incident::{Incident, is_incident_metric, may_cost_more};
 pub use crate::evaluation::warnings::{Caveats, RunCaveats, pooled_warnings};
-pub use crate::planner::fault_label::NOT_STARTED;
+pub use crate::planner::fault_label::{MESSAGE_LOSS, NOT_STARTED};
 pub use crate::runner::caveats::{notice_text, plan_caveats};
 pub use crate::runner::judge::{evaluate, is_unconfirmed_pass};
 pub use crate::scenario::aliases::shorthands::with_units;

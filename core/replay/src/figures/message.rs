@@ -2,6 +2,7 @@
 
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::plan::Plan;
+use netsplit_scenario::internal::MESSAGE_LOSS;
 use serde::{Deserialize, Serialize};
 
 use super::cursor::Focus;
@@ -112,7 +113,7 @@ impl Message {
     pub fn loss(&self) -> (Instant, Span) {
         (
             Instant(self.arrives.0 / MICROSECOND * MICROSECOND),
-            Span(2 * MICROSECOND),
+            MESSAGE_LOSS,
         )
     }
 }

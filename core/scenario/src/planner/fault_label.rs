@@ -10,6 +10,9 @@ use crate::scenario::{Fault, FaultKind, Scenario, Scope};
 /// The state of a process that a crash at time zero holds down.
 pub const NOT_STARTED: &str = "not started";
 
+/// A one-way network partition that is this short loses a single message.
+pub const MESSAGE_LOSS: Span = Span(2000);
+
 /// A fault in a few words.
 pub(super) fn label(fault: &Fault, scenario: &Scenario, shape: &Shape) -> String {
     let display_name = |target: &str| display_name(target, shape);
@@ -44,6 +47,11 @@ pub(super) fn label(fault: &Fault, scenario: &Scenario, shape: &Shape) -> String
             format!("{} slowed {}x", display_name(&fault.target), fault.factor)
         }
         FaultKind::Cut(fault) => match &fault.to {
+            Some(to) if fault.one_way && fault.lasts == Some(MESSAGE_LOSS) => format!(
+                "message from {} to {} lost",
+                label_list(&fault.from),
+                label_list(to)
+            ),
             Some(to) => format!(
                 "{} partitioned from {}",
                 label_list(&fault.from),
