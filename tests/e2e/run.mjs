@@ -56,7 +56,7 @@ async function attempt({ name, test }, browser, site, warm) {
   const world = new World(browser, site);
   world.moves = JOURNEYS.test(name);
   world.prefetches = FULL || JOURNEYS.test(name) || PREFETCHING.test(name);
-  world.explores = !/^(simple|journeys):/.test(name);
+  world.explores = !/^(acting|simple|journeys):/.test(name);
   if (!COLD.test(name)) world.warm = warm;
   const start = performance.now();
   try {

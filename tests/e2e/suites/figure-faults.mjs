@@ -39,7 +39,7 @@ export const tests = {
     assert.deepEqual(restarted, await metrics(await world.open("?lab=start&faults.crash.lasts=3s")));
   },
 
-  "the keyboard partitions a connection, and playback continues": async (world) => {
+  "the keyboard partitions a connection, and a paused run stays paused": async (world) => {
     world.moves = true;
     const page = await world.open("?lab=start&t=2s");
     await page.locator('.figure [data-part][tabindex="0"]').focus();
@@ -50,7 +50,8 @@ export const tests = {
     await afterRun(page, () => page.keyboard.press("Enter"));
     await shows(lastFault(page), /Users.*Load balancer/);
     assert.equal(await page.locator(":focus").getAttribute("data-part"), "users->lb");
-    await page.waitForFunction((at) => Number(document.querySelector('[data-timeline=""]').ariaValueNow) > at, at);
+    await button(page, BUTTON.play).waitFor();
+    assert.equal(await cursor(page), at);
   },
 
   "on a phone the menu fits, and a click outside changes nothing": async (world) => {

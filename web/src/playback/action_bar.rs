@@ -3,17 +3,16 @@
 use netsplit_model::internal::drawing::{self, Message};
 use yew::prelude::*;
 
+use crate::store::options::Pictures;
 use crate::store::{Action, FaultList, Handle, State};
 use crate::ui::icon::Icon;
-
-const HINT: &str = "Click a server or message to break it.";
 
 /// `on_step` receives true for a step forward.
 pub(crate) fn draw(state: &Handle, on_step: &Callback<bool>) -> Html {
     let (settings, playback) = (&state.settings, &state.playback);
     let is_open = !playback.is_playing() || settings.can_undo() || playback.fault().is_some();
     if !is_open || state.runs.summary().is_none() {
-        return html! { <div class="c-actions is-hint"><p>{ HINT }</p></div> };
+        return html! { <div class="c-actions is-hint"><p>{ hint(state) }</p></div> };
     }
     let figure = state.stage().drawn_figure();
     let step = |forward: bool, icon, name| {
@@ -43,7 +42,7 @@ pub(crate) fn draw(state: &Handle, on_step: &Callback<bool>) -> Html {
         <div class="c-actions" role="group" aria-label="Step and undo">
             { step(false, Some(Icon::Previous), back) }
             { step(true, Some(Icon::Next), forward) }
-            <p class={sentence.is_some().then_some("is-message")} aria-live="polite">{ sentence.as_deref().unwrap_or(HINT) }</p>
+            <p class={sentence.is_some().then_some("is-message")} aria-live="polite">{ sentence.as_deref().unwrap_or(hint(state)) }</p>
             { button(Some(Icon::Undo), "Undo", settings.can_undo().then(|| send(|_| Action::Undo))) }
             { button(None, "Reset", can_reset.then(|| send(|_| Action::ResetStep))) }
             { button(None, "Clear faults", can_clear.then(|| send(clear_faults))) }
@@ -55,6 +54,24 @@ pub(crate) fn draw(state: &Handle, on_step: &Callback<bool>) -> Html {
 fn button(icon: Option<Icon>, name: &'static str, onclick: Option<Callback<MouseEvent>>) -> Html {
     html! {
         <button type="button" aria-label={name} title={name} aria-disabled={onclick.is_none().then_some("true")} {onclick}>{ icon.map(Icon::draw).unwrap_or_default() }<span>{ name }</span></button>
+    }
+}
+
+/// Names what can be clicked. It does not depend on the cursor, so that it does not flicker.
+fn hint(state: &State) -> &'static str {
+    let figure = state.stage().drawn_figure();
+    match figure.as_deref().map(drawing::of) {
+        _ if state.view.options().pictures == Pictures::Charts => "",
+        Some(drawing)
+            if drawing.is_cluster || drawing.arrows.iter().any(|arrow| arrow.message.is_some()) =>
+        {
+            "Click a server or message to break it."
+        }
+        Some(drawing) if drawing.lanes.iter().any(|lane| !lane.id.is_empty()) => {
+            "Click a server's name to break it."
+        }
+        Some(drawing) if drawing.cards.is_empty() => "",
+        _ => "Click a server or connection to break it.",
     }
 }
 

@@ -9,14 +9,16 @@ use netsplit_picture::internal::FittedDiagram as Fitted;
 use yew::prelude::*;
 
 use crate::evidence::panel::Panel;
-use crate::playback::diagram::{Positions, mark};
+use crate::playback::diagram::{Positions, chosen, mark};
+use crate::playback::fault_menu::{Run, Target, use_fault_menu};
 use crate::playback::figure::interactive;
 use crate::store::options::Pictures;
 use crate::store::{Baseline, Handle, Selection, Tab};
 use crate::ui::first_paint::PaintStage;
+use crate::ui::focus::move_focus;
 use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
-use crate::ui::{choice, quantize_cursor, scene};
+use crate::ui::{choice, pointer, quantize_cursor, scene};
 
 pub(super) fn draw(state: &Handle, paint_stage: PaintStage) -> Html {
     let Some((summary, (topology, frame))) = state
@@ -53,7 +55,7 @@ fn picture(state: &Handle, topology: Topology, frame: Shared<Frame>) -> Html {
     {
         Some(figure) => interactive(state, figure),
         None => {
-            html! { <FittedDiagram positions={state.design().positions().to_vec()} {topology} {frame} selection={state.inspector.selection().cloned()} /> }
+            html! { <FittedDiagram positions={state.design().positions().to_vec()} {topology} {frame} selection={state.inspector.selection().cloned()} run={Run::of(state)} /> }
         }
     }
 }
@@ -81,6 +83,9 @@ pub(super) struct FittedDiagramProps {
     pub positions: Positions,
     pub frame: Shared<Frame>,
     pub selection: Option<Selection>,
+    /// The run that a click acts on; `None` in a race.
+    #[prop_or_default]
+    pub run: Option<Run>,
 }
 
 /// The architecture diagram, with compact nodes if detailed ones would be illegible.
@@ -95,6 +100,7 @@ pub(super) fn FittedDiagram(props: &FittedDiagramProps) -> Html {
     let selected = props.selection.as_ref();
     let marks = Marks {
         selected: selected.and_then(|selection| mark(selection, topology)),
+        interactive: props.run.is_some(),
         ..Marks::default()
     };
     let drawn = (size.0 > 0.0).then(|| {
@@ -102,7 +108,47 @@ pub(super) fn FittedDiagram(props: &FittedDiagramProps) -> Html {
         attributes.push(("data-diagram", String::new()));
         scene::draw(&drawn, attributes)
     });
-    html! { <div class="c-diagram" ref={node_ref}>{ for drawn }</div> }
+    let (open_menu, menu) = use_fault_menu(props.run.clone());
+    let topology = topology.clone();
+    let on_pick = Callback::from(move |event: Event| {
+        if let Some(target) = target(&event, &topology) {
+            event.prevent_default();
+            open_menu.emit(target);
+        }
+    });
+    let onclick = on_pick.reform(|event: MouseEvent| event.into());
+    let onkeydown = move |event: KeyboardEvent| match event.key().as_str() {
+        "Enter" | " " => on_pick.emit(event.into()),
+        _ => move_focus(&event, "[data-diagram] [role=button]"),
+    };
+    html! { <><div class="c-diagram" ref={node_ref} {onclick} {onkeydown}>{ for drawn }</div>{ menu }</> }
+}
+
+/// The node, process or call of the diagram that an event hits.
+fn target(event: &Event, topology: &Topology) -> Option<Target> {
+    let part = chosen(event.target(), topology)?.name().to_owned();
+    let label = |name: &str| {
+        let nodes = topology.nodes.iter().map(|node| (&node.name, &node.label));
+        let processes = topology
+            .processes
+            .iter()
+            .map(|process| (&process.name, &process.label));
+        nodes
+            .chain(processes)
+            .find(|(id, _)| *id == name)
+            .map(|(_, label)| label.as_str())
+    };
+    let rect = pointer::part(event, "g")?.get_bounding_client_rect();
+    Some(Target {
+        label: part
+            .split("->")
+            .filter_map(label)
+            .collect::<Vec<_>>()
+            .join(" \u{2194} "),
+        part,
+        message: None,
+        anchor: (rect.x() + rect.width() / 2.0, rect.bottom()),
+    })
 }
 
 #[derive(Properties, PartialEq)]

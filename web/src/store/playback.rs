@@ -75,8 +75,6 @@ pub(super) enum PlaybackMessage {
     /// The reader starts or ends a fault at this time, while this request is drawn.
     Fault(f64, Option<Focus>),
     ForgetFault,
-    /// The design's faults may be about to change.
-    RememberFault,
     /// Undo or redo has restored a design.
     RecallFault,
     /// Keeps a request in the paused figure.
@@ -165,11 +163,6 @@ impl Playback {
                 return self.take_loop(clip, moves_cursor, design, view);
             }
             PlaybackMessage::Fault(at, drawn) => return self.start_fault(at, drawn, design),
-            PlaybackMessage::RememberFault => {
-                let earlier = self.earlier_faults.change();
-                earlier.retain(|(list, _)| *list != design.fault_list);
-                earlier.push((design.fault_list.clone(), self.fault));
-            }
             PlaybackMessage::RecallFault => {
                 let earlier = self
                     .earlier_faults
@@ -215,6 +208,7 @@ impl Playback {
             }
             PlaybackMessage::FollowResult(follows) => self.follows_result = follows,
             PlaybackMessage::RunArrived { at, duration } => {
+                self.remember_fault(design);
                 self.cursor = self.cursor.min(duration);
                 if std::mem::take(&mut self.follows_result) && self.is_looping(view) {
                     let (from, to) = self.clip.range;
@@ -258,6 +252,12 @@ impl Playback {
             self.clip = Shared::new(Clip::provisional(design, &self.brief(self.step)));
         }
         effects
+    }
+
+    fn remember_fault(&mut self, design: &Design) {
+        let earlier = self.earlier_faults.change();
+        earlier.retain(|(list, _)| *list != design.fault_list);
+        earlier.extend(self.fault.map(|_| (design.fault_list.clone(), self.fault)));
     }
 
     /// Leaves the choice of the request to the loop, once that plays.

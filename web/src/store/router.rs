@@ -115,12 +115,6 @@ impl State {
     fn messages_for(&self, action: Action) -> Effects {
         let queue = |change| effects![EditsMessage::Enqueue(change)];
         let revert = |change| effects![PlaybackMessage::ForgetFault, EditsMessage::Enqueue(change)];
-        let travel = |change| {
-            effects![
-                PlaybackMessage::RememberFault,
-                EditsMessage::Enqueue(change)
-            ]
-        };
         let amend = |intention| queue(PendingChange::Amend(intention, HistoryMode::Push));
         match action {
             Action::Open(source, mode) => {
@@ -159,8 +153,8 @@ impl State {
                 HistoryMode::Push,
             )),
             Action::ResetStep => effects![LessonMessage::Approach(self.settings.position().step)],
-            Action::Undo => travel(PendingChange::Undo),
-            Action::Redo => travel(PendingChange::Redo),
+            Action::Undo => queue(PendingChange::Undo),
+            Action::Redo => queue(PendingChange::Redo),
             Action::Received(response) => self.messages_for_response(*response),
             Action::Updated(update) => effects![update],
             Action::Curves(lab, curves) => effects![SlidersMessage::LabCurves(lab, curves)],
@@ -213,7 +207,6 @@ impl State {
         let is_affected = |drawing: &&Drawing| drawing.now < 1.0 || cursor < self.playback.cursor();
         let drawn = request.or_else(|| self.drawing().filter(is_affected)?.focus);
         effects![
-            PlaybackMessage::RememberFault,
             PlaybackMessage::Fault(cursor, drawn),
             EditsMessage::Enqueue(PendingChange::Amend(edit, HistoryMode::Push))
         ]

@@ -127,3 +127,33 @@ fn a_link_restores_every_step_whether_waiting_or_done() {
         }
     }
 }
+
+#[test]
+fn the_readers_fault_survives_a_link_undo_and_redo() {
+    let crash = |state: Rc<State>, at: f64| {
+        let fault = json!({ "fault": "crash", "target": "db", "lasts": "1s" }).to_string();
+        settled(
+            state
+                .after(Action::Seek(at))
+                .after(Action::InjectFault(fault)),
+        )
+    };
+    for start in ["?lab=start", "?lab=start&step=1", "?lab=start&t=1s"] {
+        let first = visit(start);
+        let is_playing = first.playback.is_playing();
+        let sender = crash(crash(first, 3.0), 6.0);
+        for state in [&sender, &received(&sender)] {
+            assert_eq!(state.playback.fault(), Some((6.0, None)), "{start}");
+            assert_eq!(
+                (state.playback.cursor(), state.playback.is_playing()),
+                (6.0, is_playing),
+                "{start}"
+            );
+        }
+        let undone = settled(sender.after(Action::Undo));
+        assert_eq!(undone.playback.fault(), Some((3.0, None)));
+        let redone = settled(undone.after(Action::Redo));
+        assert_eq!(redone.playback.fault(), Some((6.0, None)));
+        assert_eq!(redone.after(Action::ResetStep).playback.fault(), None);
+    }
+}
