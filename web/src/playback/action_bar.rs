@@ -5,6 +5,7 @@ use yew::prelude::*;
 
 use crate::store::options::Pictures;
 use crate::store::{Action, FaultList, Handle, State};
+use crate::ui::fitted::Fitted;
 use crate::ui::icon::Icon;
 
 /// `on_step` receives true for a step forward.
@@ -12,7 +13,7 @@ pub(crate) fn draw(state: &Handle, on_step: &Callback<bool>) -> Html {
     let (settings, playback) = (&state.settings, &state.playback);
     let is_open = !playback.is_playing() || settings.can_undo() || playback.fault().is_some();
     if !is_open || state.runs.summary().is_none() {
-        return html! { <div class="c-actions is-hint"><p>{ hint(state) }</p></div> };
+        return html! { <div class="c-actions is-hint"><div><p>{ hint(state) }</p></div></div> };
     }
     let figure = state.stage().drawn_figure();
     let step = |forward: bool, icon, name| {
@@ -42,7 +43,7 @@ pub(crate) fn draw(state: &Handle, on_step: &Callback<bool>) -> Html {
         <div class="c-actions" role="group" aria-label="Step and undo">
             { step(false, Some(Icon::Previous), back) }
             { step(true, Some(Icon::Next), forward) }
-            <p class={sentence.is_some().then_some("is-message")} aria-live="polite">{ sentence.as_deref().unwrap_or(hint(state)) }</p>
+            <div aria-live="polite"><Fitted class={classes!(sentence.is_some().then_some("is-message"))}>{ sentence.as_deref().unwrap_or(hint(state)) }</Fitted></div>
             { button(Some(Icon::Undo), "Undo", settings.can_undo().then(|| send(|_| Action::Undo))) }
             { button(None, "Reset", can_reset.then(|| send(|_| Action::ResetStep))) }
             { button(None, "Clear faults", can_clear.then(|| send(clear_faults))) }
@@ -91,7 +92,7 @@ fn sentence(state: &State) -> Option<String> {
     }
 }
 
-/// The indices of the faults that take effect in the run.
+/// The indices of the faults that take effect in the run. A fault that lasts throughout is a condition, such as the packet loss of a slider.
 fn effective_faults(state: &State) -> Vec<u32> {
     let mut indices = Vec::new();
     let summary = state
@@ -99,7 +100,8 @@ fn effective_faults(state: &State) -> Vec<u32> {
         .summary()
         .filter(|_| !state.settings.is_challenge() && !state.is_pending());
     for span in summary.iter().flat_map(|summary| &summary.faults) {
-        if span.is_ever_active() && !indices.contains(&span.origin) {
+        let is_condition = span.from <= 0.0 && span.to >= state.settings.duration();
+        if span.is_ever_active() && !is_condition && !indices.contains(&span.origin) {
             indices.push(span.origin);
         }
     }
