@@ -1,4 +1,4 @@
-//! The choices of the fault menu that depend on the run: losing a message, crashing just before one, isolating a pair, and healing.
+//! The choices of the fault menu that depend on the run: losing a message, crashing just before one, cutting off a pair, and healing.
 
 use netsplit_base::time::Span;
 use netsplit_model::internal::drawing::{self, Delivery, Message};
@@ -42,12 +42,8 @@ fn before_arrival(message: &Message, fault: &str) -> Intervention {
     on_message(message, fault.to_owned(), message.stop().as_secs())
 }
 
-fn partition(from: &[&str], to: Option<&str>, duration: Option<&str>) -> Value {
-    let mut fault = json!({ "fault": "cut", "lasts": duration, "from": from });
-    if let Some(to) = to {
-        fault["to"] = json!([to]);
-    }
-    fault
+fn partition(from: &[&str], to: &[&str], duration: Option<&str>) -> Value {
+    json!({ "fault": "cut", "lasts": duration, "from": from, "to": to })
 }
 
 /// `crash` is the fault that crashes the receiver, unless that is a client.
@@ -59,7 +55,7 @@ pub(super) fn of_message(
 ) -> Vec<Row> {
     let [from, to] = message.ends.map(|process| run.process_name(process));
     let (at, length) = message.loss();
-    let mut loss = partition(&[from], Some(to), Some(&length.to_string()));
+    let mut loss = partition(&[from], &[to], Some(&length.to_string()));
     loss["one_way"] = true.into();
     let lose = |note| {
         Row::single(
@@ -83,7 +79,7 @@ pub(super) fn of_message(
         crash.map(|crash| Row::single(&label, before_arrival(message, crash), "before it arrives")),
     );
     if from != to {
-        let fault = partition(&[from], Some(to), duration).to_string();
+        let fault = partition(&[from], &[to], duration).to_string();
         rows.push(Row::single(
             "Partition",
             before_arrival(message, &fault),
@@ -114,28 +110,37 @@ pub(super) fn timed_crashes(run: &Run, part: &str, crash: &str) -> Option<Row> {
     (!row.buttons.is_empty()).then_some(row)
 }
 
-/// Cuts a replica and one of its peers off from everything else. The two still reach each other.
+/// Partitions a replica and one of its peers from the other replicas. Clients still reach both sides.
 pub(super) fn pairs(run: &Run, part: &str, duration: Option<&str>) -> Option<Row> {
     let topology = &run.summary.topology;
-    let mut row = Row {
-        lead: "Isolate together with",
-        ..Row::default()
-    };
+    let (mut peers, mut labels) = (Vec::new(), Vec::new());
     for link in &topology.links {
-        let peer = &topology.processes[link.to as usize];
+        let peer = run.process_name(link.to);
         let is_peer = topology.routes[link.route as usize].is_between_peers()
             && run.process_name(link.from) == part
-            && peer.name != part;
-        if is_peer
-            && row.buttons.len() < MAX_BUTTONS
-            && row.buttons.iter().all(|(label, _)| *label != peer.label)
-        {
-            let fault = partition(&[part, &peer.name], None, duration).to_string();
-            row.buttons
-                .push((peer.label.clone(), Intervention::fault(fault, run.cursor)));
+            && peer != part;
+        if is_peer && !peers.contains(&peer) {
+            peers.push(peer);
+            labels.push(topology.processes[link.to as usize].label.clone());
         }
     }
-    (row.buttons.len() > 2).then_some(row)
+    let button = |(index, label): (usize, String)| {
+        let mut others = peers.clone();
+        let pair = [part, others.remove(index)];
+        let fault = partition(&pair, &others, duration).to_string();
+        (label, Intervention::fault(fault, run.cursor))
+    };
+    let buttons = labels
+        .into_iter()
+        .enumerate()
+        .take(MAX_BUTTONS)
+        .map(button)
+        .collect();
+    (peers.len() > 2).then_some(Row {
+        lead: "Cut off from the other replicas, together with",
+        buttons,
+        note: String::new(),
+    })
 }
 
 /// Ends each active fault of a part, and all network partitions at once. Faults do not undo each other, so a new one could not.
