@@ -5,7 +5,7 @@ use std::ops::Range;
 use netsplit_base::panel::Tone;
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::recording::Recording;
-use netsplit_engine::vocabulary::{BallotId, DecreeChange, Observed};
+use netsplit_engine::vocabulary::{BallotId, DecreeChange, MessageKind, Observed};
 use netsplit_machines::consensus::paxos::Parameters;
 
 use super::sequence::Sequence;
@@ -49,13 +49,50 @@ pub(super) struct Slot {
 
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Step {
+    /// When the step became durable.
     pub at: Instant,
+    /// When the process took the step. An acceptor rejects lower ballots while its promise still waits for the disk.
+    pub taken: Instant,
     pub member: u32,
     pub ballot: BallotId,
     pub change: DecreeChange,
 }
 
 impl Slot {
+    /// Dates each promise and acceptance to the arrival of its request.
+    fn date_votes(&mut self, traffic: &Traffic, processes: &Range<u32>) {
+        // By member: the ballots that it has started, and the time of its last step.
+        let (mut starts, mut last) = (
+            vec![Vec::<Step>::new(); processes.len()],
+            vec![Instant::ZERO; processes.len()],
+        );
+        for step in &mut self.steps {
+            let (member, proposer) = (step.member as usize, step.ballot.proposer());
+            let kind = match step.change {
+                DecreeChange::Promised => Some(MessageKind::Prepare),
+                DecreeChange::Accepted(_) => Some(MessageKind::Accept),
+                DecreeChange::Begun | DecreeChange::Learned(_) => None,
+            };
+            let request = kind.and_then(|kind| {
+                let start = starts[proposer as usize]
+                    .iter()
+                    .rfind(|start| start.ballot == step.ballot)?;
+                traffic.first(
+                    [proposer, step.member].map(|end| processes.start + end),
+                    &[kind],
+                    (start.at, step.at),
+                )
+            });
+            if let Some(request) = request.filter(|request| request.is_delivered) {
+                step.taken = request.arrives.max(last[member]).min(step.at);
+            }
+            last[member] = step.taken;
+            if step.change == DecreeChange::Begun {
+                starts[member].push(*step);
+            }
+        }
+    }
+
     /// The number of ballots that have started by an instant.
     pub(super) fn ballots_by(&self, at: Instant) -> usize {
         self.ballots
@@ -96,6 +133,7 @@ impl Ballots {
                 }
                 slot.steps.push(Step {
                     at: seen.at,
+                    taken: seen.at,
                     member: seen.process - processes.start,
                     ballot,
                     change,
@@ -105,8 +143,12 @@ impl Ballots {
                 }
             }
         }
+        let traffic = Traffic::new(plan, recording, &processes);
+        for slot in &mut slots {
+            slot.date_votes(&traffic, &processes);
+        }
         Self {
-            traffic: Traffic::new(plan, recording, &processes),
+            traffic,
             process_states: History::of(plan, recording).process_states,
             timeout: settings.timeout,
             processes,
@@ -267,6 +309,16 @@ impl Source for Ballots {
         if let Some(sequence) = focused.or_else(|| Sequence::at(self, moment.example_time())) {
             sequence.draw(moment, &mut drawing);
         }
+        // With proposers on both sides of the acceptors, their messages cross fewer lanes.
+        let above = (self.processes.len() as u32 - self.acceptors).div_ceil(2);
+        let moved = self.acceptors + above;
+        drawing.lanes[..moved as usize].rotate_right(above as usize);
+        for lane in drawing.arrows.iter_mut().flat_map(|arrow| &mut arrow.lanes) {
+            if *lane < moved {
+                *lane = (*lane + above) % moved;
+            }
+        }
+
         drawing
     }
 }

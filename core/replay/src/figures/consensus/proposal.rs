@@ -1,5 +1,6 @@
 //! Reconstructs one Paxos ballot: its messages, its value and its fate.
 
+use netsplit_base::sort;
 use netsplit_base::time::Instant;
 use netsplit_engine::vocabulary::{BallotId, DecreeChange, MessageKind};
 
@@ -132,15 +133,14 @@ impl Proposal {
 }
 
 fn preemption(store: &Ballots, slot: &Slot, start: Step) -> Option<Instant> {
-    let (mut accepted, mut refusing) = (0_u32, 0_u32);
-    let mut votes = slot
-        .steps
-        .iter()
-        .filter(|step| step.member < store.acceptors);
-    let decisive = votes.find(|step| {
-        accepted |= u32::from(step.ballot == start.ballot && step.value().is_some()) << step.member;
-        refusing |= u32::from(step.ballot > start.ballot) << step.member;
-        (refusing & !accepted).count_ones() * 2 >= store.acceptors
-    });
-    decisive.map(|step| step.at.max(start.at))
+    let refusal = |acceptor: u32| {
+        let mut steps = slot.steps.iter().filter(|step| step.member == acceptor);
+        let decisive = steps.find(|step| {
+            step.ballot > start.ballot || step.ballot == start.ballot && step.value().is_some()
+        })?;
+        (decisive.ballot > start.ballot).then_some(decisive.taken.max(start.at))
+    };
+    let mut refusals: Vec<Instant> = (0..store.acceptors).filter_map(refusal).collect();
+    sort::ascending(&mut refusals);
+    refusals.get((store.acceptors as usize - 1) / 2).copied()
 }

@@ -172,22 +172,28 @@ impl<'a> Sequence<'a> {
     fn states(&self, member: u32) -> Vec<Bar> {
         let steps = self.slot.steps.iter().enumerate();
         let steps: Vec<_> = steps
-            .filter(|(_, step)| step.member == member && step.at <= self.range.1)
+            .filter(|(_, step)| step.member == member && step.taken <= self.range.1)
             .collect();
         let first = steps
-            .partition_point(|(_, step)| step.at <= self.range.0)
+            .partition_point(|(_, step)| step.taken <= self.range.0)
             .saturating_sub(1);
         let mut bars = Vec::new();
         for (index, &(position, step)) in steps.iter().enumerate().skip(first).take(MAX_STATES) {
-            let from = self.axis.x(step.at);
+            let from = self.axis.x(step.taken);
             let to = steps
                 .get(index + 1)
-                .map_or(1.0, |(_, next)| self.axis.x(next.at));
+                .map_or(1.0, |(_, next)| self.axis.x(next.taken));
             let name = self.store.ballot(step.ballot);
-            let held = self
-                .slot
-                .accepted(member, step.at)
-                .map(|(_, value)| self.letter(value));
+            let held = steps[..=index]
+                .iter()
+                .rev()
+                .find_map(|(_, step)| step.value())
+                .map(|value| self.letter(value));
+            let promise = if step.ballot > self.ballot.start.ballot {
+                Style::Waiting
+            } else {
+                Style::Plain
+            };
             let (label, short) = match (step.change, held) {
                 (DecreeChange::Begun, _) => {
                     self.add_ballot(
@@ -212,7 +218,7 @@ impl<'a> Sequence<'a> {
                     Style::Good.says(format!("holds {letter}, promised {name}")),
                     format!("{letter}, {name}"),
                 ),
-                (_, None) => (Style::Plain.says(format!("promised {name}")), name),
+                (_, None) => (promise.says(format!("promised {name}")), name),
             };
             bars.extend((from < to).then(|| Bar {
                 short,
@@ -236,7 +242,11 @@ impl<'a> Sequence<'a> {
             axis.x(start.at),
             ballot.proposed.map_or(to, |(at, _)| axis.x(at).min(to)),
         );
-        let label = style.says(format!("ballot {name} for {wanted}"));
+        let label = style.says(if is_followed {
+            format!("ballot {name} for {wanted}")
+        } else {
+            format!("{name}: {wanted}")
+        });
         bars.extend((from < middle).then(|| Bar {
             short: format!("{name}: {wanted}"),
             ..label.during(from, middle)
@@ -364,12 +374,8 @@ impl<'a> Sequence<'a> {
             (_, Some(value)) if ballot.adopts() => Style::Active.says(format!(
                 "{proposer} adopts {value}, which a promise has reported"
             )),
-            (_, Some(value)) => Style::Active.says(format!(
-                "Phase 2: {proposer} asks the acceptors to accept {value}"
-            )),
-            (_, None) => Style::Active.says(format!(
-                "Phase 1: {proposer} needs promises from a majority"
-            )),
+            (_, Some(value)) => Style::Active.says(format!("Phase 2: {proposer} proposes {value}")),
+            (_, None) => Style::Active.says(format!("Phase 1: {proposer} collects promises")),
         }
     }
 }
