@@ -344,11 +344,19 @@ impl Lane {
 
     /// Adds an outage, and removes the parts of other bars that it covers.
     pub(super) fn interrupt(&mut self, status: Status, from: f64, to: f64) {
-        self.bars
-            .retain(|bar| bar.from >= bar.to || bar.from < from || to < bar.to);
-        for bar in &mut self.bars {
-            if bar.from < from && (from..=to).contains(&bar.to) {
-                bar.to = from;
+        for bar in std::mem::take(&mut self.bars) {
+            if bar.from >= bar.to {
+                self.bars.push(bar);
+                continue;
+            }
+            for (start, end) in [(bar.from, bar.to.min(from)), (bar.from.max(to), bar.to)] {
+                if start < end {
+                    self.bars.push(Bar {
+                        from: start,
+                        to: end,
+                        ..bar.clone()
+                    });
+                }
             }
         }
         let label = match status {

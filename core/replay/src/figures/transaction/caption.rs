@@ -104,11 +104,21 @@ impl View<'_> {
         self.record.has(state, self.at)
     }
 
+    /// True once another replica of the coordinator has sent a message.
+    fn is_taken_over(&self) -> bool {
+        let record = self.record;
+        record.messages.iter().any(|message| {
+            message.sent <= self.at
+                && message.from != record.lanes[0]
+                && !record.participants.contains(&message.from)
+        })
+    }
+
     fn open_commit(&self, phases: Phases) -> CaptionParts {
         let locked = self.names(&[Some(State::Prepared), Some(State::PreCommitted)]);
         let (silent, coordinator) = (self.names(&[None]), &self.lanes[0]);
         let fault = &coordinator.fault;
-        if !fault.is_empty() && !locked.is_empty() {
+        if !fault.is_empty() && !locked.is_empty() && !self.is_taken_over() {
             return if phases == Phases::Three {
                 let reason = format!(
                     "{locked} voted yes, and the coordinator is {fault}. After a timeout, 3PC participants commit or abort without the coordinator."
@@ -128,7 +138,7 @@ impl View<'_> {
                     "The coordinator has logged the commit. The locks stay held until the commit decision reaches {locked}."
                 ),
             )
-        } else if self.has(State::DecidedAbort) {
+        } else if self.has(State::DecidedAbort) || self.has(State::PresumedAbort) {
             (
                 Stage::Aborting,
                 format!(

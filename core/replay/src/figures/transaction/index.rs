@@ -498,17 +498,24 @@ impl Record {
         }
         let topic = self.topic(from == self.lanes[0], sent, arrives);
         self.limit_retries(&|message| is_same(message) && message.topic == topic);
-        if kind == MessageKind::Refused
-            && protocol != Protocol::Orchestration
-            && self.state(from, sent).is_none()
-        {
-            self.changes.push(Change {
-                at: sent,
-                process: from,
-                state: State::VotedNo,
-                money: None,
-            });
-        }
+        // Neither a no vote nor a presumed abort is logged, so only their messages show them.
+        let implied = match (kind, self.state(from, sent)) {
+            (MessageKind::Refused, None) if protocol != Protocol::Orchestration => {
+                Some(State::VotedNo)
+            }
+            (MessageKind::Abort, None | Some(State::Voting))
+                if node(from) == node(self.lanes[0]) =>
+            {
+                Some(State::PresumedAbort)
+            }
+            _ => None,
+        };
+        self.changes.extend(implied.map(|state| Change {
+            at: sent,
+            process: from,
+            state,
+            money: None,
+        }));
         self.messages.push(Message {
             from,
             to,

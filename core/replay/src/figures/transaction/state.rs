@@ -14,6 +14,7 @@ pub(super) enum State {
     Voting,
     DecidedCommit,
     DecidedAbort,
+    PresumedAbort,
     // States of an atomic commit participant.
     Prepared,
     PreCommitted,
@@ -95,6 +96,7 @@ impl State {
             Self::Voting => ("undecided", Tone::Busy),
             Self::DecidedCommit => ("commit logged", Tone::Good),
             Self::DecidedAbort | Self::Aborted => ("aborted", Tone::Plain),
+            Self::PresumedAbort => ("presumes abort", Tone::Plain),
             Self::Prepared => ("in doubt, locked", Tone::Busy),
             Self::PreCommitted => ("pre-committed, locked", Tone::Busy),
             Self::VotedNo => ("voted no", Tone::Bad),
