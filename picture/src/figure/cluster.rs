@@ -94,12 +94,12 @@ fn halves(canvas: &Canvas, area: Rect, servers: f64) -> (Rect, Rect) {
             },
         )
     } else {
-        let width = area.width * 0.56;
+        let (width, gap) = (area.width * 0.56, area.width * 0.02);
         (
             Rect { width, ..area },
             Rect {
-                x: area.x + width + em * 0.5,
-                width: area.width - width - em * 0.5,
+                x: area.x + width + gap,
+                width: area.width - width - gap,
                 ..area
             },
         )
@@ -283,7 +283,7 @@ fn client(canvas: &mut Canvas, disc: Disc) {
 /// The name of a client, or the role of a server and its note, on the side that faces outwards.
 fn caption(canvas: &mut Canvas, card: &Card, disc: Disc, ring: Rect) {
     let (halo, line) = (
-        disc.rect().grown(canvas.em * (HALO + 0.15)),
+        disc.rect().grown(canvas.em * (HALO + 0.25)),
         canvas.em * 1.2,
     );
     let (x, width, anchor) = if disc.center.x < ring.center().x - disc.radius * 0.3 {

@@ -230,17 +230,16 @@ fn legend(canvas: &mut Canvas, servers: &[Card], table: &LogTable, area: Rect) {
         area.width,
         &title,
     );
-    let has_conflict = servers
-        .iter()
-        .flat_map(|card| &card.rows[0].chips)
-        .any(|chip| chip.style == Style::Bad);
-    let other = if has_conflict {
-        (Style::Bad, "conflicting")
-    } else {
-        (Style::Waiting, "uncommitted")
-    };
+    let chips = servers.iter().flat_map(|card| &card.rows[0].chips);
+    let has = |style| chips.clone().any(|chip| chip.style == style);
+    let conflicting = has(Style::Bad).then_some((Style::Bad, "conflicting"));
+    let pending =
+        (conflicting.is_none() || has(Style::Waiting)).then_some((Style::Waiting, "uncommitted"));
     let mut right = area.right();
-    for (style, word) in [other, (Style::Good, "committed")] {
+    for (style, word) in [conflicting, pending, Some((Style::Good, "committed"))]
+        .into_iter()
+        .flatten()
+    {
         let x = right - font.width(word) - em * 1.5;
         if x > area.x + font.width(&title) + em * 0.5 {
             entry(

@@ -1,5 +1,6 @@
 //! The figures of Raft, Paxos, quorums, failover and two-phase commit show what their protocols did.
 
+use netsplit_core::block::Block;
 use netsplit_core::experiment::Run;
 use netsplit_core::internal::drawing::{Delivery, Drawing, Lane, Style};
 use netsplit_core::internal::{Focus, Query, episode};
@@ -260,4 +261,60 @@ fn the_healthy_coordinator_waits_for_the_locks_of_the_crashed_one() {
             .iter()
             .any(|process| process.label == "Coordinator 1b")
     );
+}
+
+#[test]
+fn the_manuals_figure_8_overwrites_an_entry_that_a_majority_held() {
+    let mut blocks = include_str!("../../../docs/consensus.md")
+        .split("```")
+        .filter_map(|block| block.strip_prefix("netsplit"));
+    let text = blocks
+        .find(|block| block.contains("majority is overwritten"))
+        .unwrap();
+    let run = labs::run(
+        &Block::parse(text)
+            .unwrap()
+            .resolve("")
+            .unwrap()
+            .link
+            .document,
+        1,
+    );
+    let replay = Replay::new(run.plan, run.recording);
+    for (seconds, terms, callout) in [
+        (4.162, ["1", "2", "1"], "Entry 1 is on a majority"),
+        (6.3, ["1", "2", "2"], "Entry 1 of term 1 is overwritten"),
+    ] {
+        let drawing = drawn(&replay, "consensus", seconds);
+        assert_eq!(
+            [0, 1, 2].map(|server| drawing.cards[server].rows[0].chips[0].text.as_str()),
+            terms
+        );
+        assert!(
+            drawing.callout.text.starts_with(callout),
+            "{:?}",
+            drawing.callout
+        );
+    }
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn an_acceptor_rejects_only_while_it_shows_a_higher_promise() {
+    let (replay, mut rejections) = (lab("paxos", &[]).1, 0);
+    for seconds in [6.0, 7.3, 9.1, 12.7] {
+        let drawing = drawn(&replay, "consensus", seconds);
+        for arrow in drawing
+            .arrows
+            .iter()
+            .filter(|arrow| arrow.bar.label.style == Style::Bad)
+        {
+            let mut states = drawing.lanes[arrow.lanes[0] as usize].bars.iter();
+            let state = states.rfind(|bar| bar.from <= arrow.bar.from).unwrap();
+            assert_eq!(state.label.style, Style::Waiting, "{seconds}: {state:?}");
+            rejections += 1;
+        }
+        assert!(drawing.callout.text.starts_with("Livelock"), "{seconds}");
+    }
+    assert!(rejections >= 8, "{rejections}");
 }

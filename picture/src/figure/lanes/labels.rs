@@ -52,7 +52,7 @@ pub(super) fn draw<'a>(
         symbols::label_partition(writer.canvas, &[plot.bar(band, whole.center().y).center()]);
     }
     writer.marks_and_bars(false);
-    if is_roomy && !tracks.is_empty() {
+    if is_roomy && !tracks.is_empty() || !drawing.quorums.is_empty() {
         let bars = plot.all(false).map(|(bar, y)| plot.bar(bar, y).grown(-2.0));
         writer.canvas.taken.extend(bars);
     }
@@ -139,7 +139,7 @@ impl<'a> Writer<'a> {
 
     fn arrow(&mut self, label: &'a Label, [from, to]: [Point; 2]) {
         let places = [0.5, 0.25, 0.75, 0.12, 0.88]
-            .map(|share| Rect::around(from.towards(to, share), 6.0, 0.0));
+            .map(|share| Rect::around(from.towards(to, share), 9.0, 0.0));
         let sides = [(0.0, 0.0), (1.0, 0.0), (-1.0, 0.0)];
         self.write(label, |writer| {
             writer.canvas.over_lines(None, &mut |canvas| {

@@ -70,17 +70,7 @@ pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, area: Rect) {
         return;
     }
     let em = canvas.em;
-    let names = drawing
-        .lanes
-        .iter()
-        .map(|lane| &lane.name.text)
-        .chain([&drawing.histogram_labels[0]]);
-    let gutter = names
-        .map(|name| canvas.bold().width(name))
-        .fold(0.0, f64::max)
-        .min(area.width * 0.2)
-        .max(em * 3.0)
-        + em * 0.7;
+    let gutter = gutter(canvas, drawing, area);
     let whole = Rect::new(
         area.x + gutter,
         area.y,
@@ -130,6 +120,24 @@ pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, area: Rect) {
     marks(canvas, &plot);
     labels::draw(canvas, drawing, &plot, &tracks, whole);
     playhead(canvas, drawing, &plot, &tracks, whole);
+}
+
+/// The width of the names. They may take a little more than a fifth of the area if none has to wrap then.
+fn gutter(canvas: &Canvas, drawing: &Drawing, area: Rect) -> f64 {
+    let names = drawing
+        .lanes
+        .iter()
+        .map(|lane| &lane.name.text)
+        .chain([&drawing.histogram_labels[0]]);
+    let widest = names
+        .map(|name| canvas.bold().width(name))
+        .fold(0.0, f64::max);
+    let width = if widest < area.width * 0.27 {
+        widest
+    } else {
+        area.width * 0.2
+    };
+    width.max(canvas.em * 3.0) + canvas.em * 0.7
 }
 
 fn plot<'a>(canvas: &Canvas, drawing: &'a Drawing, rect: Rect) -> Plot<'a> {
@@ -280,6 +288,15 @@ pub(super) fn arrow(path: &mut Path, [from, to]: [Point; 2], head: f64) {
     path.lines(&[base.shifted(dx, dy), to, base.shifted(-dx, -dy)]);
 }
 
+/// A message that has no bearing on the outcome is a hairline.
+fn arrow_width(canvas: &Canvas, style: Style) -> f64 {
+    if style == Style::Idle {
+        1.0
+    } else {
+        (canvas.em * 0.12).max(1.5)
+    }
+}
+
 /// Draws the arrows between lanes that are shown, and returns each with its ends. A lost message ends at a cross.
 fn arrows<'a>(
     canvas: &mut Canvas,
@@ -299,7 +316,10 @@ fn arrows<'a>(
             Point::new(plot.x(message.bar.from), from.2 + edge),
             Point::new(plot.x(message.bar.to), to.2 - edge),
         ];
-        let (mut path, width) = (Path::default(), (canvas.em * 0.13).max(1.5));
+        let (mut path, width) = (
+            Path::default(),
+            arrow_width(canvas, message.bar.label.style),
+        );
         if message.is_lost {
             ends[1] = ends[1].towards(
                 ends[0],
@@ -311,6 +331,9 @@ fn arrows<'a>(
                 width,
             );
             symbols::disc(canvas, Style::Bad, ends[1], plot.radius * 0.65);
+            canvas
+                .taken
+                .push(Rect::around(ends[1], plot.radius, plot.radius));
         } else {
             arrow(&mut path, ends, canvas.em * 0.55);
             canvas.stroke(Paint::Line(message.bar.label.style), path, width);
@@ -386,7 +409,7 @@ fn playhead(
         });
         let phase = (now * 3.0).fract();
         let mut ring = Path::default();
-        ring.arc(center, plot.radius * (1.15 + phase), 0.0, 1.0);
+        ring.arc(center, plot.radius * (1.05 + 0.3 * phase), 0.0, 1.0);
         return canvas.stroke(Paint::Line(style), ring, 3.5 * (1.0 - phase));
     }
     canvas.rect(

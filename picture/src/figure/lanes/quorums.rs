@@ -9,7 +9,7 @@ use crate::scene::Anchor;
 
 /// The width of both columns.
 pub(super) fn width(canvas: &Canvas, sets: &[LaneSet]) -> f64 {
-    canvas.em * f64::from(!sets.is_empty()) * if canvas.is_narrow() { 5.8 } else { 9.6 }
+    canvas.em * f64::from(!sets.is_empty()) * if canvas.is_narrow() { 5.8 } else { 10.6 }
 }
 
 /// The first lane has the names of the sets, and the last has their overlap.

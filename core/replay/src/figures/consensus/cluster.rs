@@ -63,7 +63,10 @@ pub(super) fn draw(view: &View<'_>, cursor: &Cursor<'_>, state: &Consensus) -> D
     };
     let votes: Vec<_> = view.all().map(|voter| cluster.choice(voter)).collect();
     network::add(&mut drawing, cursor, &store.processes, &votes, current);
-    if let Some(path) = current {
+    // A write that is stuck has no messages of its own to step to, but the election or catch-up has.
+    if let Some(path) =
+        current.filter(|path| path.committed.since(path.entry.at) < store.max_timeout)
+    {
         (drawing.focus, drawing.messages) = (cursor.focus, path.messages(cursor.plan));
     }
     drawing
@@ -209,9 +212,9 @@ impl Cluster<'_> {
         let (view, members) = (self.view, &self.state.members);
         match (members[replica as usize].tone, self.election) {
             (Tone::Good, _) => match view.check_can_commit(replica, members) {
-                Ok(()) => Style::Good.says("can commit"),
+                Ok(()) => Style::Good.says(format!("has {}", view.quorum_word())),
                 Err(None) => Style::Bad.says(format!("no {}", view.quorum_word())),
-                Err(Some(_)) => Style::Bad.says("cannot commit"),
+                Err(Some(_)) => Style::Bad.says("stalled"),
             },
             (Tone::Busy, Some(election)) if self.choice(replica) == Some(replica) => {
                 let needed = view.quorums(replica).0;

@@ -112,7 +112,7 @@ fn assign_sides(cards: &mut [Card], servers: u32, is_cut: &dyn Fn(u32, u32) -> b
     }
 }
 
-/// Messages are named if they belong to the followed write, or else while the figure is paused.
+/// The messages of the followed write are named. While it has none in flight, a paused figure names all others.
 fn add_messages(
     drawing: &mut Drawing,
     cursor: &Cursor<'_>,
@@ -120,6 +120,9 @@ fn add_messages(
     cards_of: &dyn Fn(u32) -> Option<[u32; 2]>,
 ) {
     let plan = cursor.plan;
+    let mut transits = path.iter().flat_map(|path| &path.transits);
+    let names_all = !cursor.is_playing
+        && !transits.any(|transit| (transit.sent..transit.arrives).contains(&cursor.at));
     for flight in cursor
         .state
         .flights
@@ -158,7 +161,7 @@ fn add_messages(
             _ if followed.is_some() => Style::Good,
             _ => Style::Network,
         };
-        let is_named = followed.is_some() || path.is_none() && !cursor.is_playing;
+        let is_named = followed.is_some() || names_all;
         drawing.tokens.push(Token {
             serial: drawing.tokens.len() as u32,
             is_on_wire: true,

@@ -291,7 +291,12 @@ impl<'a> Sequence<'a> {
                 .request
                 .filter(|transit| read.is_none() || matters(exchange, transit))
             {
-                let arrow = transit.arrow(axis, style.says(""), [lane, replica]);
+                let is_late = !transit.is_lost && self.last().replied < transit.arrives;
+                let arrow = transit.arrow(
+                    axis,
+                    style.says(if is_late { "in flight" } else { "" }),
+                    [lane, replica],
+                );
                 drawing
                     .arrows
                     .push(arrow.carrying(transit.message(plan, &request)));
