@@ -142,7 +142,7 @@ fn add_messages(
             continue;
         };
         let link = &plan.shape.topology.links[flight.link as usize];
-        let (ends, (name, tone)) = ([link.from, link.to], message_label(flight.kind));
+        let (ends, name) = ([link.from, link.to], message_label(flight.kind).0);
         let followed = path.and_then(|path| {
             let mut transits = path.transits.iter();
             let transit = transits.find(|transit| {
@@ -150,16 +150,10 @@ fn add_messages(
             })?;
             Some(path.message(plan, transit))
         });
-        let style = match (flight.kind, tone) {
-            _ if path.is_some() && followed.is_none() => Style::Network,
-            (
-                MessageKind::Read | MessageKind::Write | MessageKind::Entries | MessageKind::Accept,
-                _,
-            ) => Style::Active,
-            (MessageKind::Failure, _) | (_, Tone::Bad) => Style::Bad,
-            (MessageKind::Success, _) | (_, Tone::Good) => Style::Good,
-            _ if followed.is_some() => Style::Good,
-            _ => Style::Network,
+        let style = if path.is_some() && followed.is_none() {
+            Style::Network
+        } else {
+            message_style(flight.kind, followed.is_some())
         };
         let is_named = followed.is_some() || names_all;
         drawing.tokens.push(Token {
@@ -183,5 +177,16 @@ fn add_messages(
             }),
             ..Token::default()
         });
+    }
+}
+
+fn message_style(kind: MessageKind, is_followed: bool) -> Style {
+    use MessageKind as Kind;
+    match (kind, message_label(kind).1) {
+        (Kind::Read | Kind::Write | Kind::Entries | Kind::Accept, _) => Style::Active,
+        (Kind::Failure, _) | (_, Tone::Bad) => Style::Bad,
+        (Kind::Success, _) | (_, Tone::Good) => Style::Good,
+        _ if is_followed => Style::Good,
+        _ => Style::Network,
     }
 }

@@ -66,10 +66,7 @@ impl Proposal {
         let mut phase_2 = None;
         for acceptor in (0..store.acceptors).filter(|acceptor| *acceptor != start.member) {
             let ends = [start.member, acceptor].map(|member| store.processes.start + member);
-            for (kind, consent) in [
-                (MessageKind::Prepare, MessageKind::Promise),
-                (MessageKind::Accept, MessageKind::Accepted),
-            ] {
+            for kind in [MessageKind::Prepare, MessageKind::Accept] {
                 let Some(request) = store
                     .traffic
                     .first(ends, &[kind], (start.at, proposal.until))
@@ -82,24 +79,11 @@ impl Proposal {
                 let vote = steps
                     .iter()
                     .find(|step| step.member == acceptor && step.value().is_some() == is_accept);
-                let reply = |kinds: &[MessageKind], from: Instant| {
-                    store
-                        .traffic
-                        .first([ends[1], ends[0]], kinds, (from, from + store.timeout))
-                };
-                let response = match vote {
-                    Some(vote) => reply(&[consent], vote.at),
-                    None => reply(
-                        &[MessageKind::Overtaken, MessageKind::Decided],
-                        request.arrives,
-                    )
-                    .filter(|_| request.is_delivered),
-                };
                 let promise = vote.filter(|_| !is_accept);
                 let reported = promise
                     .and_then(|promise| slot.accepted(acceptor, promise.at))
                     .filter(|(ballot, _)| *ballot < start.ballot);
-                if let Some(response) = response {
+                if let Some(response) = response_to(store, request, vote.map(|vote| vote.at)) {
                     promises.extend((!response.is_lost).then_some((response.arrives, reported)));
                     proposal
                         .transits
@@ -130,6 +114,21 @@ impl Proposal {
         self.proposed
             .is_some_and(|(_, value)| value.proposer() != self.start.member)
     }
+}
+
+/// An acceptor's response. `voted` is the time of its promise or acceptance, if it gave one.
+fn response_to(store: &Ballots, request: Transit, voted: Option<Instant>) -> Option<Transit> {
+    let kinds: &[MessageKind] = match (voted, request.kind) {
+        (Some(_), MessageKind::Prepare) => &[MessageKind::Promise],
+        (Some(_), _) => &[MessageKind::Accepted],
+        (None, _) => &[MessageKind::Overtaken, MessageKind::Decided],
+    };
+    let from = voted.or(request.is_delivered.then_some(request.arrives))?;
+    store.traffic.first(
+        [request.ends[1], request.ends[0]],
+        kinds,
+        (from, from + store.timeout),
+    )
 }
 
 fn preemption(store: &Ballots, slot: &Slot, start: Step) -> Option<Instant> {

@@ -292,11 +292,8 @@ impl<'a> Sequence<'a> {
                 .filter(|transit| read.is_none() || matters(exchange, transit))
             {
                 let is_late = !transit.is_lost && self.last().replied < transit.arrives;
-                let arrow = transit.arrow(
-                    axis,
-                    style.says(if is_late { "in flight" } else { "" }),
-                    [lane, replica],
-                );
+                let label = style.says(if is_late { "in flight" } else { "" });
+                let arrow = transit.arrow(axis, label, [lane, replica]);
                 drawing
                     .arrows
                     .push(arrow.carrying(transit.message(plan, &request)));
@@ -329,14 +326,9 @@ impl<'a> Sequence<'a> {
                 );
             }
         }
-        let joined = quorum(exchanges)
-            .iter()
-            .filter(|exchange| exchange.counted <= Some(cursor.at));
-        drawing.quorums.push(LaneSet {
-            name,
-            lanes: joined.map(|exchange| exchange.replica + 1).collect(),
-            is_complete: attempt.succeeded && attempt.replied <= cursor.at,
-        });
+        drawing
+            .quorums
+            .push(lane_set(name, attempt, exchanges, cursor.at));
     }
 
     /// Fills the last lane with the read, and says whether it has seen the write.
@@ -387,4 +379,16 @@ impl<'a> Sequence<'a> {
 /// True if a message has shaped a quorum: it belongs to a member, or it is lost.
 fn matters(exchange: &Exchange, transit: &Transit) -> bool {
     exchange.counted.is_some() || transit.is_lost
+}
+
+/// The lanes of the replicas that have joined the quorum of an operation by an instant.
+fn lane_set(name: Label, attempt: &Attempt, exchanges: &[Exchange], at: Instant) -> LaneSet {
+    let joined = quorum(exchanges)
+        .iter()
+        .filter(|exchange| exchange.counted <= Some(at));
+    LaneSet {
+        name,
+        lanes: joined.map(|exchange| exchange.replica + 1).collect(),
+        is_complete: attempt.succeeded && attempt.replied <= at,
+    }
 }

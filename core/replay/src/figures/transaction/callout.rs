@@ -3,7 +3,7 @@
 use netsplit_base::time::Instant;
 use netsplit_engine::observer::Moment;
 use netsplit_engine::vocabulary::Status;
-use netsplit_scenario::internal::cause::{Delay, Mechanism};
+use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism};
 
 use super::Lane;
 use super::caption::{self, Stage};
@@ -30,20 +30,8 @@ pub(super) fn of(
     };
     let lanes: Vec<_> = record.lanes.iter().map(lane).collect();
     let (stage, caption) = caption::of(index, record, &lanes, at);
-    // A participant that the transaction waits for at an instant, and that cannot respond.
-    let unavailable = |at: Instant, is_awaited: fn(Option<State>) -> bool| {
-        let mut awaited = record
-            .participants
-            .iter()
-            .filter(|process| is_awaited(record.state(**process, at)));
-        awaited.find_map(|&process| {
-            let is_cut = at == moment.at && is_cut_off(moment, record, process);
-            let delay = index
-                .outage(process, at)
-                .or(is_cut.then_some(Delay::Partition))?;
-            Some(Mechanism::Spent(delay).at(process))
-        })
-    };
+    let silent = |at: Instant| unavailable(index, moment, record, at, |state| state.is_none());
+    let holds_lock = |state: Option<State>| state.is_some_and(State::holds_lock);
     let change = |state| {
         record
             .changes
@@ -54,15 +42,11 @@ pub(super) fn of(
         .or(change(State::VotedNo))
         .map(|change| Mechanism::Vetoed.at(change.process));
     let (style, effect, cause) = match stage {
-        Stage::Preparing => (
-            Style::Bad,
-            "The transaction is stuck",
-            unavailable(at, |state| state.is_none()),
-        ),
+        Stage::Preparing => (Style::Bad, "The transaction is stuck", silent(at)),
         Stage::Committing | Stage::Aborting => (
             Style::Bad,
             "The transaction is stuck",
-            unavailable(at, |state| state.is_some_and(State::holds_lock)),
+            unavailable(index, moment, record, at, holds_lock),
         ),
         Stage::Blocked => {
             let waiter = waiters
@@ -78,13 +62,9 @@ pub(super) fn of(
         Stage::Aborted => (
             Style::Bad,
             "Aborted",
-            veto.or_else(|| unavailable(change(State::DecidedAbort)?.at, |state| state.is_none())),
+            veto.or_else(|| silent(change(State::DecidedAbort)?.at)),
         ),
-        Stage::PartlyApplied => (
-            Style::Bad,
-            "Saga partly applied",
-            unavailable(at, |state| state.is_none()),
-        ),
+        Stage::PartlyApplied => (Style::Bad, "Saga partly applied", silent(at)),
         // A participant of a choreography may still act on an order that another has rejected.
         Stage::Compensated if record.changes.iter().any(|change| at < change.at) => {
             (Style::Waiting, "The saga must be undone", veto)
@@ -99,6 +79,27 @@ pub(super) fn of(
         }
         (None, _) => Style::from(caption.tone).says(caption.headline),
     }
+}
+
+/// A participant that the transaction waits for at an instant, and the reason why it cannot respond.
+fn unavailable(
+    index: &Index,
+    moment: &Moment<'_>,
+    record: &Record,
+    at: Instant,
+    is_awaited: fn(Option<State>) -> bool,
+) -> Option<Cause> {
+    let mut awaited = record
+        .participants
+        .iter()
+        .filter(|process| is_awaited(record.state(**process, at)));
+    awaited.find_map(|&process| {
+        let is_cut = at == moment.at && is_cut_off(moment, record, process);
+        let delay = index
+            .outage(process, at)
+            .or(is_cut.then_some(Delay::Partition))?;
+        Some(Mechanism::Spent(delay).at(process))
+    })
 }
 
 /// True if a network partition separates a process from the transaction's coordinator.
