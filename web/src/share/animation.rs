@@ -11,7 +11,7 @@ use netsplit_picture::export::{FOOTER_HEIGHT, with_timestamp};
 use netsplit_picture::layout::{Direction, Layout};
 use netsplit_picture::scene::Scene;
 use netsplit_picture::{figure, svg};
-use netsplit_session::internal::Clip;
+use netsplit_session::internal::{Brief, Clip, FindingKey, FindingRequest, Update};
 use netsplit_session::session::{Design, Request, Response, SpeedProfile};
 use web_sys::Blob;
 use yew::prelude::*;
@@ -136,6 +136,7 @@ impl Job {
             .set_listener(Callback::from(move |report| match report {
                 Report::Failed(why) => listening_job.status.set(ExportStatus::Failed(why)),
                 Report::Response(response) => listening_job.receive(*response),
+                Report::Update(Update::Found(_)) => listening_job.proceed(Vec::new()),
                 Report::Update(_) => {}
             }));
         job.client.request(Request::Run {
@@ -147,10 +148,23 @@ impl Job {
         job
     }
 
-    /// Draws what has arrived, then requests the next scene or saves the file.
+    /// Draws what has arrived.
     fn receive(self: &Rc<Self>, response: Response) {
         let mut scenes = self.scenes.take();
         match response {
+            // The finding measures the causes that a figure names.
+            Response::Ran { .. } if self.props.figure.is_some() => {
+                return self.client.find(&FindingRequest {
+                    key: FindingKey {
+                        run: RUN,
+                        before: None,
+                        variant: None,
+                        brief: Brief::default(),
+                    },
+                    run: (self.props.design.text().to_owned(), self.props.seed),
+                    before: None,
+                });
+            }
             Response::Ran { .. } => {}
             Response::Frames { frames, .. } => {
                 let topology = &self.props.summary.topology;
@@ -172,6 +186,11 @@ impl Job {
                 ));
             }
         }
+        self.proceed(scenes);
+    }
+
+    /// Requests the next scene, or saves the file.
+    fn proceed(self: &Rc<Self>, scenes: Vec<Scene>) {
         let Some(&at) = self.instants.get(scenes.len()) else {
             let job = Rc::clone(self);
             return spawn_local(async move {
