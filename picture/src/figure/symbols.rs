@@ -39,7 +39,7 @@ pub(super) fn timer(canvas: &mut Canvas, center: Point, radius: f64, left: f64) 
 }
 
 /// The centre and radius of a disc that covers no text. It shrinks as it nears a text, and then steps aside.
-fn clear_of_text(canvas: &Canvas, center: Point, radius: f64) -> (Point, f64) {
+pub(super) fn clear_of_text(canvas: &Canvas, center: Point, radius: f64) -> (Point, f64) {
     let min = radius * 0.65;
     let places = (0..24).flat_map(|step| {
         let distance = f64::from(step) * canvas.em / 6.0;

@@ -349,3 +349,58 @@ fn a_red_band_covers_only_the_loss_of_a_majority() {
     }
     assert!(bands > 0);
 }
+
+/// A Raft store whose third replica leads.
+fn raft(faults: &Value) -> Replay {
+    let document = Document::from_value(json!({
+        "v": 1, "duration": "3s", "faults": faults,
+        "nodes": {
+            "users": { "kind": "client" },
+            "db": { "kind": "store", "label": "Order database", "replication": { "mode": "raft", "replicas": 5, "first_leader": 3 } },
+        },
+        "workload": { "users": { "loop": "open", "to": "db", "rate": "20/s" } },
+    }));
+    let run = labs::run(&document.expect("valid"), 1);
+    Replay::new(run.plan, run.recording)
+}
+
+#[test]
+fn a_role_is_never_written_in_another_card() {
+    let (replay, mut written) = (raft(&json!([])), 0);
+    for size in [
+        (624.0, 220.0),
+        (624.0, 260.0),
+        (500.0, 220.0),
+        (840.0, 380.0),
+    ] {
+        let scene = scene(&replay, "system", 2.0, size);
+        let texts = texts(&scene.elements);
+        let cards = layer(&scene, "f-shapes")
+            .iter()
+            .filter(|shape| shape.class == "f-card");
+        for (_, role) in texts.iter().filter(|(text, _)| *text == "leader") {
+            written += 1;
+            for (shape, card) in cards.clone().zip(drawn(&replay, "system", 2.0).cards) {
+                let overlaps =
+                    matches!(shape.shape, Shape::Rect { rect, .. } if rect.overlaps(role));
+                assert!(!overlaps || card.id == "db/3", "{size:?}: {}", card.id);
+            }
+        }
+    }
+    assert_eq!(written, 4);
+}
+
+#[test]
+fn a_partition_moves_no_server() {
+    let order = |faults| {
+        drawn(&raft(&faults), "system", 2.0)
+            .cards
+            .into_iter()
+            .map(|card| card.id)
+            .collect::<Vec<_>>()
+    };
+    assert_eq!(
+        order(json!([{ "fault": "cut", "at": "1s", "from": ["db/2", "db/4"] }])),
+        order(json!([]))
+    );
+}

@@ -433,7 +433,7 @@ fn playhead(
     }
     if let Some((bar, y)) = plot
         .all(false)
-        .rfind(|&(bar, _)| is_now(bar))
+        .rfind(|&(bar, _)| is_now(bar) && bar.label.style != Style::Bad)
         .filter(|_| tracks.is_empty() && drawing.histogram.is_empty())
     {
         let style = if bar.label.style == Style::Repeat {
@@ -441,7 +441,8 @@ fn playhead(
         } else {
             Style::Active
         };
-        canvas.circle(Paint::Solid(style), Point::new(x, y), plot.radius);
+        let (center, radius) = symbols::clear_of_text(canvas, Point::new(x, y), plot.radius);
+        canvas.circle(Paint::Solid(style), center, radius);
     }
 }
 
