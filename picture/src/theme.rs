@@ -77,7 +77,7 @@ mod tests {
     fn text_can_be_read_in_both_themes() {
         let grounds = ["--bg", "--panel", "--grid"];
         let mut pairs: Vec<(&str, &str)> = Vec::new();
-        for text in ["--ink", "--soft", "--faint", "--again", "--net"] {
+        for text in ["--ink", "--soft", "--faint", "--again", "--net", "--olive"] {
             pairs.extend(grounds.map(|ground| (text, ground)));
         }
         for (text, soft) in [

@@ -184,8 +184,10 @@ impl<'a> Frame<'a> {
             is_inside && callee.is_some_and(|callee| row.callees.contains(&callee))
         });
         let last = chosen.or_else(|| rows().rfind(|(row, _)| row.callees.is_empty()));
-        let y = last
-            .filter(|_| self.rows.len() == 1 || chosen.is_some())
+        // Wires meet the middle of a card, unless they continue through a row.
+        let is_bare = |row: &Row| row.content == Content::Work && row.places + row.queue_scale == 0;
+        let y = chosen
+            .or(last.filter(|(row, _)| is_bare(row)))
             .map_or(center.y, |(_, places)| places.rect.center().y);
         match (stop, last) {
             (Stop::Entrance, _) if self.is_vertical => Point::new(center.x, rect.y),

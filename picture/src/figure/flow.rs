@@ -141,12 +141,18 @@ fn tokens(canvas: &mut Canvas, drawing: &Drawing, frames: &[Frame<'_>], tracks: 
                 .map(|stop| frames[token.place as usize].stop(stop, token.serial, token.callee));
             return from.towards(to, progress);
         }
-        let [from, to] = token.way.map(share);
+        // A rejected request turns back in front of its gate.
+        let track = &tracks[token.place as usize];
+        let has_gate = drawing.wires[token.place as usize].gate.is_some();
+        let short = (lane * 1.4 / track.at(0.0).distance(track.at(1.0))).min(0.4);
+        let [from, to] = token
+            .way
+            .map(|stop| share(stop) - short * f64::from(has_gate && stop == Stop::Middle));
         // Responses are offset sideways from requests.
         let aside = lane
             * f64::from(to < from && token.attempt > 0)
             * libm::sin(progress * std::f64::consts::PI).sqrt();
-        let point = tracks[token.place as usize].at(from + (to - from) * progress);
+        let point = track.at(from + (to - from) * progress);
         if is_narrow {
             point.shifted(aside, 0.0)
         } else {

@@ -46,7 +46,7 @@ pub(super) fn draw(canvas: &mut Canvas, gate: &Gate, center: Point, length: f64)
 }
 
 impl Painter<'_> {
-    /// The bar is shut while the gate rejects calls. It stands just beyond the middle, where rejected requests turn back.
+    /// The bar is shut while the gate rejects calls.
     fn bar(&mut self) {
         let (style, opening) = match self.gate.style {
             Style::Bad => (Style::Bad, 0.0),
@@ -57,9 +57,9 @@ impl Painter<'_> {
         let (em, mut path) = (self.canvas.em, Path::default());
         let at = |part: f64| {
             if self.canvas.is_narrow() {
-                self.center.shifted(part * self.reach, em * 1.1)
+                self.center.shifted(part * self.reach * 0.75, 0.0)
             } else {
-                self.center.shifted(em * 1.3, part * self.reach)
+                self.center.shifted(0.0, part * self.reach)
             }
         };
         for side in [-1.0, 1.0] {

@@ -161,7 +161,11 @@ impl RowLayout {
                 row.places,
                 pitch,
             );
-            let width = wanted.pitch * f64::from(wanted.count.div_ceil(wanted.rows)) + 0.5;
+            // Even a few slots leave room for their caption.
+            let named = (canvas.em * 4.8).min(rect.width * 0.55)
+                * f64::from(row.places > 0 && has_captions(row));
+            let width =
+                (wanted.pitch * f64::from(wanted.count.div_ceil(wanted.rows)) + 0.5).max(named);
             slots = Rect {
                 x: rect.right() - width,
                 width,
@@ -192,7 +196,7 @@ impl RowLayout {
             // A full queue fills its tray.
             let columns = layout.queue.count.div_ceil(layout.queue.rows);
             let width = (f64::from(columns) * layout.queue.pitch + 4.0)
-                .max(pitch)
+                .max(canvas.em * 3.6)
                 .min(layout.tray.width);
             (layout.tray.x, layout.tray.width) = (layout.tray.right() - width, width);
             layout.queue.pitch = -layout.queue.pitch;

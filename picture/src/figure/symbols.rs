@@ -107,15 +107,15 @@ pub(super) fn tokens(
 pub(super) fn reasons(canvas: &mut Canvas, tokens: &[Token], boxes: &[Rect]) {
     canvas.layer = Layer::Labels;
     canvas.taken.extend(boxes);
-    let mut labelled: Vec<&Label> = Vec::new();
+    let mut labelled: Vec<&String> = Vec::new();
     for is_failure in [true, false] {
         for (token, rect) in tokens.iter().zip(boxes) {
             let label = &token.label;
             if (label.style == Style::Bad) == is_failure
-                && !labelled.contains(&label)
+                && !labelled.contains(&&label.text)
                 && canvas.beside(label, *rect, &SIDES)
             {
-                labelled.push(label);
+                labelled.push(&label.text);
             }
         }
     }

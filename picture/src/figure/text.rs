@@ -208,7 +208,7 @@ impl Canvas {
         let is_inside = self.sheet.united(rect.grown(1.0)) == self.sheet;
         is_inside
             && !self.is_crossed(rect)
-            && self.words + words(text) <= MAX_WORDS
+            && words(text) <= MAX_WORDS.saturating_sub(self.words)
             && !self.taken.iter().any(|other| other.overlaps(&rect))
     }
 

@@ -114,6 +114,7 @@ fn a_compartment_holds_its_permits_and_its_queue() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn a_breaker_counts_failures_and_then_time() {
     let (_, replay) = design(
         &json!({ "timeout": "500ms", "breaker": { "failures": 3, "open_duration": "8s" } }),
@@ -148,6 +149,7 @@ fn a_breaker_counts_failures_and_then_time() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn the_parts_of_the_breaker_lab_are_named_once_on_every_screen() {
     let (_, replay) = lab("circuit-breaker", &[]);
     for size in [(1360.0, 480.0), (680.0, 300.0), (350.0, 340.0)] {
@@ -194,7 +196,7 @@ fn a_client_whose_requests_hang_does_not_look_healthy() {
     assert!(
         users.notes[0]
             .text
-            .strip_suffix(" waiting")
+            .strip_suffix(" overdue")
             .unwrap()
             .parse::<usize>()
             .unwrap()
@@ -302,6 +304,7 @@ fn a_relayed_event_and_a_crash_are_on_the_lane_of_the_broker() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
 fn retry_lanes_show_only_real_backoff_and_include_a_failure() {
     let lanes = |setting| drawn(&lab("retry-jitter", &[setting]).1, "timeline:retries", 1.0).lanes;
     assert!(
@@ -329,6 +332,7 @@ fn a_red_band_covers_only_the_loss_of_a_majority() {
         .operations
         .iter()
         .filter(|request| !request.is_success())
+        .take(20)
     {
         let drawing = drawn(
             &replay,

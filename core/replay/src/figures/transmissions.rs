@@ -88,6 +88,14 @@ fn entries(recording: &Recording, from: Instant, to: Instant) -> &[Entry] {
         .min(MAX_ENTRIES)]
 }
 
+/// The first message that is sent on a link at an instant.
+pub(super) fn sent_on(cursor: &Cursor<'_>, link: u32, at: Instant) -> Option<Message> {
+    let mut sent = entries(cursor.recording, at, at)
+        .iter()
+        .filter_map(|entry| Transmission::of(cursor.plan, entry));
+    Some(sent.find(|sent| sent.link == link)?.message(cursor, false))
+}
+
 /// True if `id` names a process or its node.
 fn names(plan: &Plan, id: &str, process: u32) -> bool {
     let rest = plan.shape.topology.processes[process as usize]

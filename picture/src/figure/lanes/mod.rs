@@ -364,6 +364,7 @@ fn marks(canvas: &mut Canvas, plot: &Plot<'_>) {
     for (mark, y) in plot.all(true) {
         let center = Point::new(plot.x(mark.from), y);
         if is_crowded && mark.label.style == Style::Bad {
+            canvas.taken.push(Rect::around(center, 2.0, plot.radius));
             crosses.cross(
                 center,
                 (plot.radius * 0.5).min(plot.rect.width / 160.0).max(2.0),

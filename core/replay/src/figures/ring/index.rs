@@ -299,6 +299,14 @@ impl Epoch {
     }
 }
 
+fn strategy(layout: Layout) -> &'static str {
+    match layout {
+        Layout::Modulo => "modulo hashing",
+        Layout::Ranges => "range partitioning",
+        Layout::Ring => "consistent hashing",
+    }
+}
+
 /// The heading and the caption.
 fn describe(settings: &RouterSettings, figure: &Ring) -> (String, String) {
     let in_use = settings.in_use.len();
@@ -465,11 +473,7 @@ impl Source for Index {
                 content: Content::Keys,
                 ..Row::default()
             }];
-            card.tag = Style::Plain.says(match ring.layout {
-                Layout::Modulo => "modulo hashing",
-                Layout::Ranges => "range partitioning",
-                Layout::Ring => "consistent hashing",
-            });
+            card.tag = Style::Plain.says(strategy(ring.layout));
             if ring.moving > 0 {
                 card.notes = vec![
                     Style::Network.says(format!("{} of {keys} keys change shard", ring.moving)),

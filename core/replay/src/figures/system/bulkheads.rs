@@ -1,5 +1,6 @@
 //! Bulkheads as compartments of their caller's card. Each callee's requests have its colour and its initial.
 
+use netsplit_base::params::counted;
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
 use netsplit_engine::internal::{FailureSource, traced_failures};
@@ -226,6 +227,9 @@ impl CardBuilder<'_> {
                 places: limits.permits,
                 ..Row::default()
             });
+        }
+        if !self.card.rows.is_empty() {
+            self.note(Style::Plain, counted(self.card.rows.len(), "bulkhead"));
         }
         if !self.card.rows.is_empty() && self.row.places + self.row.queue_scale > 0 {
             self.card.rows.insert(0, self.row.clone());

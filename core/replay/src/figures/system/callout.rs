@@ -128,7 +128,7 @@ impl System {
             return;
         };
         drawing.callout = if is_storm && cause.mechanism == Mechanism::TimedOut(Delay::Queue) {
-            Style::Repeat.says(format!("Retry storm: {text}"))
+            Style::Repeat.says(format!("{text}: a retry storm"))
         } else {
             label.style.says(text)
         };

@@ -1,6 +1,5 @@
 //! The state of the cards: faults, roles, queues, threads and outcomes.
 
-use netsplit_base::params::counted;
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::Moment;
 use netsplit_engine::vocabulary::{ReportName, Status};
@@ -307,8 +306,9 @@ impl CardBuilder<'_> {
         match state {
             GateState::Tokens(left, capacity) => {
                 self.slots(Content::Pool, capacity, vec![(left, Style::Good)]);
+                self.row.captions[1] = Style::Plain.says("tokens");
                 if effect.is_empty() {
-                    self.note(Style::Plain, format!("{} left", counted(left, "token")));
+                    self.note(Style::Plain, format!("{left} left"));
                 } else {
                     self.note(Style::Bad, "rejecting".to_owned());
                     self.show(Symptom::Rejecting);

@@ -43,7 +43,7 @@ impl CardBuilder<'_> {
             self.note(Style::Repeat, format!("{retries} % are retries"));
         }
         if let Some(count) = tally.overdue() {
-            self.note(Style::Waiting, format!("{count} waiting"));
+            self.note(Style::Waiting, format!("{count} overdue"));
         }
         if let Some(route) = moment.plan.shape.client_routes[node] {
             let attempts = rate(

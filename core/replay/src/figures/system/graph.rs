@@ -187,7 +187,7 @@ impl Graph {
         path
     }
 
-    /// By vertex: the group that it stands in. Servers are grouped by region, so that no fault moves them. Clients stand beside the servers
+    /// By vertex: the group that it stands in. Replicas are grouped by region, so that no fault moves them. Clients stand beside the servers
     /// on their side of a network partition.
     fn groups(&self, plan: &Plan, partition: Option<&Conditions>) -> Vec<u32> {
         let is_client = |vertex: &Vertex| plan.shape.traits[vertex.node].sends;
@@ -199,7 +199,8 @@ impl Graph {
                 .iter()
                 .filter(|other| !is_client(other))
                 .take_while(|other| region(plan, other.processes.start) != home);
-            groups.push(earlier.count() as u32);
+            let is_grouped = is_client(vertex) || self.cards_of(vertex.node).len() > 1;
+            groups.push(earlier.count() as u32 * u32::from(is_grouped));
         }
         let sides = partition.map_or_else(Vec::new, |conditions| self.sides(plan, conditions));
         let servers = (0..sides.len())

@@ -62,6 +62,15 @@ pub(super) fn of(script: &Script<'_>, index: usize, attempt: &Attempt) -> Reason
     }
 }
 
+/// The label of a successful response, which may carry stale data.
+pub(super) fn success(script: &Script<'_>, attempt: &Attempt) -> Label {
+    let read = script.system.requests.read_of(attempt.request);
+    at_client(
+        Outcome::Success,
+        read.filter(|read| (attempt.sent..=attempt.ended).contains(&read.at)),
+    )
+}
+
 /// The end of a request as its client sees it.
 pub(super) fn at_client(outcome: Outcome, read: Option<&VersionRead>) -> Label {
     match (outcome, read) {

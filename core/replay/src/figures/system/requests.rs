@@ -267,7 +267,9 @@ impl Tally {
 
     /// The number of overdue requests, if the ended ones alone would mislead.
     pub(super) fn overdue(&self) -> Option<u32> {
-        Some(self.count(ClientOutcome::Open)).filter(|count| count * 8 > self.total())
+        let looks_healthy = self.trouble().is_none_or(|trouble| trouble.percent < 10);
+        Some(self.count(ClientOutcome::Open))
+            .filter(|count| looks_healthy && count * 8 > self.total())
     }
 
     /// Eight outcomes in representative proportions. Failures are spread out, so every prefix is also representative.
@@ -281,12 +283,11 @@ impl Tally {
             Style::Bad,
             Style::Waiting,
         ];
-        let (total, mut deficit) = (
-            i64::from(self.total() + self.count(ClientOutcome::Open)),
-            [0; OUTCOME_COUNT],
-        );
+        let mut counts = self.counts;
+        counts[ClientOutcome::Open as usize] = self.overdue().unwrap_or(0);
+        let (total, mut deficit) = (i64::from(counts.iter().sum::<u32>()), [0; OUTCOME_COUNT]);
         let next = |_| {
-            for (deficit, count) in deficit.iter_mut().zip(self.counts) {
+            for (deficit, count) in deficit.iter_mut().zip(counts) {
                 *deficit += i64::from(count);
             }
             let client_outcome = (0..OUTCOME_COUNT)

@@ -322,11 +322,8 @@ impl Script<'_> {
             {
                 self.travel(edge);
                 if reason::is_lost(self, attempt.link ^ 1, attempt.left, attempt.ended) {
-                    self.lose_packet(
-                        [Entrance, Middle],
-                        attempt.ended,
-                        tag(Mechanism::Spent(Delay::Retransmission)),
-                    );
+                    let loss = tag(Mechanism::Spent(Delay::Retransmission));
+                    self.lose_packet([Entrance, Middle], attempt.ended, loss);
                 }
                 let has_label = !self.token.label.text.is_empty();
                 let min_seconds = hop * if has_label { 1.5 } else { 0.6 };
@@ -470,7 +467,9 @@ impl Script<'_> {
             Reason::Passed
                 if self.token.label.style == Style::Waiting && attempt.succeeded == Some(false) => {
             }
-            _ if attempt.succeeded == Some(true) => self.token.label = Style::Good.says(""),
+            _ if attempt.succeeded == Some(true) => {
+                self.token.label = reason::success(self, attempt)
+            }
             _ => self.token.label.style = Style::Bad,
         }
         if !is_abandoned && attempt.left != NEVER {

@@ -72,7 +72,7 @@ impl CardBuilder<'_> {
         } else if is_long {
             self.note_dominant_type(if busy > 4 { &served.0 } else { &served.1 }, busy > 4);
         } else if self.row.content == Content::Work && self.row.places > 0 && busy > 12 {
-            self.note(Style::Active, format!("{busy} at once"));
+            self.note(Style::Plain, format!("{busy} at once"));
         }
     }
 

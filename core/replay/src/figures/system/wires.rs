@@ -91,18 +91,20 @@ impl System {
 /// The protocol message in flight on a link, given its send times. During playback it is the latest message, slowed down. A message
 /// on a partitioned link gets halfway.
 fn protocol_token(moment: &Cursor<'_>, times: &[Instant], link: u32) -> Option<Token> {
-    let sent = *times[..times.partition_point(|sent| *sent <= moment.at)].last()?;
+    let mut sent = *times[..times.partition_point(|sent| *sent <= moment.at)].last()?;
     let sender = moment.plan.shape.topology.links[link as usize].from;
     let progress = if moment.is_playing {
         fraction(sent, sent + playback_second(moment.plan), moment.at)
     } else {
         let mut flights = moment.state.flights.iter();
         let flight = flights.find(|flight| flight.link == link && moment.at < flight.arrives)?;
+        sent = flight.sent;
         fraction(flight.sent, flight.arrives, moment.at)
     };
     let is_cut = moment.conditions.links[link as usize].cut;
     (progress < 1.0 && moment.condition(sender).is_running()).then(|| Token {
         serial: !link,
+        message: crate::figures::transmissions::sent_on(moment, link, sent),
         is_on_wire: true,
         way: [
             Stop::Exit,

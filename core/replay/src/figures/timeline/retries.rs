@@ -16,6 +16,9 @@ use crate::figures::episode::Episode;
 use crate::figures::queue::attempts::{Attempt, Attempts};
 use crate::figures::{Body, Source};
 
+/// The part of the time axis that the attempts fill. The rest leaves room for the last label.
+const EXTENT: f64 = 0.92;
+
 #[derive(Debug, Default)]
 pub(super) struct Retries {
     drawing: Drawing,
@@ -48,7 +51,7 @@ impl Retries {
             figure.drawing.lanes = idle_lanes(plan);
             return figure;
         }
-        let x = |at| 0.01 + 0.96 * fraction(range.0, range.1, at);
+        let x = |at| 0.01 + EXTENT * fraction(range.0, range.1, at);
         let mut retries = vec![(0, 0); BINS];
         figure.drawing.histogram.clone_from(&retries);
         route_attempts.retain(|attempt| (range.0..=range.1).contains(&attempt.sent));
@@ -68,10 +71,8 @@ impl Retries {
             "Request"
         };
 
-        for (request, rank) in sample(recording, &requests, &route_attempts)
-            .iter()
-            .zip(0..)
-        {
+        let shown = sample(recording, &requests, &route_attempts);
+        for (request, rank) in shown.iter().zip(0..) {
             let mut lane = Lane::new(&caller.name, &format!("{noun} {}", rank + 1));
             // Interleave the ranks, so that a figure with room for few lanes still covers the whole range.
             lane.rank = rank % 2 * 6 + rank / 2;
@@ -82,7 +83,7 @@ impl Retries {
             fill(&mut lane, &attempts, &x, recording);
             figure.drawing.lanes.push(lane);
         }
-        let length = (range.1 - range.0).as_secs() / 0.96;
+        let length = (range.1 - range.0).as_secs() / EXTENT;
         figure.drawing.ticks = ticks(range.0.as_secs() - 0.01 * length, length, false);
         figure.drawing.histogram_labels = [
             "Attempts".to_owned(),
@@ -98,7 +99,7 @@ impl Retries {
     }
 
     fn axis(&self) -> Axis {
-        Axis::new(vec![self.range.0, self.range.1], (0.01, 0.03))
+        Axis::new(vec![self.range.0, self.range.1], (0.01, 0.99 - EXTENT))
     }
 
     fn attempts_of(&self, request: u32) -> Option<Vec<&Attempt>> {
@@ -211,7 +212,7 @@ fn fill(lane: &mut Lane, attempts: &[&Attempt], x: &dyn Fn(Instant) -> f64, reco
         }
         let is_final = attempt.number == last.number
             && recording.operations[attempt.request as usize].completed <= attempt.ended;
-        let is_named = attempt.number + 1 == last.number;
+        let is_named = attempt.number + 1 == last.number && x(last.ended) - ended > 0.1;
         let label = match attempt.succeeded {
             _ if has_succeeded(attempt) => {
                 Style::Good.says(if lane.rank < 2 { "done" } else { "" })
@@ -258,7 +259,7 @@ impl Source for Retries {
             fill(
                 &mut drawing.lanes[0],
                 &attempts,
-                &|at| axis.x(at),
+                &|at| axis.x(at.min(self.range.1)),
                 moment.recording,
             );
             drawing.focus = moment.focus;
