@@ -65,7 +65,8 @@ pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, area: Rect) {
             client(canvas, *disc);
         }
     }
-    for (card, disc) in cards.iter().zip(&discs) {
+    // The names of clients come first, because they cannot be left out.
+    for (card, disc) in cards.iter().zip(&discs).rev() {
         caption(canvas, card, *disc, ring);
     }
     wall(canvas, cards, &discs, servers, ring.center());
@@ -208,7 +209,8 @@ fn wires(canvas: &mut Canvas, drawing: &Drawing, along: &dyn Fn(u32, f64) -> Poi
         let [from, to] = cards.map(|card| (card.id.as_str(), card.name.text.as_str()));
         canvas.targets.connection(from, to, Path::through(&ends).0);
     }
-    canvas.stroke(Paint::Class("f-wire"), intact, canvas.em * 0.16);
+    let width = canvas.em * (0.9 / drawing.cards.len() as f64).min(0.16);
+    canvas.stroke(Paint::Class("f-wire"), intact, width);
     canvas.stroke(Paint::Class("f-cut"), cut, 1.0);
     canvas.stroke(
         Paint::Class("f-accent f-line f-calm"),
@@ -314,7 +316,10 @@ fn caption(canvas: &mut Canvas, card: &Card, disc: Disc, ring: Rect) {
         &card.tag
     }];
     let is_standing = matches!(card.tag.style, Style::Good | Style::Waiting);
-    labels.extend((is_standing && !disc.has_room_for_term(canvas, card)).then_some(&card.notes[0]));
+    labels.extend(
+        (is_standing && disc.radius > canvas.em * 1.3 && !disc.has_room_for_term(canvas, card))
+            .then_some(&card.notes[0]),
+    );
     let note = Some(&card.notes[1]).filter(|note| !note.text.is_empty());
     labels.extend(note.or((card.side > 1).then_some(&cut_off)));
     let top = disc.center.y - labels.len() as f64 * line / 2.0;

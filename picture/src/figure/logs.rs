@@ -48,7 +48,9 @@ fn entry(canvas: &mut Canvas, rect: Rect, (style, term): (Style, u32), text: &st
 /// Draws a log inside a card. If its entries do not fit on one line, they wrap, and the oldest are left out.
 pub(super) fn in_card(canvas: &mut Canvas, row: &Row, rect: Rect) {
     let (font, count) = (canvas.font(Style::Plain), row.chips.len().max(1));
-    let columns = ((rect.width / (font.width("#0000") + 5.0)) as usize).clamp(1, count);
+    let is_tight = rect.width < font.width("#0000") * 3.0;
+    let widest = if is_tight { "0000" } else { "#0000" };
+    let columns = ((rect.width / (font.width(widest) + 5.0)) as usize).clamp(1, count);
     let lines = ((rect.height / (canvas.em * 1.5)) as usize).clamp(1, count.div_ceil(columns));
     let (width, height) = (
         rect.width / columns as f64,
@@ -68,11 +70,15 @@ pub(super) fn in_card(canvas: &mut Canvas, row: &Row, rect: Rect) {
             height,
         );
         canvas.taken.push(cell);
+        let text = chip
+            .text
+            .strip_prefix('#')
+            .filter(|_| is_tight || chip.text.len() > widest.len());
         entry(
             canvas,
             cell.grown(-canvas.em * 0.13),
             (chip.style, *term),
-            &chip.text,
+            text.unwrap_or(&chip.text),
         );
     }
 }

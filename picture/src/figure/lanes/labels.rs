@@ -138,8 +138,12 @@ impl<'a> Writer<'a> {
     }
 
     fn arrow(&mut self, label: &'a Label, [from, to]: [Point; 2]) {
+        // The width that the arrow covers within the height of a label.
+        let slant = ((to.x - from.x).abs() / (to.y - from.y).abs().max(1.0)).min(2.0)
+            * self.canvas.em
+            * 1.3;
         let places = [0.5, 0.25, 0.75, 0.12, 0.88]
-            .map(|share| Rect::around(from.towards(to, share), 9.0, 0.0));
+            .map(|share| Rect::around(from.towards(to, share), slant, 0.0));
         let sides = [(0.0, 0.0), (1.0, 0.0), (-1.0, 0.0)];
         self.write(label, |writer| {
             writer.canvas.over_lines(None, &mut |canvas| {

@@ -384,7 +384,7 @@ fn marks(canvas: &mut Canvas, plot: &Plot<'_>) {
     );
 }
 
-/// Dims the time after the cursor and moves the messages. Once the picture is complete, rings highlight its last failure.
+/// Dims the time after the cursor and moves the messages. Once the picture is complete, a ring or an underline highlights its last failure.
 fn playhead(
     canvas: &mut Canvas,
     drawing: &Drawing,
@@ -405,13 +405,21 @@ fn playhead(
                     (bar.from * 1e3) as u32,
                 )
             });
-        let (style, center) = key.map_or((Style::Plain, whole.center()), |(bar, y)| {
-            (bar.label.style, Point::new(plot.x(bar.from), y))
-        });
-        let phase = (now * 3.0).fract();
-        let mut ring = Path::default();
-        ring.arc(center, plot.radius * (1.05 + 0.3 * phase), 0.0, 1.0);
-        return canvas.stroke(Paint::Line(style), ring, 3.5 * (1.0 - phase));
+        let Some((bar, y)) = key else {
+            return;
+        };
+        let (phase, rect, mut ring) = ((now * 3.0).fract(), plot.bar(bar, y), Path::default());
+        if bar.from < bar.to {
+            ring.lines(&[rect.x, rect.right()].map(|x| Point::new(x, rect.bottom() + 3.0)));
+        } else {
+            ring.arc(
+                Point::new(rect.x, y),
+                plot.radius * (1.05 + 0.3 * phase),
+                0.0,
+                1.0,
+            );
+        }
+        return canvas.stroke(Paint::Line(bar.label.style), ring, 3.5 * (1.0 - phase));
     }
     canvas.rect(
         Paint::Class("f-veil"),

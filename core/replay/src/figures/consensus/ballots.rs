@@ -73,7 +73,7 @@ impl Slot {
                 DecreeChange::Accepted(_) => Some(MessageKind::Accept),
                 DecreeChange::Begun | DecreeChange::Learned(_) => None,
             };
-            let request = kind.and_then(|kind| {
+            let request = kind.filter(|_| proposer != step.member).and_then(|kind| {
                 let start = starts[proposer as usize]
                     .iter()
                     .rfind(|start| start.ballot == step.ballot)?;

@@ -85,6 +85,10 @@ impl<'a> Sequence<'a> {
             .filter(|write| write.received <= at);
         let of_read = |read: &_| Self::of_read(index, index.example(plan, *read));
         let of_write = |write: &_| Self::of_write(index, plan, *write);
+        let is_recent = |write: Attempt| at.since(write.received) < index.store.hold;
+        let mut recent = reads
+            .clone()
+            .filter(|read| read.write.is_some_and(is_recent));
         let mut harmed = reads
             .clone()
             .filter(|read| read.is_stale || !read.attempt.succeeded);
@@ -96,8 +100,9 @@ impl<'a> Sequence<'a> {
                     .filter(|write| !write.succeeded)
                     .find_map(of_write)
             })
-            .or_else(|| reads.clone().find_map(of_read))
+            .or_else(|| recent.find_map(of_read))
             .or_else(|| writes.find_map(of_write))
+            .or_else(|| reads.clone().find_map(of_read))
             .or_else(|| past.last().and_then(of_read))
             .or_else(|| written.iter().rev().take(MAX_EXAMINED).find_map(of_write))
     }

@@ -351,6 +351,10 @@ impl Index {
             }
         }
         for record in &mut self.records {
+            // An inquiry goes to every replica of the coordinator, but only one that responds has a lane.
+            record
+                .messages
+                .retain(|message| record.lanes.contains(&message.to));
             sort::by_key(&mut record.changes, |change| change.at);
             let arrivals = record.messages.iter().map(|message| message.arrives);
             record.ended = arrivals.fold(record.ended, Instant::max);
@@ -483,7 +487,8 @@ impl Record {
         {
             self.lanes.push(from);
         }
-        let is_inside = self.lanes.contains(&from) && self.lanes.contains(&to);
+        let is_inside = self.lanes.contains(&from)
+            && (self.lanes.contains(&to) || kind == MessageKind::Inquiry);
         let is_same =
             |message: &Message| (message.from, message.to, message.kind) == (from, to, kind);
         if !is_inside || sent < self.started || kind.is_response() {
