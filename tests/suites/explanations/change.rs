@@ -347,7 +347,7 @@ const LESSONS: &[(&str, &str, &str, &str)] = &[
     ),
     (
         "two-is-not-enough",
-        "replicas=3",
+        "power=100s",
         "availability",
         "a replica of Database",
     ),

@@ -59,10 +59,15 @@ impl WitnessPicker<'_> {
                 .map_or(observed, |id| requests[id as usize].completed);
             (focus.at.as_secs(), completed.max(observed).as_secs())
         };
-        sort::by_key(&mut occurrences, |occurrence| {
+        sort::by_key(&mut occurrences, |occurrence @ (focus, observed)| {
+            // A cure ranks requests by their times in the run before it, so that it shows the same request.
+            let times = match wrong {
+                Some(Style::Bad) => (focus.at.as_secs(), observed.as_secs()),
+                _ => range(occurrence),
+            };
             (
                 !self.timing.admits(range(occurrence)),
-                self.timing.distance(range(occurrence)),
+                self.timing.distance(times),
             )
         });
         let (mut ranked, mut misses) = (Vec::new(), 0);
