@@ -142,8 +142,18 @@ impl<'a> Writer<'a> {
         let slant = ((to.x - from.x).abs() / (to.y - from.y).abs().max(1.0)).min(2.0)
             * self.canvas.em
             * 1.3;
-        let places = [0.5, 0.25, 0.75, 0.12, 0.88]
-            .map(|share| Rect::around(from.towards(to, share), slant, 0.0));
+        // A long arrow has room for a label only in the gaps between the lanes that it passes.
+        let gaps = self
+            .plot
+            .lanes
+            .iter()
+            .map(|(_, _, y)| (y + self.plot.pitch / 2.0 - from.y) / (to.y - from.y));
+        let shares = [0.5, 0.25, 0.75, 0.12, 0.88]
+            .into_iter()
+            .chain(gaps.filter(|share: &f64| (0.0..1.0).contains(share)));
+        let places: Vec<Rect> = shares
+            .map(|share| Rect::around(from.towards(to, share), slant, 0.0))
+            .collect();
         let sides = [(0.0, 0.0), (1.0, 0.0), (-1.0, 0.0)];
         self.write(label, |writer| {
             writer.canvas.over_lines(None, &mut |canvas| {

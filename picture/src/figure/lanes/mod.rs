@@ -372,9 +372,11 @@ fn marks(canvas: &mut Canvas, plot: &Plot<'_>) {
         } else if mark.label.style != Style::Plain {
             canvas.circle(Paint::Class("p-ground"), center, plot.radius + 1.5);
             symbols::disc(canvas, mark.label.style, center, plot.radius);
-            canvas
-                .taken
-                .push(Rect::around(center, plot.radius * 1.8, plot.radius * 1.8));
+            canvas.taken.push(Rect::around(
+                center,
+                plot.radius * 2.0 + 7.0,
+                plot.radius * 1.8,
+            ));
         }
     }
     canvas.stroke(

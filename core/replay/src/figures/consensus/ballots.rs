@@ -278,7 +278,7 @@ impl Source for Ballots {
     fn episode(&self, (_, recording): (&Plan, &Recording), focus: Focus) -> Option<Episode> {
         let sequence = Sequence::of(self, recording, focus)?;
         Some(Episode {
-            clutter: (!sequence.is_contested()).into(),
+            clutter: sequence.clutter(),
             ..sequence.axis.episode(focus)?
         })
     }

@@ -124,8 +124,15 @@ impl<'a> Sequence<'a> {
         })
     }
 
+    /// A penalty for a ballot that teaches less than an adoption or a contest, or that needs a second ballot drawn.
+    pub(super) fn clutter(&self) -> u64 {
+        4 * u64::from(!self.ballot.adopts())
+            + 3 * u64::from(!self.is_contested())
+            + 2 * u64::from(self.earlier.is_some())
+    }
+
     /// True if another proposer competes for the slot.
-    pub(super) fn is_contested(&self) -> bool {
+    fn is_contested(&self) -> bool {
         let mut starts = self.slot.ballots[..self.slot.ballots_by(self.range.1)].iter();
         starts.any(|start| self.slot.steps[*start].member != self.ballot.start.member)
     }
@@ -234,6 +241,8 @@ impl<'a> Sequence<'a> {
         let is_followed = start.member == self.ballot.start.member;
         let style = if is_followed {
             Style::Active
+        } else if start.ballot > self.ballot.start.ballot {
+            Style::Waiting
         } else {
             Style::Plain
         };
