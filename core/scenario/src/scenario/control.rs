@@ -312,18 +312,22 @@ fn template_kind(control: &Control) -> Kind {
     }
 }
 
+/// The multiplier between the braces of a placeholder.
+fn factor(placeholder: &str) -> f64 {
+    placeholder
+        .strip_prefix('*')
+        .and_then(|factor| factor.parse().ok())
+        .unwrap_or(1.0)
+}
+
 /// Writes a value into a template: `{}` is the value, `{*3}` three times the value.
 fn expand(template: &str, kind: Kind, magnitude: f64) -> String {
     let mut text = String::new();
     let mut rest = template;
     while let Some((before, after)) = rest.split_once('{') {
         let (inside, after) = after.split_once('}').unwrap_or((after, ""));
-        let factor = inside
-            .strip_prefix('*')
-            .and_then(|factor| factor.parse::<f64>().ok())
-            .unwrap_or(1.0);
         text.push_str(before);
-        text.push_str(&kind.print(magnitude * factor));
+        text.push_str(&kind.print(magnitude * factor(inside)));
         rest = after;
     }
     text + rest
@@ -331,7 +335,8 @@ fn expand(template: &str, kind: Kind, magnitude: f64) -> String {
 
 /// The value that was written into a template, if the text came from it.
 fn extract(template: &str, kind: Kind, text: &str) -> Option<f64> {
-    let (before, after) = template.split_once("{}")?;
+    let (before, after) = template.split_once('{')?;
+    let (inside, after) = after.split_once('}')?;
     let rest = text.strip_prefix(before)?;
     let end = after.split('{').next().unwrap_or("");
     let value = if end.is_empty() {
@@ -339,7 +344,7 @@ fn extract(template: &str, kind: Kind, text: &str) -> Option<f64> {
     } else {
         rest.split(end).next()?
     };
-    let magnitude = kind.parse(value).ok()?;
+    let magnitude = kind.parse(value).ok()? / factor(inside);
     (expand(template, kind, magnitude) == text).then_some(magnitude)
 }
 
