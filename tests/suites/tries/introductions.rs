@@ -48,6 +48,8 @@ fn shown(replay: &Replay, figure: &str, clip: &Clip) -> (Vec<String>, String) {
             .expect("the lab's figure");
         let drawn = drawing::of(&figure);
         let mut said = vec![drawn.callout.text.clone()];
+        let bars = drawn.lanes.iter().flat_map(|lane| &lane.bars);
+        said.extend(bars.map(|bar| bar.label.text.clone()));
         for message in drawn.all_messages() {
             if (from..to).contains(&message.stop().as_secs()) && message.delivery != Delivery::Lost
             {

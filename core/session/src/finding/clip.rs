@@ -37,6 +37,8 @@ pub struct Clip {
     focus_range: (f64, f64),
     /// True if the figure shows only `focus`.
     is_excerpt: bool,
+    /// True if the loop is slow enough to show the exact state, which playback otherwise samples.
+    is_exact: bool,
     /// The playback schedule, as `(simulated time, playback time)` pairs.
     pace: Vec<(f64, f64)>,
 }
@@ -60,6 +62,7 @@ impl Clip {
                 focus: Some(Focus::first_request_from(introduction.follow)),
                 focus_range: (from, to),
                 is_excerpt: true,
+                is_exact: true,
                 pace: vec![(from, 0.0), (to, PAGE_LOOP)],
             };
             (page.text.clone(), clip)
@@ -99,7 +102,7 @@ impl Clip {
             .filter(|_| (from..=self.range.1.min(self.focus_range.1)).contains(&at));
         Query {
             id,
-            is_playing,
+            is_playing: is_playing && !self.is_exact,
             focus,
         }
         .to_string()
@@ -211,6 +214,7 @@ impl<'a> Timing<'a> {
             focus: Some(episode.focus),
             focus_range: extent(episode),
             is_excerpt: episode.is_excerpt,
+            is_exact: false,
             pace: episode
                 .pace
                 .iter()

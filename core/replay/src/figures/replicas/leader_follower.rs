@@ -12,8 +12,9 @@ use netsplit_machines::replication::leader_follower::{Acknowledge, LeaderFollowe
 use super::operations::{self, Read, Versions};
 use super::{Body, Log, Replica, Replicas, Source, Store, lag_state, seconds, settings_at};
 use crate::figures::appends::Appends;
+use crate::figures::consensus::fraction;
 use crate::figures::cursor::{Cursor, Focus};
-use crate::figures::drawing::{Content, Drawing, Label, Row, Style};
+use crate::figures::drawing::{Content, Drawing, Label, Row, Stop, Style, Token};
 use crate::figures::episode::Episode;
 use crate::figures::system::System;
 use crate::figures::victims::{Victims, explained};
@@ -297,6 +298,51 @@ impl Index {
         };
         (text, Tone::Plain)
     }
+
+    /// Adds the messages that carry the followed write between the replicas.
+    fn add_replication(&self, cursor: &Cursor<'_>, drawing: &mut Drawing) {
+        let Some(path) = cursor
+            .witness()
+            .and_then(|id| self.appends.path(cursor.recording, id, cursor.at))
+        else {
+            return;
+        };
+        let replicas = self.store.first..self.store.first + self.store.count;
+        for transit in &path.transits {
+            let [from, to] = transit.ends.map(|process| {
+                self.system
+                    .graph
+                    .vertex_of(process)
+                    .filter(|_| replicas.contains(&process))
+            });
+            let wire = drawing.wires.iter().position(|wire| {
+                let ends = [wire.path.first().copied(), wire.path.last().copied()];
+                ends == [from, to] || ends == [to, from]
+            });
+            if let Some(wire) =
+                wire.filter(|_| (transit.sent..transit.arrives).contains(&cursor.at))
+            {
+                let (name, is_forward) = (
+                    transit.kind.word(),
+                    drawing.wires[wire].path.first().copied() == from,
+                );
+                drawing.tokens.push(Token {
+                    serial: u32::MAX - wire as u32,
+                    is_on_wire: true,
+                    place: wire as u32,
+                    way: if is_forward {
+                        [Stop::Exit, Stop::Entrance]
+                    } else {
+                        [Stop::Entrance, Stop::Exit]
+                    },
+                    progress: fraction(transit.sent, transit.arrives, cursor.at),
+                    label: Style::Active.says(name),
+                    message: Some(transit.message(cursor.plan, name)),
+                    ..Token::default()
+                });
+            }
+        }
+    }
 }
 
 impl Source for Index {
@@ -378,6 +424,9 @@ impl Source for Index {
             } else if replica.tone == Tone::Busy {
                 card.notes.push(Style::Waiting.says(&replica.state));
             }
+        }
+        if !moment.is_playing {
+            self.add_replication(moment, &mut drawing);
         }
         drawing
     }
