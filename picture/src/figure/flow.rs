@@ -115,7 +115,10 @@ pub(super) fn draw(
     let cut = cut.filter(|(wire, _)| wire.label.style == Style::Bad);
     wall.extend(cut.map(|(_, track)| track.at(0.5)));
     canvas.avoiding(&boxes, &|canvas| {
+        // On this layer, wires pass behind a label.
+        canvas.layer = Layer::Labels;
         symbols::label_partition(canvas, &wall);
+        canvas.layer = Layer::Shapes;
         label_wires(canvas, drawing, &tracks);
     });
     // Reserve part of the word budget for the labels beside requests.
@@ -220,24 +223,16 @@ fn label_wires(canvas: &mut Canvas, drawing: &Drawing, tracks: &[Track]) {
     }
 }
 
-/// Draws the gates between the cards. Those that reject calls get their room first.
 fn gates(canvas: &mut Canvas, drawing: &Drawing, tracks: &[Track]) {
-    for is_shut in [true, false] {
-        for (wire, track) in drawing.wires.iter().zip(tracks) {
-            if let Some(gate) = wire
-                .gate
-                .as_ref()
-                .filter(|gate| (gate.style == Style::Bad) == is_shut)
-            {
-                super::gate::draw(
-                    canvas,
-                    gate,
-                    track.at(0.5),
-                    (track.at(1.0).x - track.at(0.0).x).abs(),
-                );
-            }
-        }
-    }
+    let gates = drawing
+        .wires
+        .iter()
+        .zip(tracks)
+        .filter_map(|(wire, track)| {
+            let length = (track.at(1.0).x - track.at(0.0).x).abs();
+            Some((wire.gate.as_ref()?, track.at(0.5), length))
+        });
+    super::gate::draw(canvas, &gates.collect::<Vec<_>>());
 }
 
 /// Draws a network partition between neighbours that are on different sides. Returns points along it.

@@ -22,30 +22,40 @@ struct Painter<'a> {
     room: f64,
 }
 
-/// `center` is the middle of the wire, and `length` its extent between the cards.
-pub(super) fn draw(canvas: &mut Canvas, gate: &Gate, center: Point, length: f64) {
-    let (em, is_narrow) = (canvas.em, canvas.is_narrow());
-    let reach = em * if is_narrow { 1.2 } else { 1.7 };
-    let room = if is_narrow {
-        canvas.sheet.width / 2.0 - reach - em * 0.3 - 2.0
-    } else {
-        length - em * 0.5
-    };
-    let mut painter = Painter {
-        canvas,
-        gate,
-        center,
-        reach,
-        room,
-    };
-    painter.bar();
-    if !gate.name.is_empty() {
-        painter.heading();
-        painter.gauges();
+/// Draws gates, each with the middle of its wire and the wire's extent between the cards. Those that reject calls get their room first.
+pub(super) fn draw(canvas: &mut Canvas, gates: &[(&Gate, Point, f64)]) {
+    for placed in gates {
+        Painter::new(canvas, *placed).bar();
+    }
+    for is_shut in [true, false] {
+        for placed @ (gate, ..) in gates {
+            if (gate.style == Style::Bad) == is_shut && !gate.name.is_empty() {
+                let mut painter = Painter::new(canvas, *placed);
+                let heading = painter.heading();
+                painter.gauges(heading);
+            }
+        }
     }
 }
 
-impl Painter<'_> {
+impl<'a> Painter<'a> {
+    fn new(canvas: &'a mut Canvas, (gate, center, length): (&'a Gate, Point, f64)) -> Self {
+        let (em, is_narrow) = (canvas.em, canvas.is_narrow());
+        let reach = em * if is_narrow { 1.2 } else { 1.7 };
+        let room = if is_narrow {
+            canvas.sheet.width / 2.0 - reach - em * 0.3 - 2.0
+        } else {
+            length - em * 0.5
+        };
+        Self {
+            canvas,
+            gate,
+            center,
+            reach,
+            room,
+        }
+    }
+
     /// The bar is shut while the gate rejects calls.
     fn bar(&mut self) {
         let (style, opening) = match self.gate.style {
@@ -89,7 +99,7 @@ impl Painter<'_> {
     }
 
     /// The name above the states. They stand in a row, or else in a stack, or else the current one stands alone.
-    fn heading(&mut self) {
+    fn heading(&mut self) -> Option<Rect> {
         let (em, font, gate) = (self.canvas.em, self.canvas.font(Style::Plain), self.gate);
         let padding = em * if self.canvas.is_narrow() { 0.7 } else { 1.4 };
         let width_of = |state: &Label| font.width(&state.text) + padding;
@@ -142,8 +152,10 @@ impl Painter<'_> {
                     self.state(font, state, cell.grown(-em * 0.1));
                 }
             }
-            return self.canvas.taken.push(rect);
+            self.canvas.taken.push(rect);
+            return Some(rect);
         }
+        None
     }
 
     fn state(&mut self, font: Font, state: &Label, rect: Rect) {
@@ -163,10 +175,22 @@ impl Painter<'_> {
         );
     }
 
-    fn gauges(&mut self) {
+    /// The gauges stand opposite the heading, or else beyond it.
+    fn gauges(&mut self, heading: Option<Rect>) {
         let (em, gauges) = (self.canvas.em, &self.gate.gauges);
         let width = self.room.min(em * 9.5);
-        let Some(rect) = self.place(width, em * GAUGE * gauges.len() as f64, 1.0) else {
+        let height = em * GAUGE * gauges.len() as f64;
+        let beyond = heading.map(|heading| {
+            let side = (heading.center().y - self.center.y).signum();
+            let distance = f64::midpoint(heading.height, height) + 1.0;
+            Rect::around(
+                heading.center().shifted(0.0, side * distance),
+                width,
+                height,
+            )
+        });
+        let beyond = beyond.filter(|rect| self.canvas.is_free(*rect, ""));
+        let Some(rect) = self.place(width, height, 1.0).or(beyond) else {
             return;
         };
         for ((label, level), row) in gauges.iter().zip(0..) {

@@ -185,7 +185,7 @@ impl Canvas {
             if let Some((stem, number)) = name
                 .text
                 .rsplit_once(' ')
-                .filter(|(_, suffix)| suffix.parse::<u32>().is_ok())
+                .filter(|(_, suffix)| suffix.starts_with(|first: char| first.is_ascii_digit()))
             {
                 let room = (rect.width - font.width(number) - font.size * 0.4) * font.face().size()
                     / font.size;

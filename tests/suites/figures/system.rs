@@ -408,3 +408,12 @@ fn a_partition_moves_no_server() {
         order(json!([]))
     );
 }
+
+#[test]
+fn an_earlier_burst_of_successes_hides_no_outage() {
+    let (_, replay) = lab("retry-jitter", &[("breaker", "true")]);
+    assert_eq!(
+        drawn(&replay, "system", 2.41).cards[0].notes[0].text,
+        "100 % fail"
+    );
+}

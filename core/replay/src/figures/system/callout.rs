@@ -83,7 +83,7 @@ impl System {
             .iter()
             .filter(|vertex| shape.traits[vertex.node].sends)
         {
-            tally.add(&self.requests.ended(vertex.node, self.recent(cursor)));
+            tally.add(&self.requests.latest(vertex.node, self.recent(cursor)));
             is_storm |= retry_percent(cursor, vertex.node) > 50;
         }
         if let Some(trouble) = tally.trouble() {

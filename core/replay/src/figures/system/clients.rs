@@ -35,7 +35,7 @@ pub(super) fn retry_percent(moment: &Moment<'_>, client: usize) -> u32 {
 impl CardBuilder<'_> {
     pub(super) fn client(&mut self) {
         let (moment, requests, node) = (self.moment, &self.system.requests, self.vertex.node);
-        let tally = requests.ended(node, self.system.recent(moment));
+        let tally = requests.latest(node, self.system.recent(moment));
         if let Some(Trouble { percent, label, .. }) = tally.trouble() {
             self.note(label.style, format!("{percent} % {}", label.text));
         }

@@ -182,8 +182,20 @@ impl Requests {
         self.reads.get(position.ok()?)
     }
 
+    /// Like [`Self::ended`], but only the later half of the range counts if most outcomes have changed by then.
+    pub(super) fn latest(&self, client: usize, (from, to): (Instant, Instant)) -> Tally {
+        let [whole, half] =
+            [from, from + (to - from).scaled(0.5)].map(|start| self.ended(client, (start, to)));
+        let percent = |tally: Tally| tally.trouble().map_or(0, |trouble| trouble.percent);
+        if half.total() >= 5 && percent(whole).abs_diff(percent(half)) > 50 {
+            half
+        } else {
+            whole
+        }
+    }
+
     /// The requests of a client that ended in a time range.
-    pub(super) fn ended(&self, client: usize, (from, to): (Instant, Instant)) -> Tally {
+    fn ended(&self, client: usize, (from, to): (Instant, Instant)) -> Tally {
         let [first, last] = [from, to].map(|at| (at.0 / self.tick.0) as usize);
         let nearby = self.completions[client]
             .iter()
