@@ -174,9 +174,11 @@ fn a_crash_at_the_cursor_hits_the_saga_that_is_drawn() {
         focus,
     };
     let stuck = drawn(&replay, &query.to_string(), seconds + 0.5);
-    assert_eq!(
-        (stuck.focus, stuck.callout.text.as_str()),
-        (focus, "Saga compensating")
+    assert_eq!(stuck.focus, focus);
+    let callout = &stuck.callout.text;
+    assert!(
+        callout.starts_with("The compensation is stuck") && callout.contains("Service A"),
+        "{callout}"
     );
     assert!(
         episode(&replay, "transaction", focus.unwrap())

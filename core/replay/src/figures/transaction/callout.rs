@@ -65,6 +65,13 @@ pub(super) fn of(
             veto.or_else(|| silent(change(State::DecidedAbort)?.at)),
         ),
         Stage::PartlyApplied => (Style::Bad, "Saga partly applied", silent(at)),
+        Stage::Compensating => (
+            Style::Bad,
+            "The compensation is stuck",
+            unavailable(index, moment, record, at, |state| {
+                state == Some(State::Done)
+            }),
+        ),
         // A participant of a choreography may still act on an order that another has rejected.
         Stage::Compensated if record.changes.iter().any(|change| at < change.at) => {
             (Style::Waiting, "The saga must be undone", veto)
