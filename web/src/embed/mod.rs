@@ -41,7 +41,7 @@ fn header(state: &Handle) -> Html {
     let undo = Callback::from(move |_| dispatch.dispatch(Action::Undo));
     html! {
         <header class="c-head">
-            if state.race.is_active() { { icon_button(Icon::Undo, "Undo", !state.settings.can_undo(), undo) } }
+            { icon_button(Icon::Undo, "Undo", !state.settings.can_undo(), undo) }
             if !site.is_empty() {
                 <a href={site + &link} target="_blank" rel="noopener">{ "Open in Netsplit" }</a>
             }
