@@ -90,10 +90,7 @@ pub(super) fn tokens(
             );
         }
         if let Some(message) = &token.message {
-            canvas.targets.message(
-                message,
-                Path::through(&[center, center.shifted(0.5, 0.5)]).0,
-            );
+            canvas.targets.token(message, center, radius);
         }
         if let Some(left) = token.timer {
             timer(canvas, center, radius * 1.28, left);

@@ -2,8 +2,11 @@
 
 use netsplit_model::internal::drawing::Message;
 
-use crate::geometry::Rect;
+use crate::geometry::{Point, Rect};
 use crate::scene::{Element, Group};
+
+/// The radius of a button that a finger can hit, in pixels.
+const MIN_RADIUS: f64 = 12.0;
 
 /// A node or process: its name in the scenario, and its label.
 pub(super) type Part<'a> = (&'a str, &'a str);
@@ -41,7 +44,13 @@ impl Targets {
         }
     }
 
-    /// Adds a message that the figure draws along this path, or as a dot on it.
+    /// Adds a message that the figure draws as a disc.
+    pub(super) fn token(&mut self, message: &Message, center: Point, radius: f64) {
+        let shape = Element::circle("f-target", center, (radius + 5.0).max(MIN_RADIUS));
+        add(&mut self.messages, message.key(), message.title(), shape);
+    }
+
+    /// Adds a message that the figure draws along this path.
     pub(super) fn message(&mut self, message: &Message, path: String) {
         add(
             &mut self.messages,

@@ -17,15 +17,15 @@ pub(crate) fn draw(state: &Handle, on_step: &Callback<bool>) -> Html {
     }
     let figure = state.stage().drawn_figure();
     let step = |forward: bool, icon, name| {
-        let has_message = figure.as_ref().is_none_or(|figure| {
+        let has_step = figure.as_ref().is_none_or(|figure| {
             drawing::of(figure)
-                .adjacent_message(playback.cursor(), forward)
+                .step_time(playback.cursor(), forward)
                 .is_some()
         });
         button(
             icon,
             name,
-            has_message.then(|| on_step.reform(move |_| forward)),
+            has_step.then(|| on_step.reform(move |_| forward)),
         )
     };
     let send = |action: fn(&State) -> Action| {

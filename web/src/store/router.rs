@@ -214,11 +214,14 @@ impl State {
 
     fn step_message(&self, forward: bool) -> Effects {
         let step = self.drawing().and_then(|drawing| {
-            let message = drawing.adjacent_message(self.playback.cursor(), forward)?;
+            let cursor = self.playback.cursor();
+            let request = drawing
+                .adjacent_message(cursor, forward)
+                .and_then(|message| message.request);
             Some(effects![
                 PlaybackMessage::Play(false),
-                PlaybackMessage::Seek(message.stop().as_secs()),
-                PlaybackMessage::Follow(message.request.or(drawing.focus))
+                PlaybackMessage::Seek(drawing.step_time(cursor, forward)?),
+                PlaybackMessage::Follow(request.or(drawing.focus))
             ])
         });
         step.unwrap_or_default()

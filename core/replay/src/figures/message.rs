@@ -144,6 +144,20 @@ impl Drawing {
             .find(|message| message.stop() == Instant::from_secs(cursor))
     }
 
+    /// The time of a step in seconds: the stop of the adjacent message, or the last arrival, which shows the outcome.
+    pub fn step_time(&self, cursor: f64, forward: bool) -> Option<f64> {
+        if let Some(message) = self.adjacent_message(cursor, forward) {
+            return Some(message.stop().as_secs());
+        }
+        let last = self
+            .messages
+            .iter()
+            .map(|message| message.arrives.0)
+            .max()?;
+        let end = Instant(last.next_multiple_of(MICROSECOND));
+        (forward && Instant::from_secs(cursor) < end).then_some(end.as_secs())
+    }
+
     /// The first message after the cursor, or the last before it.
     pub fn adjacent_message(&self, cursor: f64, forward: bool) -> Option<&Message> {
         let at = Instant::from_secs(cursor);
