@@ -15,7 +15,7 @@ use crate::ui::shared::Shared;
 use crate::workers::session::SessionClient;
 
 /// Seconds between frames. Drawing dominates the CPU time of playback, and a timer lets the browser sleep between frames.
-const FRAME_INTERVAL: f64 = 1.0 / 30.0;
+const FRAME_INTERVAL: f64 = 1.0 / 24.0;
 
 /// Seconds between frames under `prefers-reduced-motion`.
 const REDUCED_MOTION_INTERVAL: f64 = 0.5;
@@ -27,7 +27,7 @@ const FRAMES_PER_REQUEST: usize = 10;
 const LOW_WATERMARK: usize = 6;
 
 /// Maximum elapsed seconds per tick, so that playback does not jump after a suspension.
-const MAX_CATCH_UP: f64 = 0.1;
+const MAX_CATCH_UP: f64 = 0.15;
 
 /// Playback parameters.
 #[derive(Clone, PartialEq, Debug)]
@@ -105,7 +105,7 @@ impl Player {
             dispatch: dispatch.clone(),
         });
         let loop_figure = Rc::clone(&figure);
-        let timer = Interval::new((FRAME_INTERVAL * 1000.0) as u32, move || {
+        let timer = Interval::new((FRAME_INTERVAL * 1000.0).round() as u32, move || {
             loop_figure.flush();
             let (frame, request) = loop_buffer.borrow_mut().tick(now());
             if let Some(request) = request {
@@ -233,7 +233,7 @@ mod tests {
         let Some(Request::Frames { at, .. }) = buffer.next_request() else {
             panic!("nothing is asked");
         };
-        assert_eq!(at.len(), 5);
+        assert_eq!(at.len(), 4);
         assert_eq!(at.last(), Some(&1.0));
         buffer.waiting = false;
         assert_eq!(buffer.next_request(), None);
@@ -241,7 +241,7 @@ mod tests {
 
     #[test]
     fn a_short_event_gets_frames_with_and_without_reduced_motion() {
-        for (interval, expected) in [(FRAME_INTERVAL, 120), (REDUCED_MOTION_INTERVAL, 8)] {
+        for (interval, expected) in [(FRAME_INTERVAL, 96), (REDUCED_MOTION_INTERVAL, 8)] {
             let mut buffer = buffer(0.05);
             buffer.interval = interval;
             buffer.playback.profile =
