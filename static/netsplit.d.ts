@@ -1516,6 +1516,20 @@ export type ScenarioFields<Short> = {
   id?: string | null;
   /** Names of sliders that hardly change the first two `story.tiles`, if that is the lesson. The page says so below each. */
   immune_to?: string[];
+  /** Follows one request of a built-in lab's default run, before the lab asks its question. */
+  introduction?: {
+    /** The figure follows the first request that arrives at or after this time. Range: 0s to 86400s. */
+    follow: string | Shorthand<Short, 0>;
+    /** The start of the first page. Range: 0s to 86400s. */
+    from: string | Shorthand<Short, 0>;
+    /** The pages, in order of time. Each plays in a loop. */
+    pages: {
+      /** What happens in this time range. */
+      text: string;
+      /** The end of this page, and the start of the next. Range: 0s to 86400s. */
+      until: string | Shorthand<Short, 0>;
+    }[];
+  } | null;
   /** Network latency, packet loss and bandwidth. */
   network?: {
     /** Bandwidth of each link in one direction, in bytes per second. Unlimited if omitted. Range: 1B to 1000GB. */
@@ -3874,6 +3888,8 @@ export type ScenarioFields<Short> = {
       control?: string | null;
       /** The visualisation that the page opens when the user runs this experiment. By default, running an experiment keeps the current visualisation open. */
       figure?: string | null;
+      /** A figure that shows one operation follows the first request that arrives at or after this time. By default, it follows a request that the cause affects. Range: 0s to 86400s. */
+      follow?: string | Shorthand<Short, 0> | null;
       /** The value of `control` in the run that this experiment is compared with. By default, it is the scenario's value. */
       from?: unknown;
       /** The text of a suggested experiment, which tells the user what to change and what to observe. */
@@ -4337,6 +4353,14 @@ export type CanonicalScenario = {
   };
   id?: string | null;
   immune_to?: string[];
+  introduction?: {
+    follow: string;
+    from: string;
+    pages: {
+      text: string;
+      until: string;
+    }[];
+  } | null;
   network?: {
     bandwidth?: string | null;
     duplicate?: string;
@@ -5375,6 +5399,7 @@ export type CanonicalScenario = {
       cause?: string | null;
       control?: string | null;
       figure?: string | null;
+      follow?: string | null;
       from?: unknown;
       says: string;
       set?: Record<string, unknown>;
