@@ -57,7 +57,7 @@ impl State {
             race: environment.race,
             ..Self::new(link, environment.preferences)
         };
-        let mut effects = state.first_effects(link, environment.entry);
+        let mut effects = state.begin(link, environment.entry);
         effects.extend(
             environment
                 .missing
@@ -107,15 +107,16 @@ impl State {
             workspace: self.workspace.reopened(link),
             ..Self::new(link, Preferences::default())
         };
-        self.first_effects(link, Entry::default())
+        self.begin(link, Entry::default())
     }
 
-    fn first_effects(&self, link: &Opened, entry: Entry) -> Effects {
+    /// Chooses the view, on which the returned effects depend.
+    fn begin(&mut self, link: &Opened, entry: Entry) -> Effects {
         let needs_panel = self.needs_panel();
         let needs_explore =
             needs_panel || view_param(link, "tab").is_some() || self.comparison.is_pinned();
+        self.send(ViewMessage::Begin { needs_explore }.into());
         let mut effects = effects![
-            ViewMessage::Begin { needs_explore },
             PlaybackMessage::Begin { needs_panel },
             LessonMessage::Begin(entry)
         ];
