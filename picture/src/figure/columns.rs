@@ -81,6 +81,11 @@ fn depth(canvas: &Canvas, cards: &[Card]) -> Length {
         if canvas.is_narrow() {
             let is_plain = cards.len() == 1 && height < 7.0;
             min = min.max(if is_plain { 2.2 } else { 3.0 });
+            // Compartments below a thread pool need room for their captions.
+            if matches!(&card.rows[..], [first, .., last] if first.content != last.content && last.content == Content::Compartment)
+            {
+                min = min.max(8.2);
+            }
             preferred = preferred.max(if is_plain { 3.2 } else { height });
         } else {
             let words = card

@@ -97,9 +97,18 @@ pub(crate) fn for_width(
     if natural.width * MIN_DETAILED_SCALE <= width {
         return natural;
     }
-    let (mut layout, mut scale) = fitted(topology, positions, (width, PREFERRED_HEIGHT));
-    if scale < MIN_DETAILED_SCALE {
-        (layout, scale) = fitted(topology, positions, (width, f64::INFINITY));
+    let mut layout = Layout::for_canvas(
+        topology,
+        Direction::Across,
+        (width, PREFERRED_HEIGHT),
+        positions,
+    )
+    .trimmed();
+    let mut scale = width / layout.width;
+    for height in [PREFERRED_HEIGHT, f64::INFINITY] {
+        if scale < MIN_DETAILED_SCALE {
+            (layout, scale) = fitted(topology, positions, (width, height));
+        }
     }
     // Margins fill the rest of the width, or a narrow layout would be magnified.
     let spare = (width / scale.min(1.0) - layout.width).max(0.0);
