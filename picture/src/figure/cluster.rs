@@ -316,10 +316,17 @@ fn caption(canvas: &mut Canvas, card: &Card, disc: Disc, ring: Rect) {
         &card.tag
     }];
     let is_standing = matches!(card.tag.style, Style::Good | Style::Waiting);
-    labels.extend(
-        (is_standing && disc.radius > canvas.em * 1.3 && !disc.has_room_for_term(canvas, card))
-            .then_some(&card.notes[0]),
-    );
+    let with_term = Label {
+        style: card.tag.style,
+        text: format!("{}, {}", card.tag.text, card.notes[0].text),
+    };
+    if is_standing && !disc.has_room_for_term(canvas, card) {
+        if canvas.font(Style::Plain).width(&with_term.text) < width {
+            labels[0] = &with_term;
+        } else if disc.radius > canvas.em {
+            labels.push(&card.notes[0]);
+        }
+    }
     let note = Some(&card.notes[1]).filter(|note| !note.text.is_empty());
     labels.extend(note.or((card.side > 1).then_some(&cut_off)));
     let top = disc.center.y - labels.len() as f64 * line / 2.0;

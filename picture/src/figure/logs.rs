@@ -107,8 +107,9 @@ pub(super) fn table(canvas: &mut Canvas, servers: &[Card], table: &LogTable, are
     let (em, count) = (canvas.em, servers.len() as f64);
     let line = (area.height / (count + 3.0))
         .clamp(em * 1.2, em * if canvas.is_narrow() { 1.3 } else { 1.9 });
-    let has_legend = area.height >= (count + 3.0) * em * 1.25;
-    let margins = line * if has_legend { 3.0 } else { 1.0 };
+    let has_legend = area.height >= (count + 2.0) * em * 1.25;
+    let has_footer = area.height >= (count + 3.0) * em * 1.4;
+    let margins = line * (1.0 + f64::from(has_legend) + f64::from(has_footer));
     let pitch = ((area.height - margins) / count).min(em * 3.6);
     let top =
         area.center().y - f64::midpoint(pitch * count, margins) + line * f64::from(has_legend);
@@ -136,12 +137,8 @@ pub(super) fn table(canvas: &mut Canvas, servers: &[Card], table: &LogTable, are
         log(canvas, card, &grid, y + pitch / 2.0);
     }
     if has_legend {
-        legend(
-            canvas,
-            servers,
-            table,
-            Rect::new(area.x, top - line, area.width, line),
-        );
+        let heading = Rect::new(area.x, top - line, area.width, line);
+        legend(canvas, servers, table, heading, has_footer);
     }
 }
 
@@ -225,8 +222,8 @@ fn log(canvas: &mut Canvas, card: &Card, grid: &Grid, y: f64) {
     }
 }
 
-/// Explains the number in an entry, and its outlines as far as there is room.
-fn legend(canvas: &mut Canvas, servers: &[Card], table: &LogTable, area: Rect) {
+/// Explains the number in an entry, and its outlines as far as there is room. Without a footer, the copies of the marked entry come first.
+fn legend(canvas: &mut Canvas, servers: &[Card], table: &LogTable, area: Rect, has_footer: bool) {
     let (font, em, y) = (canvas.font(Style::Plain), canvas.em, area.center().y);
     let title = format!("Entries by {}", table.epoch);
     canvas.write(
@@ -236,6 +233,20 @@ fn legend(canvas: &mut Canvas, servers: &[Card], table: &LogTable, area: Rect) {
         area.width,
         &title,
     );
+    if let Some((index, copies)) = table.marked.as_ref().filter(|_| !has_footer) {
+        let (end, text) = (
+            Point::new(area.right(), y),
+            format!("entry {index} {}", copies.text),
+        );
+        let room = area.width - font.width(&title) - em;
+        return canvas.write(
+            font,
+            text::class(copies.style),
+            (end, Anchor::End),
+            room,
+            &text,
+        );
+    }
     let chips = servers.iter().flat_map(|card| &card.rows[0].chips);
     let has = |style| chips.clone().any(|chip| chip.style == style);
     let conflicting = has(Style::Bad).then_some((Style::Bad, "conflicting"));
