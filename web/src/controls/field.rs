@@ -272,7 +272,7 @@ fn Slider(props: &SliderProps) -> Html {
                 {oninput} {onkeydown} onchange={end_gesture} ondblclick={control.setter(control.control.original.clone())}
                 aria-labelledby={control.id("label")} aria-valuetext={control.control.label_of(control.text()).to_owned()} />
           </div>
-            if has_none_button(&control.control) {
+            if has_none_button(control) {
                 { none_button(control, *kind, scale) }
             }
         </div>
@@ -326,9 +326,15 @@ fn step_of(key: &str) -> Option<i64> {
     }
 }
 
-/// A link's unset value is only the network's number, which the slider can select too.
-fn has_none_button(control: &ControlState) -> bool {
-    control.optional && control.standard.is_none() && !control.name.starts_with("network.links.")
+/// The simple view offers to unset a value only if the scenario or its step does. A network link needs no such button, because its
+/// unset value is a number that the slider can select too.
+fn has_none_button(props: &ControlProps) -> bool {
+    let control = &props.control;
+    let is_used = control.original == "none"
+        || control.text == "none"
+        || props.target.as_deref() == Some("none");
+    let is_inherited = control.standard.is_some() || control.name.starts_with("network.links.");
+    control.optional && !is_inherited && (is_used || props.curve.is_none())
 }
 
 /// A button that sets or clears an optional value.
