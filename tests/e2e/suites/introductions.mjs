@@ -36,13 +36,13 @@ export const tests = {
 
   "a click on the marked service holds up the drawn refund, and the link repeats it": async (world) => {
     world.explores = false;
-    const page = await world.open("?lab=saga-orchestration&in-step=7");
+    const page = await world.open("?lab=saga-orchestration&down=100ms&in-step=7");
     await shows(page.locator(".because"), /click Service A/);
     await afterRun(page, () => page.locator(".is-goal").first().press("Enter"));
-    await shows(page.locator(".figure"), /Service A is down/);
+    await shows(page.locator(".figure"), /\$9,900.*down/s);
     await page.waitForURL(/&step=7/);
     await page.reload();
     await settled(page);
-    await shows(page.locator(".figure"), /Service A is down/);
+    await shows(page.locator(".figure"), /\$9,900.*down/s);
   },
 };
