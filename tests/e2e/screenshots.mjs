@@ -12,7 +12,7 @@ import { replaceText, write } from "./workspace.mjs";
 /** @typedef {import("playwright-core").Page} Page */
 
 const DOCS = fileURLToPath(new URL("../../docs/", import.meta.url));
-const FRAMES_PER_SCENE = 22;
+const FRAME_MS = 120;
 
 /**
  * Saves a screenshot with a palette, which is about a third of the size.
@@ -34,29 +34,46 @@ async function explained(page) {
 }
 
 /**
+ * Records frames from Chromium's screencast. Screenshots are too slow for motion.
+ * @param {Page} page
+ * @param {number} count
+ */
+async function film(page, count) {
+  let latest = await page.screenshot();
+  const session = await page.context().newCDPSession(page);
+  session.on("Page.screencastFrame", ({ data, sessionId }) => {
+    latest = Buffer.from(data, "base64");
+    void session.send("Page.screencastFrameAck", { sessionId });
+  });
+  await session.send("Page.startScreencast", { format: "png" });
+  const frames = [];
+  while (frames.length < count) {
+    await page.waitForTimeout(FRAME_MS);
+    frames.push(latest);
+  }
+  await session.send("Page.stopScreencast");
+  return frames;
+}
+
+/**
  * Follows docs/start.md, and returns the frames of the animation.
  * @param {Page} page
  */
 async function firstSteps(page) {
-  /** @type {Buffer[]} */
-  const frames = [];
-  const film = async (count = FRAMES_PER_SCENE) => {
-    for (let frame = 0; frame < count; frame++) frames.push(await page.screenshot());
-  };
   await page.locator(".is-goal").first().waitFor();
   await settled(page);
-  await film(FRAMES_PER_SCENE / 2);
+  const frames = await film(page, 14);
   await afterRun(page, () => page.locator("[data-go=do]").click());
   await explained(page);
   await still(page, "crash");
-  await film();
+  frames.push(...(await film(page, 28)));
   await button(page, /^next$/i).click();
   await page.locator('.step[data-step="1"] [data-go=do]').waitFor();
   await settled(page);
   await afterRun(page, () => slider(page, "attempts").press("ArrowRight"));
   await explained(page);
   await still(page, "retry");
-  await film();
+  frames.push(...(await film(page, 28)));
   return frames;
 }
 
@@ -65,7 +82,7 @@ function animate(frames) {
   const folder = mkdtempSync(path.join(tmpdir(), "netsplit-frames-"));
   const files = frames.map((_, index) => path.join(folder, `${index}.png`));
   frames.forEach((frame, index) => writeFileSync(files[index], frame));
-  execFileSync("convert", ["-delay", "16", ...files, "+dither", "+remap", "-layers", "optimize", `${DOCS}slider.gif`]);
+  execFileSync("convert", ["-delay", String(FRAME_MS / 10), ...files, "+dither", "+remap", "-layers", "optimize", `${DOCS}slider.gif`]);
   rmSync(folder, { recursive: true });
 }
 
