@@ -330,14 +330,12 @@ impl<'a> Sequence<'a> {
                 name
             });
             named.push(transit.kind);
-            let arrow = transit.arrow(
-                &self.axis,
-                label,
-                transit.ends.map(|end| end - self.store.processes.start),
-            );
+            let lanes = transit.ends.map(|end| end - self.store.processes.start);
+            let mut message = transit.message(plan, name).meaning(meaning);
+            message.labels = lanes.map(|lane| drawing.lanes[lane as usize].name.text.clone());
             drawing
                 .arrows
-                .push(arrow.carrying(transit.message(plan, name).meaning(meaning)));
+                .push(transit.arrow(&self.axis, label, lanes).carrying(message));
         }
     }
 
