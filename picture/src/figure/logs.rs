@@ -50,8 +50,8 @@ pub(super) fn in_card(canvas: &mut Canvas, row: &Row, rect: Rect) {
     let (font, count) = (canvas.font(Style::Plain), row.chips.len().max(1));
     let is_tight = rect.width < font.width("#0000") * 3.0;
     let widest = if is_tight { "0000" } else { "#0000" };
-    let columns = ((rect.width / (font.width(widest) + 5.0)) as usize).clamp(1, count);
-    let lines = ((rect.height / (canvas.em * 1.5)) as usize).clamp(1, count.div_ceil(columns));
+    let columns = ((rect.width / (font.width(widest) + canvas.em * 0.28)) as usize).clamp(1, count);
+    let lines = ((rect.height / (canvas.em * 1.25)) as usize).clamp(1, count.div_ceil(columns));
     let (width, height) = (
         rect.width / columns as f64,
         (rect.height / lines as f64).min(canvas.em * 2.2),

@@ -212,6 +212,9 @@ impl Cluster<'_> {
         let (view, members) = (self.view, &self.state.members);
         match (members[replica as usize].tone, self.election) {
             (Tone::Good, _) => match view.check_can_commit(replica, members) {
+                Ok(()) if view.reachable[replica as usize] == view.mask_of(|_| true) => {
+                    Label::default()
+                }
                 Ok(()) => Style::Good.says(format!("has {}", view.quorum_word())),
                 Err(None) => Style::Bad.says(format!("no {}", view.quorum_word())),
                 Err(Some(_)) => Style::Bad.says("stalled"),
