@@ -153,7 +153,7 @@ impl Playback {
             PlaybackMessage::Begin { needs_panel } => return self.begin(needs_panel, design, view),
             // A link's fault outlasts the opening of its step.
             PlaybackMessage::Present(step) if self.fault.is_some() && runs.summary().is_none() => {
-                self.step = step
+                self.step = step;
             }
             PlaybackMessage::Present(step) => return self.present(step, design, view),
             PlaybackMessage::Introduce(page) => return self.introduce(page, design, view),
@@ -163,13 +163,7 @@ impl Playback {
                 return self.take_loop(clip, moves_cursor, design, view);
             }
             PlaybackMessage::Fault(at, drawn) => return self.start_fault(at, drawn, design),
-            PlaybackMessage::RecallFault => {
-                let earlier = self
-                    .earlier_faults
-                    .iter()
-                    .find(|(list, _)| *list == design.fault_list);
-                self.fault = earlier.and_then(|(_, fault)| *fault);
-            }
+            PlaybackMessage::RecallFault => self.recall_fault(design),
             PlaybackMessage::Follow(request) => self.followed = request,
             PlaybackMessage::ForgetFault => self.fault = None,
             PlaybackMessage::Seek(at) => return self.seek(at, design),
@@ -177,14 +171,7 @@ impl Playback {
                 self.is_held = !self.is_playing;
                 return self.seek(at, design);
             }
-            PlaybackMessage::Play(plays) => {
-                self.is_playing = plays && runs.summary().is_some();
-                self.is_held = !self.is_playing;
-                self.release_request();
-                if self.is_playing && self.cursor >= self.end(design) {
-                    return self.seek(self.bounds().0, design);
-                }
-            }
+            PlaybackMessage::Play(plays) => return self.play(plays, design, runs),
             PlaybackMessage::Stop => self.is_playing = false,
             PlaybackMessage::Speed(speed) => {
                 self.chosen_speed = Some(speed.clamp(MIN_SPEED, MAX_SPEED));
@@ -252,6 +239,24 @@ impl Playback {
             self.clip = Shared::new(Clip::provisional(design, &self.brief(self.step)));
         }
         effects
+    }
+
+    fn play(&mut self, plays: bool, design: &Design, runs: &Runs) -> Effects {
+        self.is_playing = plays && runs.summary().is_some();
+        self.is_held = !self.is_playing;
+        self.release_request();
+        if self.is_playing && self.cursor >= self.end(design) {
+            return self.seek(self.bounds().0, design);
+        }
+        Effects::new()
+    }
+
+    fn recall_fault(&mut self, design: &Design) {
+        let earlier = self
+            .earlier_faults
+            .iter()
+            .find(|(list, _)| *list == design.fault_list);
+        self.fault = earlier.and_then(|(_, fault)| *fault);
     }
 
     fn remember_fault(&mut self, design: &Design) {

@@ -113,8 +113,8 @@ impl State {
     }
 
     fn messages_for(&self, action: Action) -> Effects {
+        let cursor = self.playback.cursor();
         let queue = |change| effects![EditsMessage::Enqueue(change)];
-        let revert = |change| effects![PlaybackMessage::ForgetFault, EditsMessage::Enqueue(change)];
         let amend = |intention| queue(PendingChange::Amend(intention, HistoryMode::Push));
         match action {
             Action::Open(source, mode) => {
@@ -140,19 +140,12 @@ impl State {
             Action::Introduce(page) => effects![PlaybackMessage::Introduce(page)],
             Action::Show(shown) => effects![LessonMessage::Show(shown)],
             Action::Explore(opens) => effects![ViewMessage::Explore(opens)],
-            Action::InjectFault(fault) => {
-                self.intervene(Intervention::fault(fault, self.playback.cursor()))
-            }
+            Action::InjectFault(fault) => self.intervene(Intervention::fault(fault, cursor)),
             Action::Intervene(intervention) => self.intervene(intervention),
             Action::RemoveFault(index) => amend(Intention::Remove(index)),
             Action::Seed(seed) => queue(PendingChange::Seed(seed)),
             Action::Reset => revert(PendingChange::Reset),
-            // An embed returns to its author's settings, which need not be the lab's.
-            Action::ResetStep if self.view.is_embed() => revert(PendingChange::Amend(
-                Intention::Write(self.settings.step_start().text().to_owned()),
-                HistoryMode::Push,
-            )),
-            Action::ResetStep => effects![LessonMessage::Approach(self.settings.position().step)],
+            Action::ResetStep => self.reset_step(),
             Action::Undo => queue(PendingChange::Undo),
             Action::Redo => queue(PendingChange::Redo),
             Action::Received(response) => self.messages_for_response(*response),
@@ -166,11 +159,7 @@ impl State {
             Action::Seek(at) => effects![PlaybackMessage::Scrub(at)],
             Action::Tick(frame) => effects![PlaybackMessage::Tick(frame)],
             Action::StepMessage(forward) => self.step_message(forward),
-            Action::Play(false) if self.view.is_simple() => effects![
-                PlaybackMessage::Play(false),
-                PlaybackMessage::Follow(self.drawing().and_then(|drawing| drawing.focus))
-            ],
-            Action::Play(plays) => effects![PlaybackMessage::Play(plays)],
+            Action::Play(plays) => self.play(plays),
             Action::Speed(speed) => effects![PlaybackMessage::Speed(speed)],
             Action::Select(selection) => effects![InspectorMessage::Select(selection)],
             Action::Figure(id) => effects![FiguresMessage::Choose(id)],
@@ -191,6 +180,25 @@ impl State {
             Action::Dismiss => effects![ErrorsMessage::Dismiss],
             Action::Theme(theme) => effects![ViewMessage::Theme(theme)],
         }
+    }
+
+    /// An embed returns to its author's settings, which need not be the lab's.
+    fn reset_step(&self) -> Effects {
+        if !self.view.is_embed() {
+            return effects![LessonMessage::Approach(self.settings.position().step)];
+        }
+        let start = Intention::Write(self.settings.step_start().text().to_owned());
+        revert(PendingChange::Amend(start, HistoryMode::Push))
+    }
+
+    /// A pause in the simple view keeps the request that is drawn.
+    fn play(&self, plays: bool) -> Effects {
+        let mut effects = effects![PlaybackMessage::Play(plays)];
+        if !plays && self.view.is_simple() {
+            let drawn = self.drawing().and_then(|drawing| drawing.focus);
+            effects.push(PlaybackMessage::Follow(drawn).into());
+        }
+        effects
     }
 
     fn drawing(&self) -> Option<&Drawing> {
@@ -306,6 +314,11 @@ impl State {
             | Response::Written { .. } => Effects::new(),
         }
     }
+}
+
+/// Queues a change that discards the reader's faults.
+fn revert(change: PendingChange) -> Effects {
+    effects![PlaybackMessage::ForgetFault, EditsMessage::Enqueue(change)]
 }
 
 impl From<Update> for Message {
