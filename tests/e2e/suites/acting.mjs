@@ -1,0 +1,166 @@
+// A reader breaks each protocol by hand in the simple view, and the link shows it again.
+
+/** @import { Locator, Page } from "playwright-core" */
+/** @import { World } from "../harness.mjs" */
+
+import assert from "node:assert/strict";
+import { BUTTON, afterRun, button, cursor, end, settled, shared, shows, slider, violations } from "../page.mjs";
+
+const MAX_CLICKS = 8;
+
+/** A lab then opens paused, so a click hits the same instant on any machine. */
+const PAUSED = { reducedMotion: "reduce" };
+
+/** Acts on a page, and counts the clicks. */
+class Reader {
+  clicks = 0;
+
+  /** @param {Page} page */
+  constructor(page) {
+    this.page = page;
+    this.figure = page.locator(".figure");
+    this.menu = page.locator("dialog.fault-menu[open]");
+  }
+
+  /** @param {Locator} target */
+  async click(target) {
+    assert.ok(++this.clicks <= MAX_CLICKS);
+    await target.click();
+    await settled(this.page);
+  }
+
+  /**
+   * Clicks a server or message, and then a button of its menu.
+   * @param {string | RegExp} part
+   * @param {string | RegExp} choice
+   */
+  async act(part, choice) {
+    await this.click(this.figure.getByRole("button", { name: part, exact: true }).last());
+    await afterRun(this.page, () => this.click(this.menu.getByRole("button", { name: choice, exact: true })));
+  }
+
+  /**
+   * Clicks the timeline at this time.
+   * @param {number} seconds
+   */
+  async seek(seconds) {
+    const box = await this.page.locator(".c-course").boundingBox();
+    assert.ok(box && ++this.clicks <= MAX_CLICKS);
+    await this.page.mouse.click(box.x + (box.width * seconds) / (await end(this.page)), box.y + box.height / 2);
+  }
+
+  /** The text alternative of the figure at the cursor. */
+  async description() {
+    return (await this.figure.locator("> svg").getAttribute("aria-label")) ?? "";
+  }
+
+  /**
+   * Waits until the figure's text alternative matches.
+   * @param {RegExp} pattern
+   */
+  async sees(pattern) {
+    await this.page.waitForFunction((wanted) => wanted.test(document.querySelector(".figure > svg")?.ariaLabel ?? ""), pattern);
+  }
+
+  /** The times and ends of the drawn messages, which identify the request. */
+  messages() {
+    return this.figure.locator("[data-message]").evaluateAll((all) => all.map((message) => message.getAttribute("data-message")));
+  }
+
+  /**
+   * Checks that the recipient of the link sees the same messages and the same outcome.
+   * @param {World} world
+   * @param {RegExp} outcome
+   */
+  async shares(world, outcome) {
+    await this.sees(outcome);
+    const recipient = new Reader(await world.open(await shared(this.page)));
+    await recipient.sees(outcome);
+    assert.deepEqual(await recipient.messages(), await this.messages());
+  }
+}
+
+/** @type {Record<string, (world: World) => Promise<void>>} */
+export const tests = {
+  "two Raft leaders": async (world) => {
+    const reader = new Reader(await world.open("?lab=raft-election", PAUSED));
+    await afterRun(reader.page, () => reader.click(button(reader.page, "Clear faults")));
+    await reader.seek(2);
+    await reader.act("Database 5", "Database 4");
+    await reader.seek(5);
+    await reader.shares(world, /2 replicas act as leader.*Database 5 reaches 2 of 5/);
+  },
+
+  "a stale read": async (world) => {
+    const reader = new Reader(await world.open("?lab=quorum", PAUSED));
+    assert.doesNotMatch(await reader.description(), /stale/);
+    await reader.act("Database 1", "Database 5");
+    await reader.seek(1);
+    await shows(reader.figure, /partition/);
+    await reader.shares(world, /Database 1: no value\..*Database 5: no value\. Read: read, stale/);
+  },
+
+  "a stuck refund": async (world) => {
+    const reader = new Reader(await world.open("?lab=saga-orchestration", PAUSED));
+    await reader.click(reader.page.locator("[data-go=skip]"));
+    await reader.sees(/refund/);
+    const [first] = await reader.messages();
+    await reader.act(/^“compensate”/, "Crash Service A");
+    await reader.click(button(reader.page, "Next message"));
+    await shows(reader.page.locator(".c-actions"), /“compensate” to Service A. It does not arrive/);
+    assert.equal((await reader.messages())[0], first);
+    await reader.shares(world, /compensation is stuck.*\$9,900/);
+  },
+
+  "a blocked two-phase commit": async (world) => {
+    const reader = new Reader(await world.open("?lab=two-phase-commit", PAUSED));
+    const [first] = await reader.messages();
+    assert.doesNotMatch(await reader.description(), /Blocked/);
+    await reader.act(/^“yes”/, "Crash Coordinator 1");
+    assert.equal((await reader.messages())[0], first);
+    await reader.shares(world, /Blocked/);
+  },
+
+  "playback continues through the recovery, for the recipient too": async (world) => {
+    world.moves = true;
+    const reader = new Reader(await world.open("?lab=start&t=1s"));
+    await reader.act("App 1", "Crash");
+    assert.equal(await cursor(reader.page), 1);
+    await reader.click(button(reader.page, BUTTON.play));
+    await reader.page.waitForURL((url) => url.searchParams.has("acted") && !url.searchParams.has("t"));
+    await reader.page.reload();
+    await shows(reader.page.locator(".c-fault"), /App 1 crashes/);
+    await reader.page.waitForFunction(() => Number(document.querySelector('[data-timeline=""]')?.ariaValueNow) > 8);
+  },
+
+  "an embed cuts off two servers and heals them by touch, and they keep their places": async (world) => {
+    const page = await world.open("?lab=raft-partition&embed=1&t=2s", { viewport: { width: 390, height: 640 }, hasTouch: true });
+    const { figure, menu } = new Reader(page);
+    const server = figure.locator('[data-part="db/3"]');
+    const place = await server.boundingBox();
+    for (const [name, spans] of Object.entries({ "Database 1": 2, Heal: 1 })) {
+      await server.tap();
+      await afterRun(page, () => menu.getByRole("button", { name }).tap());
+      assert.equal(await page.locator(".c-span").count(), spans);
+      assert.deepEqual([await server.boundingBox(), await cursor(page)], [place, 2]);
+    }
+  },
+
+  "the keyboard steps to a message, loses it, and undoes a drag": async (world) => {
+    const page = await world.open("?lab=raft-election&t=1.5s");
+    await page.keyboard.press("ArrowRight");
+    await page.locator(".figure .is-current").press("Enter");
+    await shows(page.locator("dialog[open]"), /It never arrives/);
+    assert.deepEqual(await violations(page), []);
+    await afterRun(page, () => page.keyboard.press("Enter"));
+    await shows(page.locator(".c-actions"), /It does not arrive/);
+    const spread = slider(page, "spread");
+    const before = await spread.inputValue();
+    await afterRun(page, () => spread.press("End"));
+    await afterRun(page, () => spread.press("Control+z"));
+    assert.equal(await spread.inputValue(), before);
+    await page.locator(".step-details summary").press("Enter");
+    await afterRun(page, () => button(page, /^Apply them/).press("Enter"));
+    await shows(page.locator(".answer"), /vote/);
+  },
+};
