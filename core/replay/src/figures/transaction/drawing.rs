@@ -200,6 +200,9 @@ fn add_messages(
         if message.topic.is_some()
             && !arrow.is_lost
             && lane(message.from) == 0
+            && earlier
+                .clone()
+                .all(|copy| copy.topic != message.topic || copy.is_lost)
             && let Some(first) = earlier.find(is_late).and_then(|first| first.topic)
         {
             let mark = Style::Waiting.says("arrives first").at(arrow.bar.to);
