@@ -22,13 +22,7 @@ pub(super) fn of(
     waiters: &[Option<Waiter<'_>>],
     at: Instant,
 ) -> Label {
-    let lane = |process: &u32| Lane {
-        fault: outage(index.status(*process, at))
-            .unwrap_or_default()
-            .to_owned(),
-        ..Lane::default()
-    };
-    let lanes: Vec<_> = record.lanes.iter().map(lane).collect();
+    let lanes = index.faults(record, at);
     let (stage, caption) = caption::of(index, record, &lanes, at);
     let silent = |at: Instant| unavailable(index, moment, record, at, |state| state.is_none());
     let holds_lock = |state: Option<State>| state.is_some_and(State::holds_lock);
@@ -123,6 +117,17 @@ pub(super) fn is_cut_off(moment: &Moment<'_>, record: &Record, process: u32) -> 
 }
 
 impl Index {
+    /// The lanes of a transaction, each with only its fault at an instant.
+    fn faults(&self, record: &Record, at: Instant) -> Vec<Lane> {
+        let lane = |process: &u32| Lane {
+            fault: outage(self.status(*process, at))
+                .unwrap_or_default()
+                .to_owned(),
+            ..Lane::default()
+        };
+        record.lanes.iter().map(lane).collect()
+    }
+
     fn status(&self, process: u32, at: Instant) -> Status {
         let last = self.statuses[process as usize]
             .iter()
