@@ -70,7 +70,8 @@ impl WitnessPicker<'_> {
                 self.timing.distance(times),
             )
         });
-        let (mut ranked, mut misses) = (Vec::new(), 0);
+        let mut ranked: Vec<((bool, bool, u64), Episode, Instant)> = Vec::new();
+        let mut misses = 0;
         for occurrence @ &(focus, observed) in occurrences.iter().take(MAX_TRIED) {
             // A transaction may stay open long after its request has ended.
             let is_admitted = self.timing.admits(range(occurrence));
@@ -79,12 +80,18 @@ impl WitnessPicker<'_> {
                 .episode(focus)
                 .filter(|episode| is_admitted || episode.is_excerpt)
             {
-                let misleads =
-                    episode.is_excerpt && wrong.is_some() && self.callout(&episode) == wrong;
                 let is_cut = self
                     .timing
                     .start
                     .is_some_and(|start| extent(&episode).0 < start);
+                // Drawing is slow, so it is skipped for an occurrence that cannot win.
+                let may_win = ranked
+                    .iter()
+                    .all(|(rank, ..)| *rank > (false, is_cut, episode.clutter));
+                let misleads = may_win
+                    && episode.is_excerpt
+                    && wrong.is_some()
+                    && self.callout(&episode) == wrong;
                 let rank = (misleads, is_cut, episode.clutter);
                 // A figure that grades its clutter finely is cheap to draw, and worth a longer search.
                 misses += usize::from(is_admitted && episode.clutter <= 1);

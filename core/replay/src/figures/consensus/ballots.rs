@@ -45,6 +45,10 @@ pub(super) struct Slot {
     pub ballots: Vec<usize>,
     /// The acceptance that completed the first majority.
     pub chosen: Option<Step>,
+    /// The promises and acceptances, sorted by ballot. In a livelock, `steps` is too long to scan for every frame.
+    pub votes: Vec<Step>,
+    /// The acceptances, in the order of time.
+    pub acceptances: Vec<Step>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -59,7 +63,7 @@ pub(super) struct Step {
 }
 
 impl Slot {
-    /// Dates each promise and acceptance to the arrival of its request.
+    /// Dates each promise and acceptance to the arrival of its request, and indexes them.
     fn date_votes(&mut self, traffic: &Traffic, processes: &Range<u32>) {
         // By member: the ballots that it has started, and the time of its last step.
         let (mut starts, mut last) = (
@@ -90,7 +94,10 @@ impl Slot {
             if step.change == DecreeChange::Begun {
                 starts[member].push(*step);
             }
+            self.votes.extend(kind.map(|_| *step));
+            self.acceptances.extend(step.value().map(|_| *step));
         }
+        netsplit_base::sort::by_key(&mut self.votes, |vote| vote.ballot);
     }
 
     /// The number of ballots that have started by an instant.
@@ -124,6 +131,8 @@ impl Ballots {
                     steps: Vec::new(),
                     ballots: Vec::new(),
                     chosen: None,
+                    votes: Vec::new(),
+                    acceptances: Vec::new(),
                 };
                 slots.resize(slots.len().max(decree as usize), empty);
                 let slot = &mut slots[decree as usize - 1];

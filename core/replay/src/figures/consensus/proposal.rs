@@ -23,9 +23,15 @@ pub(super) struct Proposal {
 }
 
 impl Slot {
+    /// The votes for a ballot and for all higher ballots.
+    fn votes_from(&self, ballot: BallotId) -> &[Step] {
+        &self.votes[self.votes.partition_point(|vote| vote.ballot < ballot)..]
+    }
+
     /// The last ballot that an acceptor has accepted by an instant, and its value.
     pub(super) fn accepted(&self, acceptor: u32, at: Instant) -> Option<(BallotId, Value)> {
-        let past = self.steps[..self.steps.partition_point(|step| step.at <= at)].iter();
+        let past =
+            self.acceptances[..self.acceptances.partition_point(|step| step.at <= at)].iter();
         past.rev()
             .filter(|step| step.member == acceptor)
             .find_map(|step| Some((step.ballot, step.value()?)))
@@ -45,7 +51,7 @@ impl Step {
 impl Proposal {
     /// The ballot that starts at this position among the steps of a slot.
     pub(super) fn new(store: &Ballots, slot: &Slot, position: usize) -> Self {
-        let (start, later) = (slot.steps[position], &slot.steps[position..]);
+        let start = slot.steps[position];
         let starts = &store.starts[start.member as usize];
         let mut proposal = Self {
             start,
@@ -57,9 +63,10 @@ impl Proposal {
             proposed: None,
             preempted: preemption(store, slot, start),
         };
-        let steps: Vec<_> = later
+        let steps: Vec<_> = slot
+            .votes_from(start.ballot)
             .iter()
-            .filter(|step| step.ballot == start.ballot)
+            .take_while(|step| step.ballot == start.ballot)
             .collect();
         // The arrival of each promise, and the acceptance that it reports.
         let mut promises = vec![(start.at, slot.accepted(start.member, start.at))];
@@ -133,7 +140,10 @@ fn response_to(store: &Ballots, request: Transit, voted: Option<Instant>) -> Opt
 
 fn preemption(store: &Ballots, slot: &Slot, start: Step) -> Option<Instant> {
     let refusal = |acceptor: u32| {
-        let mut steps = slot.steps.iter().filter(|step| step.member == acceptor);
+        let mut steps = slot
+            .votes_from(start.ballot)
+            .iter()
+            .filter(|step| step.member == acceptor);
         let decisive = steps.find(|step| {
             step.ballot > start.ballot || step.ballot == start.ballot && step.value().is_some()
         })?;
