@@ -67,7 +67,7 @@ pub(crate) fn notices(state: &State) -> Html {
         .truncated
         .iter()
         .cloned()
-        .chain(caveats.iter().map(ToString::to_string))
+        .chain(caveats.into_iter().map(|caveat| caveat.text))
         .collect();
     if text.is_empty() {
         return Html::default();

@@ -196,7 +196,7 @@ fn details(badge: &Badge<'_>, props: &VerdictsProps) -> Html {
 
 /// The warnings of an SLO, to show below its result.
 pub(crate) fn warnings(caveats: &[Caveat]) -> Html {
-    html! { { for caveats.iter().map(|caveat| html! { <p class="caution">{ crate::ui::notice(&caveat.to_string()) }</p> }) } }
+    html! { { for caveats.iter().map(|caveat| html! { <p class="caution">{ crate::ui::notice(&caveat.text) }</p> }) } }
 }
 
 fn slo_editor(badge: &Badge<'_>, props: &VerdictsProps) -> Option<Html> {

@@ -218,7 +218,7 @@ pub(super) fn outcome(
             <summary {class}>{ icon.draw() }<span><b>{ count }</b>{ " " }<span>{ text }</span>{ (!notices.is_empty()).then_some(", see notes") }</span></summary>
             <ul tabindex="0" aria-label="Checks and notes">
                 { for current_checks.iter().map(line) }
-                { for notices.iter().map(|notice| html! { <li><b>{ "Note" }</b>{ crate::ui::notice(&notice.to_string()) }</li> }) }
+                { for notices.iter().map(|notice| html! { <li><b>{ "Note" }</b>{ crate::ui::notice(&notice.text) }</li> }) }
             </ul>
         </details>
     }

@@ -3,6 +3,7 @@
 use js_sys::{Array, Error, JSON, Map, Object, Reflect};
 use netsplit_analysis::experiment;
 use netsplit_analysis::internal::Diagnosis;
+use netsplit_base::internal::Caveat;
 use netsplit_base::params::{Issue, Issues};
 use netsplit_base::summary::{Line, Summary};
 use netsplit_model::internal::with_units;
@@ -130,9 +131,8 @@ fn summary(scenario: &JsValue, options: &JsValue, catalog: Catalog<'_>) -> Resul
     let run = experiment::run_sampled(&link.document, link.seed, sample)?;
     let diagnosis = Diagnosis::of(&run, link.seed);
     let mut summary = run.summary;
-    for caveat in &diagnosis.caveats {
-        caveat.add_to(&mut summary);
-    }
+    let caveats = [Caveat::all_of(&summary), diagnosis.caveats].concat();
+    summary.notices = caveats.iter().filter_map(Caveat::notice).collect();
     summary.digest = Some(run.recording.digest().to_string());
     summary.notices.splice(0..0, link.notices());
     Ok(summary)
