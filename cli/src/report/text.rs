@@ -135,7 +135,7 @@ fn nodes(summary: &Summary) -> String {
     };
     if summary.nodes.iter().any(is_mean) {
         return table.text()
-            + "  Utilisation is the mean over a node's replicas: a saturated leader with two idle followers shows 33 %.\n";
+            + "  Utilisation is the mean over a node's replicas: one saturated replica beside two idle ones shows 33 %.\n";
     }
     table.text()
 }
