@@ -52,6 +52,11 @@ fn the_advised_line_fixes_the_slo() {
             "balance",
         ),
         (queue, "slos: [backlog < 50]", "partitions"),
+        (
+            "app: { kind: store, replication: { mode: quorum, read: 1, write: 1 } }",
+            "slos: [availability >= 99.5%]\ncalls: { users->app: { retry: { attempts: 3 } } }\nfaults: [{ fault: crash, target: app/1, at: 2s }, { fault: crash, target: app/2, at: 2s }]",
+            "host",
+        ),
     ] {
         let text = design(nodes, rest);
         let notice = messages(&run(&text, &["--json"]).json(), "unset-default");
@@ -92,6 +97,18 @@ fn only_an_implicit_default_is_named_as_a_cause() {
             "calls.users->app.bulkhead.permits=10",
             "`permits: 10`",
         ),
+        (
+            "app: { kind: service, threads: 99, handlers: { any: [{ work: 400ms }] } }",
+            "calls: { users->app: { connections: {} } }",
+            "calls.users->app.connections.size=10",
+            "`size: 10`",
+        ),
+        (
+            "app: { kind: service, threads: 1, handlers: { any: [{ call: db }] } }, db: { kind: store }",
+            "calls: { users->app: { timeout: 200ms } }\nfaults: [{ fault: network-partition, from: [db], at: 5s }]",
+            "calls.app->db.timeout=10s",
+            "partition between app and db, and `timeout` is not set. Add `timeout: 200ms` to `calls.app->db`",
+        ),
     ] {
         let text = design(nodes, rest);
         assert!(run(&text, &[]).out.contains(line), "{text}");
@@ -112,6 +129,33 @@ fn only_an_implicit_default_is_named_as_a_cause() {
         messages(&run(&text, &["--json"]).json(), "unset-default"),
         ""
     );
+}
+
+#[test]
+fn a_duplicate_write_in_a_counterexample_is_named() {
+    let text = design("app: { kind: store, replication: { mode: quorum, write_back: true, read_before_write: true } }",
+    "slos: [linearizable]\ncalls: { users->app: { timeout: 500ms, retry: { attempts: 3 } } }\nfaults: [{ fault: pause, target: app/1, at: 5s, duration: 10s }]").replace("loop:", "mix: { reads: 50%, keys: 3 }, loop:");
+    let output = run(&text, &[]).out;
+    for words in ["executed more than once", "Add `idempotent_only: true`"] {
+        assert!(output.contains(words), "{output}");
+    }
+    let fixed = run(
+        &text,
+        &["--set", "calls.users->app.retry.idempotent_only=true"],
+    );
+    assert_eq!(fixed.code, 0);
+}
+
+#[test]
+fn fresh_reads_without_a_guarantee_get_a_notice() {
+    for (reads, is_weak) in [("leader-local", true), ("read-index", false)] {
+        let text = design(
+            &format!("app: {{ kind: store, replication: {{ mode: raft, reads: {reads} }} }}"),
+            "slos: [linearizable]\ncalls: { users->app: { timeout: 500ms } }\nfaults: [{ fault: network-partition, from: [leader:app], at: 5s }]",
+        );
+        let notices = messages(&run(&text, &["--json"]).json(), "model-limit");
+        assert_eq!(notices.contains("allows stale reads"), is_weak, "{notices}");
+    }
 }
 
 #[test]

@@ -26,7 +26,9 @@ pub use crate::scenario::reserved::{RESERVED_NAMES, is_reserved};
 
 /// The measured causes of harms.
 pub mod cause {
-    pub use crate::cause::{Cause, Delay, Harm, Mechanism, Part, Place, Vacancy, Witness, words};
+    pub use crate::cause::{
+        Cause, Delay, Factor, Harm, Mechanism, Part, Place, Vacancy, Witness, words,
+    };
     pub use crate::stores::leadership::vacancies::{VacantPeriod, vacancies};
 }
 

@@ -28,7 +28,7 @@ impl Diagnosis {
             return Self::default();
         }
         let profile = Profiler::new(&run.plan, &run.recording, run.summary.clone(), seed).finish();
-        let cause = |id: String| profile.attribution(&id).map(|(_, clause)| (id, clause));
+        let cause = |id: String| profile.diagnose(&id).map(|(.., clause)| (id, clause));
         Self {
             causes: ids.into_iter().filter_map(cause).collect(),
             caveats: unset_defaults(&profile, &run.recording),
@@ -38,14 +38,9 @@ impl Diagnosis {
 
 /// The notices of unwritten defaults, for a run that has been traced.
 pub fn unset_defaults(profile: &Profile, recording: &Recording) -> Vec<Caveat> {
-    let main_cause = |id: &str| {
-        profile
-            .attribution(id)
-            .map(|(main, clause)| (main.cause, clause))
-    };
     default_notices(
         &Facts::new(profile.plan(), recording),
         profile.summary(),
-        &main_cause,
+        &|id| profile.diagnose(id),
     )
 }

@@ -4,6 +4,7 @@
 
 mod harm;
 mod name;
+mod settings;
 pub mod words;
 
 pub use harm::Harm;
@@ -23,6 +24,14 @@ pub enum Place {
 }
 
 impl Place {
+    /// The node of the process, or the callee of the call.
+    pub fn node(self, shape: &Shape) -> u16 {
+        match self {
+            Self::Process(process) => shape.processes[process as usize].node,
+            Self::Call(route) => shape.routes[usize::from(route)].to,
+        }
+    }
+
     /// Display text for the resources that a request waits for at this process or call during an internal wait, such as `a lock`.
     pub fn awaits(self, shape: &Shape) -> &'static str {
         let node = match self {
@@ -75,6 +84,17 @@ pub struct Cause {
     pub mechanism: Mechanism,
     /// The process or call at which the harm arises.
     pub place: Place,
+}
+
+/// A measured circumstance that contributes to a main cause.
+#[derive(Clone, Copy, Debug)]
+pub enum Factor {
+    /// This activity holds the threads that requests queue for.
+    HeldThreads(Cause),
+    /// Retries on this route return to an instance that is down, although an untried instance is up.
+    RevisitedHost(u16),
+    /// A write of the counterexample was executed more than once at this node.
+    DuplicateWrite(u16),
 }
 
 /// The occurrence that shows a cause.
@@ -292,6 +312,19 @@ pub enum Mechanism {
 }
 
 impl Mechanism {
+    /// True if requests wait in a node's queue, or find it full.
+    pub fn is_queueing(self) -> bool {
+        self.delay() == Some(Delay::Queue) || self == Self::Failed(Outcome::Rejected)
+    }
+
+    /// True for a wait that lasts as long as a fault.
+    pub fn is_stall(self) -> bool {
+        matches!(
+            self.delay(),
+            Some(Delay::Partition | Delay::Pause | Delay::Downtime)
+        )
+    }
+
     /// Attributes this mechanism to a process.
     pub fn at(self, process: u32) -> Cause {
         Cause {

@@ -25,7 +25,7 @@ pub(crate) use quorum::variants::{
 };
 pub(crate) use raft::variants::{
     check_first_leader, fails_over_as_in_paper, has_disk_stall, has_random_leader_region,
-    reads_before_heartbeat, with_raft_variants,
+    reads_at_followers, reads_at_unconfirmed_leader, reads_before_heartbeat, with_raft_variants,
 };
 // Durability and idempotency keys are the same in a database, whatever its replication mode.
 pub(crate) use single::keys::Keys;

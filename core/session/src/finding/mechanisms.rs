@@ -3,7 +3,7 @@
 use netsplit_engine::plan::Plan;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_model::figures::FigureName;
-use netsplit_model::internal::cause::{Cause, Delay, Harm, Mechanism, Place, Vacancy};
+use netsplit_model::internal::cause::{Cause, Delay, Harm, Mechanism, Place};
 use netsplit_model::scenario::{Document, parameters};
 
 use crate::session::simple_view::is_slider;
@@ -55,53 +55,13 @@ impl<'a> CauseLocation<'a> {
             .each_ref()
             .map(|owner| parameters(document, document, owner))
             .concat();
-        let mut paths = keys(self.mechanism)
-            .iter()
-            .flat_map(|key| owners.iter().map(move |owner| format!("{owner}.{key}")));
+        let settings = self.mechanism.settings(self.node, self.call);
+        let mut paths = settings.into_iter().map(|(path, _)| path);
         paths.find(|path| {
             all.iter().any(|control| {
                 control.name == *path && is_slider(control) && control.text != "none"
             })
         })
-    }
-}
-
-/// Keys of a node or a call, the most relevant first.
-fn keys(mechanism: Mechanism) -> &'static [&'static str] {
-    use Mechanism as M;
-    match (mechanism, mechanism.delay()) {
-        (M::DisjointQuorums | M::PartialWrite, _)
-        | (_, Some(Delay::Replica | Delay::Replication)) => {
-            &["replication.read", "replication.replicas"]
-        }
-        (M::ReplicaDown | M::Minority | M::Failed(Outcome::Unavailable), _)
-        | (_, Some(Delay::NoQuorum)) => &["replication.write", "replication.replicas"],
-        (M::LaggingReplica | M::UnreplicatedTail, _) | (_, Some(Delay::FollowerLag)) => {
-            &["replication.lag", "replication.batch"]
-        }
-        (_, Some(Delay::Leaderless(Vacancy::SplitVote))) => &["replication.election_spread"],
-        (_, Some(Delay::Leaderless(Vacancy::NoMajority))) => &["replication.replicas"],
-        (_, Some(Delay::Leaderless(_))) => &["replication.election_timeout", "replication.timeout"],
-        (_, Some(Delay::Preempted)) => &["replication.backoff"],
-        (M::CachedCopy, _) => &["ttl"],
-        (M::LaggingProjection, _) | (_, Some(Delay::ProjectionLag)) => &["poll"],
-        (M::StaleHolder | M::SlowHolder, _) | (_, Some(Delay::LeaseExpiry)) => &["lease"],
-        (M::Vetoed, _) => &["refuse"],
-        (M::Hedged, _) | (_, Some(Delay::HedgeDelay)) => &["hedge.after"],
-        (M::Failed(Outcome::BreakerOpen), _) => &["breaker.failures"],
-        (M::Failed(Outcome::BulkheadFull), _) => &["bulkhead.permits"],
-        (M::Failed(Outcome::TooManyRequests), _) => &["limit.rate"],
-        (M::Failed(Outcome::NoConnection), _) | (_, Some(Delay::Connection)) => {
-            &["connections.size"]
-        }
-        (_, Some(Delay::Throttled)) => &["cpu.limit"],
-        (_, Some(Delay::Disk)) => &["fsync"],
-        (_, Some(Delay::Backoff)) => &["retry.backoff"],
-        (M::Shed | M::Burst | M::Failed(Outcome::Rejected) | M::Spent(Delay::Work), _)
-        | (_, Some(Delay::Queue)) => &["concurrency", "replicas"],
-        (M::TimedOut(_), _) => &["timeout"],
-        (M::Down | M::Crashed | M::Failed(_), _) => &["retry.attempts", "replicas"],
-        _ => &[],
     }
 }
 

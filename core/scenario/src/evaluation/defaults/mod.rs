@@ -3,6 +3,7 @@
 //! The main measured cause of each [`Symptom`] selects the settings that it rests on (`settings`). Where the right value follows from
 //! the run, as for elections and placement, the notice gives it.
 
+mod calls;
 mod capacity;
 mod elections;
 mod placement;
@@ -16,7 +17,7 @@ use netsplit_engine::observer::Facts;
 use serde_json::Value;
 
 use crate::assumptions::document_of;
-use crate::cause::Cause;
+use crate::cause::{Cause, Factor};
 use crate::scenario::aliases::standard::standard_path;
 use crate::scenario::document::get;
 use crate::scenario::typed::typed;
@@ -24,8 +25,8 @@ use crate::scenario::{Document, Scenario};
 pub(super) use elections::start_up;
 use symptom::Symptom;
 
-/// The main cause of a metric or verdict by its id, with the clause that states it.
-type MainCause<'a> = &'a dyn Fn(&str) -> Option<(Cause, String)>;
+/// The main cause of a metric or verdict by its id, with its contributing factor and the clause that states both.
+type MainCause<'a> = &'a dyn Fn(&str) -> Option<(Cause, Option<Factor>, String)>;
 
 /// A default that accounts for a symptom.
 struct Finding {
@@ -87,8 +88,9 @@ fn find(
         .or_else(|| elections::timers(context, symptom))
         .or_else(|| capacity::events_in_flight(context, symptom))
         .or_else(|| {
-            let (cause, clause) = main_cause(&symptom.id)?;
+            let (cause, factor, clause) = main_cause(&symptom.id)?;
             placement::of_cause(context, symptom, cause.mechanism, &clause)
+                .or_else(|| calls::of_factor(context, symptom, cause, factor?, &clause))
                 .or_else(|| settings::of_cause(context, symptom, cause, &clause))
         })
 }

@@ -60,14 +60,27 @@ const RARELY_STALE: f64 = 0.01;
 
 /// True if an SLO wants fresh reads, and gets them from a store that does not guarantee them, outside a lab.
 pub(super) fn has_replicas_in_lockstep(plan: &Plan, recording: &Recording, node: usize) -> bool {
+    (stores::has_weak_reads_without_lag(&plan.settings[0].nodes[node])
+        || stores::reads_at_followers(plan, node))
+        && meets_freshness_slo(plan, recording)
+}
+
+/// True if an SLO wants fresh reads, and gets them in a run with faults from a leader that does not confirm its leadership.
+pub(super) fn has_untested_local_reads(plan: &Plan, recording: &Recording, node: usize) -> bool {
+    stores::reads_at_unconfirmed_leader(plan, node)
+        && !plan.faults.is_empty()
+        && meets_freshness_slo(plan, recording)
+}
+
+/// True if an SLO wants fresh reads and no read is stale, outside a lab.
+fn meets_freshness_slo(plan: &Plan, recording: &Recording) -> bool {
     let stale_reads = || {
         evaluation::measure_only(&Facts::new(plan, recording), Some(&["stale_reads"]))
             .first()?
             .value
     };
     let is_strict = |goal: &Goal| matches!(goal, Goal::Metric { id, bound, .. } if id == "stale_reads" && *bound <= RARELY_STALE);
-    stores::has_weak_reads_without_lag(&plan.settings[0].nodes[node])
-        && (plan.wants("linearizable") || plan.goals.iter().any(|(_, goal)| is_strict(goal)))
+    (plan.wants("linearizable") || plan.goals.iter().any(|(_, goal)| is_strict(goal)))
         && !PlanOptions::of(&plan.settings[0]).is_lab
         && stale_reads() == Some(0.0)
 }

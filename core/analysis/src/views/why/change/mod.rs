@@ -11,6 +11,7 @@
 //! | `sentence` | selects and joins the clauses |
 
 mod evidence;
+mod factors;
 mod harms;
 mod latency;
 mod mix;

@@ -67,6 +67,14 @@ pub struct Profile {
     pub(super) thread_times: Vec<Tally>,
     /// For each node: that time over all tasks, in nanoseconds.
     pub(super) holding_times: Vec<f64>,
+    /// The arrival of the first request that timed out or never completed.
+    pub(super) first_timeout: Option<Instant>,
+    /// For each node: the time for which that request holds a thread.
+    pub(super) first_timeout_thread_times: Vec<Tally>,
+    /// Every duplicate write.
+    pub(super) duplicates: Vec<Part>,
+    /// Each traced failure whose retries returned to a replica that was down, with the route.
+    pub(super) revisits: Vec<(u32, u16)>,
     /// For each route: the attempts per second that were sent, and the first attempts among them.
     pub(super) rates: Vec<(f64, f64)>,
     /// For each route: the most attempts that were sent in one time bin, per second.
@@ -111,6 +119,7 @@ impl Profiler {
             slowest(&successes, SAMPLES[2]),
         ];
         let (mut followed, mut harms) = (samples.concat(), Vec::new());
+        followed.extend(first_timeout(recording));
         let has_violation = summary
             .verdicts
             .iter()
@@ -221,7 +230,19 @@ impl Profiler {
             .harms
             .iter()
             .filter(|(_, parts, sample)| sample.len() < parts.len());
+        let timed_out = first_timeout(recording);
+        let of_harm = |wanted| self.harms.iter().find(|(harm, ..)| *harm == wanted);
+        let failures = of_harm(Harm::Failures).map_or(&[][..], |(.., sample)| sample);
+        let revisits = failures.iter().filter_map(|part| {
+            let request = part.witness.request?;
+            Some((request, followed.revisit(request)?))
+        });
         Profile {
+            first_timeout: timed_out.map(|id| recording.operations[id as usize].arrived),
+            first_timeout_thread_times: followed.thread_times(timed_out.as_slice(), recording.end),
+            duplicates: of_harm(Harm::Duplicates)
+                .map_or_else(Vec::new, |(_, parts, _)| parts.clone()),
+            revisits: revisits.collect(),
             traces: traced
                 .map(|(id, is_uniform)| followed.trace(*id, is_uniform))
                 .collect(),
@@ -234,7 +255,7 @@ impl Profiler {
             violations,
             latencies: self.latencies,
             retries: followed.amplification(uniform, &summary),
-            thread_times: followed.thread_times(uniform),
+            thread_times: followed.thread_times(uniform, Instant::NEVER),
             holding_times: recording
                 .windows
                 .iter()
@@ -253,6 +274,13 @@ impl Profiler {
             summary,
         }
     }
+}
+
+fn first_timeout(recording: &Recording) -> Option<u32> {
+    let mut requests = recording.operations.iter();
+    let index =
+        requests.position(|request| matches!(request.outcome, None | Some(Outcome::Timeout)))?;
+    Some(index as u32)
 }
 
 fn peak(route: &RouteSeries) -> f64 {
@@ -308,18 +336,21 @@ impl TracedRun<'_> {
         parts.iter().map(|part| part.weighing(amount)).collect()
     }
 
-    fn thread_times(&self, requests: &[u32]) -> Vec<Tally> {
+    /// An unfinished task counts until `end`, or not at all if that is [`Instant::NEVER`].
+    fn thread_times(&self, requests: &[u32], end: Instant) -> Vec<Tally> {
         let shape = &self.plan.shape;
         let mut nodes = vec![(Vec::new(), 0); shape.topology.nodes.len()];
         for journey in requests.iter().filter_map(|request| self.journey(*request)) {
             for task in journey
                 .tasks
                 .iter()
-                .filter(|task| task.begun <= task.left && task.left != Instant::NEVER)
+                .filter(|task| (task.begun..Instant::NEVER).contains(&task.left.min(end)))
             {
                 let (segments, count) =
                     &mut nodes[usize::from(shape.processes[task.process as usize].node)];
-                segments.extend(self.thread_segments(journey, task));
+                let mut task = task.clone();
+                task.left = task.left.min(end);
+                segments.extend(self.thread_segments(journey, &task));
                 *count += 1;
             }
         }

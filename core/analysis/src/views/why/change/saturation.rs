@@ -20,13 +20,7 @@ const SPIKE: f64 = 10.0;
 
 /// Completes a clause about a cause. If that is a queue, the factor of its utilisation that has changed most comes first.
 pub(super) fn with_reason(pair: Pair<'_>, growth: &Growth, phrase: &str) -> String {
-    let is_queue = matches!(
-        growth.cause.mechanism,
-        Mechanism::Spent(Delay::Queue)
-            | Mechanism::TimedOut(Delay::Queue)
-            | Mechanism::Unfinished(Delay::Queue)
-            | Mechanism::Failed(Outcome::Rejected)
-    );
+    let is_queue = growth.cause.mechanism.is_queueing();
     let clause = growth.locate(phrase, &pair.bad.plan.shape);
     let saturation =
         || is_queue.then(|| queue_limit(pair, growth).or_else(|| reason(pair, growth)))?;

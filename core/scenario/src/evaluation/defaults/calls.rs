@@ -1,0 +1,69 @@
+//! Defaults of call policies that contribute to a main cause.
+
+use netsplit_base::params::capital;
+use netsplit_base::time::Span;
+
+use super::symptom::Symptom;
+use super::{Context, Finding, settings};
+use crate::cause::{Cause, Delay, Factor, Mechanism, Place};
+
+/// The timeout to suggest if no caller's timeout bounds it.
+const FALLBACK_TIMEOUT: Span = Span::from_millis(1_000);
+
+/// The default behind a factor of a symptom's main cause.
+pub(super) fn of_factor(
+    context: &Context<'_>,
+    symptom: &Symptom<'_>,
+    cause: Cause,
+    factor: Factor,
+    clause: &str,
+) -> Option<Finding> {
+    let (shape, calls) = (
+        &context.facts.plan.shape,
+        &context.facts.plan.settings[0].routes,
+    );
+    let unset = |route: usize, key: &str| {
+        context.unset(format!("calls.{}.{key}", shape.topology.routes[route].name))
+    };
+    let routes_to = |node: u16| {
+        (0..shape.routes.len()).filter(move |route| {
+            shape.routes[*route].to == node && shape.routes[*route].from != node
+        })
+    };
+    let (path, value) = match factor {
+        Factor::HeldThreads(holder) if holder.mechanism.is_stall() => {
+            let node = cause.place.node(shape);
+            let route = routes_to(holder.place.node(shape)).find(|route| {
+                (shape.routes[*route].from == node || holder.place == Place::Call(*route as u16))
+                    && calls[*route].timeout.is_none()
+            })?;
+            unset(route, "deadline")?;
+            let timeout = routes_to(node)
+                .filter_map(|route| calls[route].timeout)
+                .min();
+            (
+                unset(route, "timeout")?,
+                timeout.unwrap_or(FALLBACK_TIMEOUT).to_string(),
+            )
+        }
+        Factor::HeldThreads(holder) if holder.mechanism.delay() == Some(Delay::Connection) => {
+            return settings::of_cause(context, symptom, holder, clause);
+        }
+        Factor::RevisitedHost(route) => (unset(route.into(), "retry.host")?, "untried".to_owned()),
+        // The other mechanisms break linearizability without a duplicate.
+        Factor::DuplicateWrite(node)
+            if symptom.is_violation
+                && (cause.mechanism == Mechanism::OlderTimestamp
+                    || cause.mechanism.delay().is_some()) =>
+        {
+            let route = routes_to(node).find(|route| calls[*route].retry.attempts > 1)?;
+            (unset(route, "retry.idempotent_only")?, "true".to_owned())
+        }
+        _ => return None,
+    };
+    Some(Finding {
+        evidence: capital(clause),
+        path,
+        value: Some(value),
+    })
+}
